@@ -4,7 +4,7 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.util.Optional;
-import kontiki.orchestrator.apiserver.registry.HeapRoom;
+import kontiki.orchestrator.apiserver.registry.HeapGuard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +46,7 @@ final class HeapWatch {
 
   private void watch() throws InterruptedException {
     Thread.sleep(PERIOD);
-    Optional<MemoryPoolMXBean> old = HeapRoom.oldGeneration();
+    Optional<MemoryPoolMXBean> old = HeapGuard.oldGeneration();
     while (old.isPresent()) {
       MemoryUsage left = old.get().getCollectionUsage();
       if (left != null) {
@@ -76,8 +76,8 @@ final class HeapWatch {
     return tells
         ? Optional.of(
             ("event=heap-nearly-full used=%dMB limit=%dMB: the API server will soon reject new"
-                 + " objects, and a process exits when its heap is full; add memory to the host,"
-                 + " set a larger -Xmx in KONTIKI_JVM_OPTIONS, or delete objects")
+                    + " objects, and a process exits when its heap is full; add memory to the host,"
+                    + " set a larger -Xmx in KONTIKI_JVM_OPTIONS, or delete objects")
                 .formatted(used / MB, most / MB))
         : Optional.empty();
   }

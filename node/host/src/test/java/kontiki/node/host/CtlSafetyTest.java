@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import kontiki.orchestrator.apiserver.RealEtcd;
+import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.TestApiServer;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.pki.ca.CertificateSet;
@@ -44,7 +44,7 @@ class CtlSafetyTest {
 
   @BeforeAll
   static void start() throws IOException {
-    server = TestApiServer.start(folder, RealEtcd.makePki(folder), new MemoryStorage());
+    server = TestApiServer.start(folder, EtcdProcess.createPki(folder), new MemoryStorage());
     kubeconfig = server.kubeconfig(CertificateSet.API_SERVER, "admin");
   }
 

@@ -13,67 +13,67 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.value.IpAddresses;
-import kontiki.orchestrator.apiserver.admission.Admission;
-import kontiki.orchestrator.apiserver.admission.policy.TypeCheckLoop;
+import kontiki.orchestrator.apiserver.admission.AdmissionChain;
+import kontiki.orchestrator.apiserver.admission.policy.PolicyTypeCheckController;
 import kontiki.orchestrator.apiserver.aggregation.AggregatedRoutes;
-import kontiki.orchestrator.apiserver.aggregation.AggregationLoop;
+import kontiki.orchestrator.apiserver.aggregation.AggregationController;
+import kontiki.orchestrator.apiserver.aggregation.ApiServiceRegistrar;
 import kontiki.orchestrator.apiserver.aggregation.FrontProxy;
-import kontiki.orchestrator.apiserver.aggregation.RemoteDocuments;
-import kontiki.orchestrator.apiserver.aggregation.ServiceRecords;
-import kontiki.orchestrator.apiserver.audit.Audit;
+import kontiki.orchestrator.apiserver.aggregation.OpenApiDownloader;
+import kontiki.orchestrator.apiserver.audit.Auditor;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.authorization.BootstrapPolicy;
-import kontiki.orchestrator.apiserver.authorization.CurrentAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
-import kontiki.orchestrator.apiserver.bootstrap.Bootstrap;
-import kontiki.orchestrator.apiserver.bootstrap.ExtensionAuthentication;
-import kontiki.orchestrator.apiserver.bootstrap.ServerEndpoints;
-import kontiki.orchestrator.apiserver.bootstrap.ServiceNetwork;
-import kontiki.orchestrator.apiserver.cache.Compactor;
-import kontiki.orchestrator.apiserver.cache.StoreFeed;
+import kontiki.orchestrator.apiserver.authorization.ReloadableAuthorizer;
+import kontiki.orchestrator.apiserver.bootstrap.ApiServerEndpointReconciler;
+import kontiki.orchestrator.apiserver.bootstrap.ExtensionAuthenticationPublisher;
+import kontiki.orchestrator.apiserver.bootstrap.ServiceCidrReconciler;
+import kontiki.orchestrator.apiserver.bootstrap.SystemObjectsInitializer;
+import kontiki.orchestrator.apiserver.cache.StorageCompactor;
+import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.connect.ConnectRoutes;
-import kontiki.orchestrator.apiserver.definitions.DefinitionLoop;
+import kontiki.orchestrator.apiserver.definitions.CrdController;
 import kontiki.orchestrator.apiserver.encryption.EncryptedStorage;
 import kontiki.orchestrator.apiserver.fairness.FlowControl;
-import kontiki.orchestrator.apiserver.fairness.FlowLoop;
-import kontiki.orchestrator.apiserver.fairness.FlowObjects;
-import kontiki.orchestrator.apiserver.fairness.FlowPolicy;
+import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
+import kontiki.orchestrator.apiserver.fairness.FlowControlDefaultsEnsurer;
+import kontiki.orchestrator.apiserver.fairness.FlowControlLoop;
+import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
 import kontiki.orchestrator.apiserver.health.CertificateMetrics;
-import kontiki.orchestrator.apiserver.health.Health;
 import kontiki.orchestrator.apiserver.http.AccessLog;
-import kontiki.orchestrator.apiserver.http.Answers;
-import kontiki.orchestrator.apiserver.http.ComponentRoutes;
+import kontiki.orchestrator.apiserver.http.CacheSyncGate;
+import kontiki.orchestrator.apiserver.http.ComponentStatusRoutes;
 import kontiki.orchestrator.apiserver.http.DiscoveryRoutes;
-import kontiki.orchestrator.apiserver.http.Dispatcher;
-import kontiki.orchestrator.apiserver.http.Entrance;
+import kontiki.orchestrator.apiserver.http.FlowControlFilter;
+import kontiki.orchestrator.apiserver.http.HandlerChain;
+import kontiki.orchestrator.apiserver.http.NonResourceRoutes;
+import kontiki.orchestrator.apiserver.http.OidcDiscoveryRoutes;
 import kontiki.orchestrator.apiserver.http.OpenApiRoutes;
-import kontiki.orchestrator.apiserver.http.Opening;
-import kontiki.orchestrator.apiserver.http.PathRoutes;
-import kontiki.orchestrator.apiserver.http.RequestChain;
+import kontiki.orchestrator.apiserver.http.RequestDispatcher;
 import kontiki.orchestrator.apiserver.http.RequestMetrics;
 import kontiki.orchestrator.apiserver.http.ResourceRoutes;
-import kontiki.orchestrator.apiserver.http.SpecialRoutes;
-import kontiki.orchestrator.apiserver.http.Tables;
-import kontiki.orchestrator.apiserver.http.TokenDocuments;
-import kontiki.orchestrator.apiserver.outbound.Callouts;
-import kontiki.orchestrator.apiserver.outbound.Kubelets;
-import kontiki.orchestrator.apiserver.outbound.ServiceAddresses;
-import kontiki.orchestrator.apiserver.registry.HeapRoom;
+import kontiki.orchestrator.apiserver.http.ResponseWriter;
+import kontiki.orchestrator.apiserver.http.SubresourceRoutes;
+import kontiki.orchestrator.apiserver.http.TableConverter;
+import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
+import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
+import kontiki.orchestrator.apiserver.outbound.WebhookClient;
+import kontiki.orchestrator.apiserver.registry.BuiltinStrategies;
+import kontiki.orchestrator.apiserver.registry.HeapGuard;
 import kontiki.orchestrator.apiserver.registry.ObjectDeleter;
 import kontiki.orchestrator.apiserver.registry.ObjectReader;
 import kontiki.orchestrator.apiserver.registry.ObjectWriter;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
-import kontiki.orchestrator.apiserver.registry.ServiceAllocations;
-import kontiki.orchestrator.apiserver.registry.ServiceRanges;
+import kontiki.orchestrator.apiserver.registry.ServiceAllocator;
+import kontiki.orchestrator.apiserver.registry.ServiceCidrSource;
 import kontiki.orchestrator.apiserver.registry.ServiceStrategy;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.registry.Strategies;
-import kontiki.orchestrator.apiserver.reload.FollowedFiles;
+import kontiki.orchestrator.apiserver.reload.ConfigReloaderGroup;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.ForeignStoreException;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.StorageException;
-import kontiki.orchestrator.apiserver.usage.UsageRoutes;
+import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
@@ -92,152 +92,162 @@ public final class ApiServer implements AutoCloseable {
   static final long BOOTSTRAP_RETRY_MILLIS = 500;
 
   private final EncryptedStorage storage;
-  private final StoreFeed feed;
-  private final Compactor compactor;
+  private final WatchCacheUpdater feed;
+  private final StorageCompactor compactor;
   private final ResourceRegistry registry;
-  private final DefinitionLoop definitions;
-  private final TypeCheckLoop typeChecks;
-  private final CurrentAuthorizer authorizer;
-  private final Callouts callouts;
+  private final CrdController crdController;
+  private final PolicyTypeCheckController typeCheckController;
+  private final ReloadableAuthorizer authorizer;
+  private final WebhookClient webhookClient;
   private final FrontProxy frontProxy;
-  private final AggregationLoop aggregation;
-  private final FlowLoop flowLoop;
-  private final ServerEndpoints endpoints;
-  private final Audit audit;
-  private final Authenticators authenticators;
-  private final FollowedFiles files;
+  private final AggregationController aggregation;
+  private final FlowControlLoop flowLoop;
+  private final ApiServerEndpointReconciler endpoints;
+  private final Auditor audit;
+  private final AuthenticatorChain authenticators;
+  private final ConfigReloaderGroup configReloader;
   private final TlsServer server;
   private final @Nullable HttpsClient kubeletClient;
   private final ConnectRoutes connections;
-  private final Thread bootstrapping;
+  private final Thread bootstrapThread;
   private volatile @Nullable String bootstrapProblem = "the bootstrap objects are being created";
   private final CountDownLatch ready = new CountDownLatch(1);
   private volatile boolean closed;
 
-  private ApiServer(ApiServerConfiguration configuration, Storage store, Identities identities)
+  private ApiServer(
+      ApiServerConfiguration configuration, Storage store, ServerCredentials identities)
       throws IOException {
     InstantSource clock = InstantSource.system();
     RandomGenerator random = new SecureRandom();
-    this.storage = new EncryptedStorage(store, configuration.encryption().first());
-    ServiceRanges ranges =
-        new ServiceRanges(configuration.services(), resource -> registry().cache(resource));
-    ServiceAllocations allocations =
-        new ServiceAllocations(storage, ranges, configuration.nodePorts(), clock, random);
+    this.storage = new EncryptedStorage(store, configuration.encryption().initial());
+    ServiceCidrSource ranges =
+        new ServiceCidrSource(configuration.services(), resource -> registry().cache(resource));
+    ServiceAllocator allocations =
+        new ServiceAllocator(storage, ranges, configuration.nodePorts(), clock, random);
     ResourceCatalog catalog = ResourceCatalog.builtin();
     List<StoredResource> resources =
-        ResourceRegistry.stored(catalog, Strategies.all(new ServiceStrategy(allocations)));
-    this.feed = new StoreFeed(storage, resources.stream().map(StoredResource::cache).toList());
-    AccessRules access = new AccessRules(resources, storage);
-    ServiceAddresses addresses = new ServiceAddresses(access.named("services"));
-    this.callouts = new Callouts(addresses);
+        ResourceRegistry.stored(catalog, BuiltinStrategies.all(new ServiceStrategy(allocations)));
+    this.feed =
+        new WatchCacheUpdater(storage, resources.stream().map(StoredResource::cache).toList());
+    AccessControlFactory access = new AccessControlFactory(resources, storage);
+    ServiceResolver addresses = new ServiceResolver(access.resourceNamed("services"));
+    this.webhookClient = new WebhookClient(addresses);
     this.frontProxy = new FrontProxy(identities.frontProxy(), addresses);
     BootstrapPolicy policy = BootstrapPolicy.read();
     RbacAuthorizer rbac = access.rbac();
     this.authorizer =
-        new CurrentAuthorizer(access.deciders(configuration.authorization().first(), policy, rbac));
-    Admission admission = access.admission(authorizer, rbac, this::registry, callouts, clock);
-    this.compactor = new Compactor(storage, feed, configuration.store().history());
+        new ReloadableAuthorizer(
+            access.authorizerChain(configuration.authorization().initial(), policy, rbac));
+    AdmissionChain admission =
+        access.admission(authorizer, rbac, this::registry, webhookClient, clock);
+    this.compactor = new StorageCompactor(storage, feed, configuration.store().historyRetention());
     this.registry =
         new ResourceRegistry(
             catalog,
             resources,
             new ObjectReader(storage, feed),
-            new ObjectWriter(storage, admission, HeapRoom.ofThisProcess(), clock, random),
+            new ObjectWriter(storage, admission, HeapGuard.ofThisProcess(), clock, random),
             new ObjectDeleter(storage, admission, clock));
-    this.typeChecks = new TypeCheckLoop(registry, feed);
-    this.definitions = new DefinitionLoop(registry, feed, callouts, clock);
+    this.typeCheckController = new PolicyTypeCheckController(registry, feed);
+    this.crdController = new CrdController(registry, feed, webhookClient, clock);
     this.aggregation =
-        new AggregationLoop(
-            registry, ready, frontProxy, new ServiceRecords(registry, clock), UsageRoutes.TYPES);
-    Tables tables = new Tables(clock);
-    Answers answers = new Answers(tables);
+        new AggregationController(
+            registry,
+            ready,
+            frontProxy,
+            new ApiServiceRegistrar(registry, clock),
+            ResourceMetricsRoutes.TYPES);
+    TableConverter tables = new TableConverter(clock);
+    ResponseWriter responses = new ResponseWriter(tables);
     this.kubeletClient = kubeletClient(configuration.kubelets());
     AccessConfiguration settings = configuration.access();
-    this.audit = Audit.start(settings.audit(), clock);
+    this.audit = Auditor.start(settings.audit(), clock);
     this.authenticators =
-        new Authenticators(settings.authentication(), identities, registry, clock);
-    SpecialRoutes special =
-        new SpecialRoutes(
+        new AuthenticatorChain(settings.authentication(), identities, registry, clock);
+    SubresourceRoutes special =
+        new SubresourceRoutes(
             registry,
-            answers,
+            responses,
             authorizer,
             rbac,
-            new SpecialRoutes.Tokens(authenticators.accounts(), authenticators.tokens()),
+            new SubresourceRoutes.TokenServices(
+                authenticators.serviceAccounts(), authenticators.tokens()),
             clock);
     this.connections = new ConnectRoutes(registry, admission, authorizer, kubeletClient, random);
     connections.addTo(special.subresources());
-    FlowPolicy flows = FlowPolicy.read();
+    FlowControlDefaults flows = FlowControlDefaults.read();
     FlowControl flowControl =
         new FlowControl(
             settings.requestsInFlight(),
             registry.cache("flowschemas.flowcontrol.apiserver.k8s.io"),
             registry.cache("prioritylevelconfigurations.flowcontrol.apiserver.k8s.io"),
             flows);
-    FlowObjects flowObjects = new FlowObjects(registry, flows, clock);
-    ExtensionAuthentication extensions =
-        new ExtensionAuthentication(
-            registry, () -> identities.published(settings.authentication()));
-    ServiceNetwork network = new ServiceNetwork(registry, allocations, clock);
+    FlowControlDefaultsEnsurer flowObjects = new FlowControlDefaultsEnsurer(registry, flows, clock);
+    ExtensionAuthenticationPublisher extensions =
+        new ExtensionAuthenticationPublisher(
+            registry, () -> identities.extensionAuthData(settings.authentication()));
+    ServiceCidrReconciler network = new ServiceCidrReconciler(registry, allocations, clock);
     Runnable maintenance =
         () -> {
           network.maintain();
           flowObjects.maintain();
           extensions.maintain();
         };
-    this.flowLoop = new FlowLoop(flowControl, maintenance);
+    this.flowLoop = new FlowControlLoop(flowControl, maintenance);
     RequestMetrics metrics =
         new RequestMetrics()
             .with(flowControl::metrics)
             .with(audit::metrics)
             .with(new CertificateMetrics(registry.cache("nodes"))::text);
-    Health health = health();
+    ApiServerHealthChecks health = health();
     InetSocketAddress first = configuration.listen().getFirst();
     String advertised =
         configuration.advertised() == null
             ? IpAddresses.text(first.getAddress())
             : configuration.advertised();
     String address = IpAddresses.withPort(advertised, first.getPort());
-    this.files =
-        new FollowedFiles(address, clock)
+    this.configReloader =
+        new ConfigReloaderGroup(address, clock)
             .with("encryption", configuration.encryption(), storage::use)
             .with(
                 "authentication",
                 settings.authentication().issuers(),
-                authenticators.issued()::replace)
+                authenticators.oidc()::replace)
             .with(
                 "authorization",
                 configuration.authorization(),
-                deciders -> authorizer.replace(access.deciders(deciders, policy, rbac)));
-    metrics.with(files::metrics);
-    String keysUri = configuration.accounts().keysUri();
-    PathRoutes paths =
-        new PathRoutes(
+                authorizers ->
+                    authorizer.replace(access.authorizerChain(authorizers, policy, rbac)));
+    metrics.with(configReloader::metrics);
+    String keysUri = configuration.accounts().jwksUri();
+    NonResourceRoutes paths =
+        new NonResourceRoutes(
             health,
             metrics,
             new DiscoveryRoutes(aggregation::catalog, address),
-            new OpenApiRoutes(registry::catalog, new RemoteDocuments(aggregation, frontProxy)),
-            new TokenDocuments(
-                authenticators.accounts(),
-                keysUri == null ? "https://" + address + TokenDocuments.KEYS_PATH : keysUri));
+            new OpenApiRoutes(registry::catalog, new OpenApiDownloader(aggregation, frontProxy)),
+            new OidcDiscoveryRoutes(
+                authenticators.serviceAccounts(),
+                keysUri == null ? "https://" + address + OidcDiscoveryRoutes.KEYS_PATH : keysUri));
     ResourceRoutes routes =
-        new ResourceRoutes(registry, special.subresources(), answers, tables, random);
-    RequestChain chain =
-        new RequestChain(
-            new Opening(definitions.served(), settings.requestTimeout()),
+        new ResourceRoutes(registry, special.subresources(), responses, tables, random);
+    HandlerChain chain =
+        new HandlerChain(
+            new CacheSyncGate(crdController.served(), settings.requestTimeout()),
             authenticators.authentication(),
             audit,
             authorizer,
             new AccessLog(metrics),
-            new Entrance(flowControl, registry),
-            new Dispatcher(
+            new FlowControlFilter(flowControl, registry),
+            new RequestDispatcher(
                 List.of(
                     new AggregatedRoutes(aggregation, frontProxy),
-                    new ComponentRoutes(registry, feed::problem, answers, clock),
-                    new UsageRoutes(
-                        registry, new Kubelets(registry, kubeletClient), answers, clock)),
+                    new ComponentStatusRoutes(registry, feed::problem, responses, clock),
+                    new ResourceMetricsRoutes(
+                        registry, new KubeletConnector(registry, kubeletClient), responses, clock)),
                 paths,
                 routes),
-            answers);
+            responses);
     this.server =
         TlsServer.builder()
             .listen(configuration.listen().toArray(InetSocketAddress[]::new))
@@ -247,10 +257,12 @@ public final class ApiServer implements AutoCloseable {
             .http(chain)
             .start();
     int port = server.addresses().getFirst().getPort();
-    Bootstrap.Endpoint endpoint = new Bootstrap.Endpoint(advertised, port);
-    Bootstrap bootstrap = new Bootstrap(registry, policy, allocations, network, endpoint);
-    this.endpoints = new ServerEndpoints(registry, endpoint, clock);
-    this.bootstrapping =
+    SystemObjectsInitializer.Endpoint endpoint =
+        new SystemObjectsInitializer.Endpoint(advertised, port);
+    SystemObjectsInitializer bootstrap =
+        new SystemObjectsInitializer(registry, policy, allocations, network, endpoint);
+    this.endpoints = new ApiServerEndpointReconciler(registry, endpoint, clock);
+    this.bootstrapThread =
         Thread.ofVirtual()
             .name("bootstrap")
             .unstarted(() ->
@@ -269,15 +281,15 @@ public final class ApiServer implements AutoCloseable {
    */
   public static ApiServer start(ApiServerConfiguration configuration, Storage storage)
       throws IOException {
-    ApiServer server = new ApiServer(configuration, storage, Identities.load(configuration));
+    ApiServer server = new ApiServer(configuration, storage, ServerCredentials.load(configuration));
     server.feed.start();
     server.compactor.start();
-    server.definitions.start();
-    server.typeChecks.start();
+    server.crdController.start();
+    server.typeCheckController.start();
     server.aggregation.start();
-    server.bootstrapping.start();
+    server.bootstrapThread.start();
     server.flowLoop.start();
-    server.files.start();
+    server.configReloader.start();
     return server;
   }
 
@@ -285,25 +297,26 @@ public final class ApiServer implements AutoCloseable {
     return registry;
   }
 
-  private Health health() {
-    return new Health()
-        .live("ping", () -> null)
-        .ready("etcd", feed::problem)
-        .ready("kms-providers", storage::problem)
-        .ready("informer-sync", () -> feed.isFilled() ? null : "the caches have not synced yet")
-        .ready(
+  private ApiServerHealthChecks health() {
+    return new ApiServerHealthChecks()
+        .addLivenessCheck("ping", () -> null)
+        .addReadinessCheck("etcd", feed::problem)
+        .addReadinessCheck("kms-providers", storage::problem)
+        .addReadinessCheck(
+            "informer-sync", () -> feed.hasSynced() ? null : "the caches have not synced yet")
+        .addReadinessCheck(
             "poststarthook/crd-informer-synced",
-            () -> definitions.isFollowing() ? null : "custom resources are not served yet")
-        .ready("poststarthook/bootstrap", () -> bootstrapProblem)
-        .ready("shutdown", () -> closed ? "the server is shutting down" : null);
+            () -> crdController.isFollowing() ? null : "custom resources are not served yet")
+        .addReadinessCheck("poststarthook/bootstrap", () -> bootstrapProblem)
+        .addReadinessCheck("shutdown", () -> closed ? "the server is shutting down" : null);
   }
 
   /** Creates the objects that must exist before the server is ready. */
-  private interface Preparation {
+  private interface BootstrapTask {
     void run() throws InterruptedException;
   }
 
-  private void bootstrap(Preparation bootstrap) {
+  private void bootstrap(BootstrapTask bootstrap) {
     try {
       while (!closed) {
         try {
@@ -331,21 +344,21 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /** Waits until the server first becomes ready. Returns false on timeout. */
-  public boolean awaitReady(Duration atMost) throws InterruptedException {
-    return ready.await(atMost.toNanos(), TimeUnit.NANOSECONDS);
+  public boolean awaitReady(Duration timeout) throws InterruptedException {
+    return ready.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Completes if the server will never serve because the datastore belongs to kube-apiserver. */
-  CompletionStage<ForeignStoreException> refusal() {
-    return feed.refusal();
+  CompletionStage<ForeignStoreException> foreignStoreDetected() {
+    return feed.foreignStoreDetected();
   }
 
   /** Returns whether the server is ready to serve requests. */
   public boolean isReady() {
-    return feed.isFilled()
+    return feed.hasSynced()
         && feed.problem() == null
         && bootstrapProblem == null
-        && definitions.isFollowing();
+        && crdController.isFollowing();
   }
 
   /** Returns the authorizer, for tests that make many authorization checks. */
@@ -364,15 +377,15 @@ public final class ApiServer implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    bootstrapping.interrupt();
+    bootstrapThread.interrupt();
     endpoints.close();
     flowLoop.close();
-    files.close();
+    configReloader.close();
     aggregation.close();
-    typeChecks.close();
-    definitions.close();
+    typeCheckController.close();
+    crdController.close();
     server.close();
-    callouts.close();
+    webhookClient.close();
     frontProxy.close();
     connections.close();
     authenticators.close();
@@ -391,11 +404,11 @@ public final class ApiServer implements AutoCloseable {
     return kubelets == null
         ? null
         : HttpsClient.create(
-            TlsIdentity.load(kubelets.certificate(), kubelets.privateKey(), kubelets.authority()));
+            TlsIdentity.load(kubelets.certificate(), kubelets.privateKey(), kubelets.caFile()));
   }
 
   /** Loads the TLS identity that the server uses to connect to the datastore. */
   static TlsIdentity storeIdentity(ApiServerConfiguration.Store store) {
-    return TlsIdentity.load(store.certificate(), store.privateKey(), store.authority());
+    return TlsIdentity.load(store.certificate(), store.privateKey(), store.caFile());
   }
 }

@@ -9,18 +9,18 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
-import kontiki.orchestrator.apiserver.options.AccountOptions;
 import kontiki.orchestrator.apiserver.options.AuditOptions;
 import kontiki.orchestrator.apiserver.options.AuthenticationOptions;
 import kontiki.orchestrator.apiserver.options.AuthorizationOptions;
 import kontiki.orchestrator.apiserver.options.EncryptionOptions;
-import kontiki.orchestrator.apiserver.options.Flags;
+import kontiki.orchestrator.apiserver.options.EtcdOptions;
+import kontiki.orchestrator.apiserver.options.FlagValues;
 import kontiki.orchestrator.apiserver.options.FrontProxyOptions;
 import kontiki.orchestrator.apiserver.options.KubeletOptions;
+import kontiki.orchestrator.apiserver.options.ServiceAccountOptions;
 import kontiki.orchestrator.apiserver.options.ServingOptions;
-import kontiki.orchestrator.apiserver.options.StoreOptions;
-import kontiki.orchestrator.apiserver.registry.AddressRange;
-import kontiki.orchestrator.apiserver.registry.ServiceAllocations.PortRange;
+import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
+import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import kontiki.orchestrator.apiserver.storage.EtcdStorage;
 import kontiki.orchestrator.apiserver.storage.ForeignStoreException;
 import kontiki.pki.transport.GrpcChannels;
@@ -59,10 +59,10 @@ public final class ApiServerCommand implements Callable<Integer> {
 
   private static final int CONNECT_RETRY_MILLIS = 50;
 
-  @Mixin private StoreOptions store = new StoreOptions();
+  @Mixin private EtcdOptions store = new EtcdOptions();
   @Mixin private EncryptionOptions encryption = new EncryptionOptions();
   @Mixin private ServingOptions serving = new ServingOptions();
-  @Mixin private AccountOptions accounts = new AccountOptions();
+  @Mixin private ServiceAccountOptions accounts = new ServiceAccountOptions();
   @Mixin private KubeletOptions kubelets = new KubeletOptions();
   @Mixin private AuthenticationOptions authentication = new AuthenticationOptions();
   @Mixin private AuthorizationOptions authorization = new AuthorizationOptions();
@@ -76,7 +76,7 @@ public final class ApiServerCommand implements Callable<Integer> {
       description =
           "CIDR for service cluster IPs. For dual-stack, give one IPv4 and one IPv6 CIDR,"
               + " comma-separated. Default: ${DEFAULT-VALUE}.")
-  private String serviceRange = "";
+  private String serviceCidrs = "";
 
   @Option(
       names = "--service-node-port-range",
@@ -92,14 +92,14 @@ public final class ApiServerCommand implements Callable<Integer> {
       description =
           "Added to --max-mutating-requests-inflight to give the total concurrency limit, which the"
               + " priority levels share. Default: ${DEFAULT-VALUE}.")
-  private int readsMax;
+  private int maxRequestsInflight;
 
   @Option(
       names = "--max-mutating-requests-inflight",
       paramLabel = "N",
       defaultValue = "200",
       description = "See --max-requests-inflight. Default: ${DEFAULT-VALUE}.")
-  private int writesMax;
+  private int maxMutatingRequestsInflight;
 
   @Option(
       names = "--request-timeout",
@@ -151,7 +151,10 @@ public final class ApiServerCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ApiServer server = start(configuration(), CONNECT_TIMEOUT);
     CompletableFuture<Optional<ForeignStoreException>> stopped = new CompletableFuture<>();
-    var unused = server.refusal().thenAccept(refusal -> stopped.complete(Optional.of(refusal)));
+    var unused =
+        server
+            .foreignStoreDetected()
+            .thenAccept(foreignStore -> stopped.complete(Optional.of(foreignStore)));
     Runtime.getRuntime()
         .addShutdownHook(
             Thread.ofPlatform()
@@ -160,40 +163,40 @@ public final class ApiServerCommand implements Callable<Integer> {
                   server.close();
                   stopped.complete(Optional.empty());
                 }));
-    Optional<ForeignStoreException> refusal = stopped.join();
-    if (refusal.isPresent()) {
-      throw refusal.get();
+    Optional<ForeignStoreException> foreignStore = stopped.join();
+    if (foreignStore.isPresent()) {
+      throw foreignStore.get();
     }
     return 0;
   }
 
   /** Converts the flags to a configuration. An invalid flag is reported in a one-line error. */
   ApiServerConfiguration configuration() {
-    if (readsMax < 1 || writesMax < 1) {
+    if (maxRequestsInflight < 1 || maxMutatingRequestsInflight < 1) {
       throw new IllegalArgumentException(
           "--max-requests-inflight and --max-mutating-requests-inflight: must be at least 1");
     }
     AuthenticationSettings settings = authentication.settings();
-    List<AddressRange> services =
-        Flags.checked("--service-cluster-ip-range", serviceRange, AddressRange::parseAll);
+    List<ServiceCidr> services =
+        FlagValues.parseOrFail("--service-cluster-ip-range", serviceCidrs, ServiceCidr::parseAll);
     return new ApiServerConfiguration(
         store.store(),
         encryption.settings(),
-        serving.listen(),
-        serving.advertised(services.getFirst()),
+        serving.listenAddresses(),
+        serving.advertiseAddress(services.getFirst()),
         serving.certificate(),
         serving.privateKey(),
-        serving.clientAuthorities(),
-        serving.nodeAuthorities(),
+        serving.clientCaFiles(),
+        serving.nodeCaFiles(),
         accounts.accounts(),
         services,
-        Flags.checked("--service-node-port-range", nodePortRange, PortRange::parse),
+        FlagValues.parseOrFail("--service-node-port-range", nodePortRange, PortRange::parse),
         kubelets.kubelets(),
         frontProxy.configuration(settings.proxy()),
-        authorization.deciders(),
+        authorization.authorizers(),
         new AccessConfiguration(
-            readsMax + writesMax,
-            Flags.duration("--request-timeout", requestTimeout),
+            maxRequestsInflight + maxMutatingRequestsInflight,
+            FlagValues.duration("--request-timeout", requestTimeout),
             settings,
             audit.audit()));
   }

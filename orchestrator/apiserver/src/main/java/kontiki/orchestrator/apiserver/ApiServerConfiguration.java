@@ -5,11 +5,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import kontiki.orchestrator.apiserver.authorization.ReviewAuthorizer;
+import kontiki.orchestrator.apiserver.authorization.WebhookAuthorizer;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
-import kontiki.orchestrator.apiserver.registry.AddressRange;
-import kontiki.orchestrator.apiserver.registry.ServiceAllocations.PortRange;
-import kontiki.orchestrator.apiserver.reload.Reloadable;
+import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
+import kontiki.orchestrator.apiserver.registry.ServiceCidr;
+import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,75 +19,80 @@ import org.jspecify.annotations.Nullable;
  * @param listen the listen addresses; port 0 picks a free port
  * @param advertised the address that pods use to reach the server; null for the first listen
  *     address
- * @param clientAuthorities CA files trusted for any client
- * @param nodeAuthorities CA files trusted for nodes only; may be empty
+ * @param clientCaFiles CA files trusted for any client
+ * @param nodeCaFiles CA files trusted for nodes only; may be empty
  * @param services the service CIDRs, at most one per IP family
  * @param accounts the service account token settings
  * @param authorization the authorizers, in evaluation order
  */
 public record ApiServerConfiguration(
     Store store,
-    Reloadable<EncryptionSettings> encryption,
+    ReloadableConfig<EncryptionSettings> encryption,
     List<InetSocketAddress> listen,
     @Nullable String advertised,
     Path certificate,
     Path privateKey,
-    List<Path> clientAuthorities,
-    List<Path> nodeAuthorities,
-    Accounts accounts,
-    List<AddressRange> services,
+    List<Path> clientCaFiles,
+    List<Path> nodeCaFiles,
+    ServiceAccounts accounts,
+    List<ServiceCidr> services,
     PortRange nodePorts,
     @Nullable Kubelets kubelets,
     @Nullable FrontProxy frontProxy,
-    Reloadable<List<Decider>> authorization,
+    ReloadableConfig<List<AuthorizerConfig>> authorization,
     AccessConfiguration access) {
   /**
    * Datastore connection settings.
    *
-   * @param history the minimum time to retain old revisions; zero disables compaction by this
-   *     server
+   * @param historyRetention the minimum time to retain old revisions; zero disables compaction by
+   *     this server
    */
   public record Store(
-      List<URI> endpoints, Path authority, Path certificate, Path privateKey, Duration history) {
+      List<URI> endpoints,
+      Path caFile,
+      Path certificate,
+      Path privateKey,
+      Duration historyRetention) {
     /** Uses Kubernetes' default compaction interval. */
-    public Store(List<URI> endpoints, Path authority, Path certificate, Path privateKey) {
-      this(endpoints, authority, certificate, privateKey, Duration.ofMinutes(5));
+    public Store(List<URI> endpoints, Path caFile, Path certificate, Path privateKey) {
+      this(endpoints, caFile, certificate, privateKey, Duration.ofMinutes(5));
     }
   }
 
   /**
    * Service account token settings.
    *
-   * @param keysUri the URI of the public key set; null to use this server's own JWKS endpoint
+   * @param jwksUri the URI of the public key set; null to use this server's own JWKS endpoint
    * @param verifyingKeys files with public or private keys
    * @param signingKey null if this server does not issue tokens
    */
-  public record Accounts(
+  public record ServiceAccounts(
       String issuer,
-      @Nullable String keysUri,
+      @Nullable String jwksUri,
       List<Path> verifyingKeys,
       @Nullable Path signingKey) {}
 
   /** TLS settings for connections to kubelets. */
-  public record Kubelets(Path authority, Path certificate, Path privateKey) {}
+  public record Kubelets(Path caFile, Path certificate, Path privateKey) {}
 
   /**
    * TLS settings for connections to aggregated API servers.
    *
-   * @param authority the CA that those servers use to verify this certificate
+   * @param caFile the CA that those servers use to verify this certificate
    */
-  public record FrontProxy(Path authority, Path certificate, Path privateKey) {}
+  public record FrontProxy(Path caFile, Path certificate, Path privateKey) {}
 
   /** The configuration of one authorizer in the chain. */
-  public sealed interface Decider {}
+  public sealed interface AuthorizerConfig {}
 
   /** The built-in authorizers. */
-  public enum AuthorizationMode implements Decider {
+  public enum AuthorizationMode implements AuthorizerConfig {
     NODE,
     RBAC,
     ALWAYS_ALLOW
   }
 
   /** An authorization webhook. */
-  public record AuthorizationWebhook(ReviewAuthorizer.Settings settings) implements Decider {}
+  public record AuthorizationWebhook(WebhookAuthorizer.Settings settings)
+      implements AuthorizerConfig {}
 }

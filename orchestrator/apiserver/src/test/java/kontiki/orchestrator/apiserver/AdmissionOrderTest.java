@@ -6,26 +6,26 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
-import kontiki.orchestrator.apiserver.admission.Admission;
+import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionPlugin;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
-import kontiki.orchestrator.apiserver.outbound.Callouts;
-import kontiki.orchestrator.apiserver.outbound.ServiceAddresses;
+import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
+import kontiki.orchestrator.apiserver.outbound.WebhookClient;
+import kontiki.orchestrator.apiserver.registry.BuiltinStrategies;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
-import kontiki.orchestrator.apiserver.registry.Strategies;
-import kontiki.orchestrator.apiserver.registry.Strategy;
+import kontiki.orchestrator.apiserver.registry.ResourceStrategy;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import org.junit.jupiter.api.Test;
 
 class AdmissionOrderTest {
   /** Checks that Kubernetes performs in the registry, after admission. */
-  private static final List<String> OWN = List.of("CreationRights", "RBACEscalation");
+  private static final List<String> KONTIKI_ONLY = List.of("CreationRights", "RBACEscalation");
 
   /**
    * The default plugins of 1.36, plus NodeRestriction as in kubeadm. Omits those for kinds that are
    * not served: PodGroupProtection and ClusterTrustBundleAttest.
    */
-  private static final List<String> WANTED =
+  private static final List<String> EXPECTED =
       List.of(
           "NamespaceLifecycle",
           "LimitRanger",
@@ -52,13 +52,15 @@ class AdmissionOrderTest {
           "ResourceQuota");
 
   @Test
-  void thePluginsOfKubernetesRunInItsOrder() {
-    AccessRules rules =
-        new AccessRules(
-            ResourceRegistry.stored(ResourceCatalog.builtin(), Strategies.all(Strategy.PLAIN)),
+  void pluginsRunInKubernetesOrder() {
+    AccessControlFactory rules =
+        new AccessControlFactory(
+            ResourceRegistry.stored(
+                ResourceCatalog.builtin(), BuiltinStrategies.all(ResourceStrategy.DEFAULT)),
             new MemoryStorage());
-    try (Callouts callouts = new Callouts(new ServiceAddresses(rules.named("services")))) {
-      Admission admission =
+    try (WebhookClient callouts =
+        new WebhookClient(new ServiceResolver(rules.resourceNamed("services")))) {
+      AdmissionChain admission =
           rules.admission(
               Authorizer.alwaysAllow(),
               rules.rbac(),
@@ -71,9 +73,9 @@ class AdmissionOrderTest {
               admission.plugins().stream()
                   .map(AdmissionPlugin::name)
                   .flatMap(name -> Stream.of(name.split(",")))
-                  .filter(name -> !OWN.contains(name))
+                  .filter(name -> !KONTIKI_ONLY.contains(name))
                   .toList())
-          .isEqualTo(WANTED);
+          .isEqualTo(EXPECTED);
     }
   }
 }

@@ -25,14 +25,14 @@ class AdmissionPolicyTest {
   private static final String DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
   private static final String MAPS = "/api/v1/namespaces/default/configmaps";
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static TestApiServer server;
   private static TestClient client;
 
   @BeforeAll
   static void start() throws IOException {
-    server = TestApiServer.start(folder, RealEtcd.makePki(folder), new MemoryStorage());
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
     client = new TestClient(server);
   }
 
@@ -43,7 +43,7 @@ class AdmissionPolicyTest {
   }
 
   @AfterEach
-  void tidy() throws Exception {
+  void cleanUp() throws Exception {
     for (String plural :
         new String[] {
           "validatingadmissionpolicybindings",
@@ -84,7 +84,7 @@ class AdmissionPolicyTest {
   }
 
   /** Waits until the server's cache has the latest write, as clients must. */
-  private static void awaitRefusal(String path, String object) throws Exception {
+  private static void awaitDenial(String path, String object) throws Exception {
     for (int i = 0; i < 1_000; i++) {
       if (client.post(path + "?dryRun=All", object).code() != 201) {
         return;
@@ -115,13 +115,13 @@ class AdmissionPolicyTest {
             + ",'validations':[{'expression':'object == null || object.spec.replicas > 1',"
             + "'message':'wants replicas > 1','reason':'Invalid'}]");
     bind("Validating", "replicated", ",'validationActions':['Deny']");
-    awaitRefusal(DEPLOYMENTS, deployment("marker", 1));
+    awaitDenial(DEPLOYMENTS, deployment("marker", 1));
     client.post(DEPLOYMENTS, deployment("two", 2)).ok();
-    assertThat(client.post(DEPLOYMENTS, deployment("one", 1)).refused(422))
+    assertThat(client.post(DEPLOYMENTS, deployment("one", 1)).rejected(422))
         .isEqualTo(
             "deployments.apps \"one\" is forbidden: ValidatingAdmissionPolicy 'replicated' with"
                 + " binding 'replicated-binding' denied request: wants replicas > 1");
-    client.patch(DEPLOYMENTS + "/two", "merge-patch", "{'spec':{'replicas':1}}").refused(422);
+    client.patch(DEPLOYMENTS + "/two", "merge-patch", "{'spec':{'replicas':1}}").rejected(422);
     client.delete(DEPLOYMENTS + "/two").ok();
   }
 
@@ -137,14 +137,14 @@ class AdmissionPolicyTest {
             + "'validations':[{'expression':'variables.replicas > 1'},"
             + "{'expression':'variables.oddReplicas'}]");
     bind("Validating", "variables", ",'validationActions':['Deny']");
-    awaitRefusal(DEPLOYMENTS, deployment("marker", 1));
-    assertThat(client.post(DEPLOYMENTS, deployment("even", 2)).refused(422))
+    awaitDenial(DEPLOYMENTS, deployment("marker", 1));
+    assertThat(client.post(DEPLOYMENTS, deployment("even", 2)).rejected(422))
         .endsWith("denied request: failed expression: variables.oddReplicas");
     client.post(DEPLOYMENTS, deployment("odd", 3)).ok();
   }
 
   @Test
-  void bindingsBringParametersAndChooseWhatFollows() throws Exception {
+  void bindingsSupplyParamsAndActions() throws Exception {
     client.post(MAPS, map("limits", "'most':'2'")).ok();
     policy(
         "Validating",
@@ -159,23 +159,23 @@ class AdmissionPolicyTest {
         ",'paramRef':{'name':'limits','namespace':'default','parameterNotFoundAction':'Deny'}";
     bind("Validating", "limited", reference + ",'validationActions':['Deny']");
     String large = map("large", "'a':'','b':'','c':''");
-    awaitRefusal(MAPS, large);
-    assertThat(client.post(MAPS, large).refused(422)).endsWith("denied request: at most 2");
+    awaitDenial(MAPS, large);
+    assertThat(client.post(MAPS, large).rejected(422)).endsWith("denied request: at most 2");
     client.post(MAPS, map("small", "'a':''")).ok();
     client.patch(MAPS + "/small", "merge-patch", "{'data':{'b':'','c':''}}").ok();
     String binding = GROUP + "validatingadmissionpolicybindings/limited-binding";
     client.patch(binding, "merge-patch", "{'spec':{'validationActions':['Warn','Audit']}}").ok();
     awaitWarning(large);
     client.delete(MAPS + "/limits").ok();
-    assertThat(client.post(MAPS, large).refused(422))
+    assertThat(client.post(MAPS, large).rejected(422))
         .contains("failed to configure binding: no params found");
   }
 
   private static void awaitWarning(String object) throws Exception {
     for (int i = 0; i < 1_000; i++) {
-      var answer = client.post(MAPS + "?dryRun=All", object);
-      if (answer.code() == 201) {
-        assertThat(answer.warnings())
+      var response = client.post(MAPS + "?dryRun=All", object);
+      if (response.code() == 201) {
+        assertThat(response.warnings())
             .contains("Validation failed for ValidatingAdmissionPolicy 'limited'", "at most 2");
         return;
       }
@@ -184,7 +184,7 @@ class AdmissionPolicyTest {
   }
 
   @Test
-  void malformedPoliciesAreRefused() throws Exception {
+  void rejectsMalformedPolicies() throws Exception {
     String refused =
         client
             .post(
@@ -193,7 +193,7 @@ class AdmissionPolicyTest {
                     + "'metadata':{'name':'bad'},'spec':{"
                     + constraints("", "pods")
                     + ",'validations':[{'expression':'object.spec ==='},{'expression':'1'}]}}")
-            .refused(422);
+            .rejected(422);
     assertThat(refused)
         .contains("spec.validations[0].expression: Invalid value", "Syntax error")
         .contains("must evaluate to bool but got int");
@@ -243,7 +243,7 @@ class AdmissionPolicyTest {
   }
 
   @Test
-  void statusTellsWhatDoesNotFitTheSchemas() throws Exception {
+  void statusReportsTypeCheckWarnings() throws Exception {
     String spec =
         constraints("apps", "deployments")
             + ",'variables':[{'name':'wanted','expression':'object.spec.replicas'}],'validations':[{'expression':'object.spec.replicaCount"
@@ -251,7 +251,7 @@ class AdmissionPolicyTest {
             + " \\'1\\'','messageExpression':'object.spec.paused'},{'expression':'object.spec.template.spec.containers.all(c,"
             + " c.image != \\'\\')'}]";
     policy("Validating", "typed", spec.replace(",'messageExpression':'object.spec.paused'", ""));
-    JsonObject status = checked("typed", 1);
+    JsonObject status = awaitTypeChecked("typed", 1);
     List<JsonObject> warnings = status.objectAt("typeChecking").objects("expressionWarnings");
     assertThat(warnings)
         .extracting(each -> each.string("fieldRef"))
@@ -266,11 +266,11 @@ class AdmissionPolicyTest {
         "[{'op':'replace','path':'/spec/validations','value':[{'expression':'variables.wanted >"
             + " 1'}]}]";
     client.patch(VALIDATING + "/typed", "json-patch", fixed).ok();
-    assertThat(checked("typed", 2).objectAt("typeChecking").isEmpty()).isTrue();
+    assertThat(awaitTypeChecked("typed", 2).objectAt("typeChecking").isEmpty()).isTrue();
   }
 
   /** Returns a policy's status once it reflects the given generation. */
-  private static JsonObject checked(String name, long generation) throws Exception {
+  private static JsonObject awaitTypeChecked(String name, long generation) throws Exception {
     JsonObject event =
         client.await(
             VALIDATING + "?fieldSelector=metadata.name%3D" + name,

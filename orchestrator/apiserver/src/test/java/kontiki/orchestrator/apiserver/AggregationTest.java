@@ -39,23 +39,23 @@ class AggregationTest {
   private static final String GROUP = "/apis/wardle.example.com/v1alpha1";
   private static final String FLUNDERS = GROUP + "/namespaces/default/flunders";
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static TestApiServer server;
   private static TestClient client;
-  private static TlsServer other;
-  private static final Queue<String> ASKED = new ConcurrentLinkedQueue<>();
+  private static TlsServer backend;
+  private static final Queue<String> RECEIVED = new ConcurrentLinkedQueue<>();
   private static final CountDownLatch WATCHED = new CountDownLatch(1);
 
   @BeforeAll
   static void start() throws Exception {
     ClusterPlan plan =
         ClusterPlan.of(List.of(), List.of(), List.of("127.0.0.1", "sample.default.svc"));
-    PkiDirectory pki = PkiDirectory.create(folder.resolve("pki"), plan, InstantSource.system());
-    server = TestApiServer.start(folder, pki, new MemoryStorage());
+    PkiDirectory pki = PkiDirectory.create(directory.resolve("pki"), plan, InstantSource.system());
+    server = TestApiServer.start(directory, pki, new MemoryStorage());
     client = new TestClient(server);
     Path authority = pki.authority(CertificateSet.API_SERVER);
-    other = OtherServer.with(pki).http(AggregationTest::serve).start();
+    backend = TestBackendServer.with(pki).http(AggregationTest::serve).start();
     client
         .post(
             "/api/v1/namespaces/default/services",
@@ -72,13 +72,13 @@ class AggregationTest {
                 + "'namespace':'default','port':%d}}}")
         .formatted(
             Base64.getEncoder().encodeToString(Files.readAllBytes(authority)),
-            other.addresses().getFirst().getPort());
+            backend.addresses().getFirst().getPort());
   }
 
   @AfterAll
   static void stop() {
     client.close();
-    other.close();
+    backend.close();
     server.close();
   }
 
@@ -89,7 +89,7 @@ class AggregationTest {
             + exchange.headers().all("x-remote-group")
             + " "
             + exchange.peerCertificates().getFirst().getSubjectX500Principal().getName();
-    ASKED.add(exchange.method() + " " + exchange.path() + " " + user);
+    RECEIVED.add(exchange.method() + " " + exchange.path() + " " + user);
     switch (exchange.path()) {
       case GROUP ->
           json(
@@ -140,13 +140,13 @@ class AggregationTest {
   @DisplayName(
       "Aggregator Should be able to support the 1.17 Sample API Server using the current"
           + " Aggregator")
-  void servesWhatAnotherServerHas() throws Exception {
+  void proxiesAggregatedResources() throws Exception {
     assertThat(client.get("/apis").ok().toString()).contains("wardle.example.com/v1alpha1");
     assertThat(client.get(GROUP).ok().objects("resources")).hasSize(2);
     assertThat(client.get(FLUNDERS).ok().string("kind")).isEqualTo("FlunderList");
     JsonObject made = client.post(FLUNDERS, "{'kind':'Flunder','metadata':{'name':'a'}}").ok();
     assertThat(made.stringAt("metadata", "name")).isEqualTo("a");
-    assertThat(ASKED)
+    assertThat(RECEIVED)
         .contains(
             "POST "
                 + FLUNDERS
@@ -154,7 +154,7 @@ class AggregationTest {
   }
 
   @Test
-  void aWatchGoesThroughAsItComes() throws Exception {
+  void streamsWatchEvents() throws Exception {
     client.await(
         FLUNDERS,
         event -> {
@@ -164,7 +164,7 @@ class AggregationTest {
   }
 
   @Test
-  void anotherProtocolGoesThroughBothWays() throws Exception {
+  void proxiesUpgradedConnections() throws Exception {
     Headers headers =
         Headers.of("connection", "Upgrade", "upgrade", "echo", "x-remote-user", "somebody-else");
     PkiDirectory pki = server.pki();
@@ -188,11 +188,11 @@ class AggregationTest {
         assertThat(connection.in().readNBytes(5)).asString().isEqualTo(text);
       }
     }
-    assertThat(ASKED).noneMatch(asked -> asked.contains("somebody-else"));
+    assertThat(RECEIVED).noneMatch(asked -> asked.contains("somebody-else"));
   }
 
   @Test
-  void whatIsServedHereIsLocal() throws Exception {
+  void registersLocalApiServices() throws Exception {
     JsonObject apps =
         client.await(
             SERVICES + "?fieldSelector=metadata.name%3Dv1.apps",
@@ -204,7 +204,7 @@ class AggregationTest {
   }
 
   @Test
-  void anAbsentServerIsNotAvailable() throws Exception {
+  void missingBackendIsUnavailable() throws Exception {
     client
         .post(
             SERVICES,
@@ -213,13 +213,13 @@ class AggregationTest {
                 + "'service':{'name':'gone','namespace':'default'}}}")
         .ok();
     client.await(SERVICES, event -> event.toString().contains("ServiceNotFound"));
-    assertThat(client.get("/apis/gone.example.com/v1/things").refused(503))
+    assertThat(client.get("/apis/gone.example.com/v1/things").rejected(503))
         .isEqualTo("service unavailable: service/gone in \"default\" is not present");
     client.delete(SERVICES + "/v1.gone.example.com").ok();
   }
 
   @Test
-  void extensionServersAreToldWhomToTrust() throws Exception {
+  void publishesExtensionAuthenticationConfig() throws Exception {
     JsonObject trust =
         client
             .get("/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication")

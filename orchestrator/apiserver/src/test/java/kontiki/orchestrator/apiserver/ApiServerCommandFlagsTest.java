@@ -9,19 +9,19 @@ import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
-import kontiki.orchestrator.apiserver.authentication.ClaimSource.Claim;
+import kontiki.orchestrator.apiserver.authentication.ClaimMapping.Claim;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class ApiServerCommandFlagsTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
   private String file = "";
 
   @BeforeEach
-  void makeAFile() throws Exception {
-    file = Files.writeString(folder.resolve("file"), "content").toString();
+  void createFile() throws Exception {
+    file = Files.writeString(directory.resolve("file"), "content").toString();
   }
 
   private ApiServerConfiguration parse(String... more) {
@@ -44,12 +44,12 @@ class ApiServerCommandFlagsTest {
   }
 
   @Test
-  void withoutFlagsAllIsAsInTheField() {
+  void defaultsMatchKubernetes() {
     assertThat(parse().access()).isEqualTo(AccessConfiguration.DEFAULT);
   }
 
   @Test
-  void flagsOfAuthentication() {
+  void parsesAuthenticationFlags() {
     AuthenticationSettings settings =
         parse(
                 "--anonymous-auth=false",
@@ -65,15 +65,15 @@ class ApiServerCommandFlagsTest {
             .authentication();
     assertThat(settings.anonymous().enabled()).isFalse();
     assertThat(settings.bootstrapTokens()).isTrue();
-    assertThat(settings.proxy().trust().names())
+    assertThat(settings.proxy().trust().allowedNames())
         .containsExactly("front-proxy-client", "aggregator");
-    assertThat(settings.issuers().first().getFirst().issuer().rules().mappings().username())
+    assertThat(settings.issuers().initial().getFirst().issuer().rules().mappings().username())
         .isEqualTo(new Claim("sub", "https://id.example.com#"));
-    assertThat(settings.issuers().first().getFirst().issuer().rules().required()).hasSize(2);
+    assertThat(settings.issuers().initial().getFirst().issuer().rules().required()).hasSize(2);
   }
 
   @Test
-  void flagsOfTheAuditLog() {
+  void parsesAuditFlags() {
     AuditConfiguration.File audit =
         parse(
                 "--audit-policy-file=" + file,
@@ -91,7 +91,7 @@ class ApiServerCommandFlagsTest {
   }
 
   @Test
-  void podsReachItByTheFamilyOfTheServiceKubernetes() {
+  void advertisedAddressMatchesServiceIpFamily() {
     String both = "--service-cluster-ip-range=fd00:10:96::/112,10.96.0.0/16";
     assertThat(parse(both, "--advertise-address=fd00::5").advertised()).isEqualTo("fd00::5");
     assertThat(parse("--advertise-address=10.0.0.5").advertised()).isEqualTo("10.0.0.5");
@@ -103,7 +103,7 @@ class ApiServerCommandFlagsTest {
   }
 
   @Test
-  void saysWhichFlagIsWrong() {
+  void errorNamesInvalidFlag() {
     assertThatThrownBy(() -> parse("--audit-log-path=x")).hasMessageContaining("--audit-policy");
     assertThatThrownBy(() -> parse("--audit-log-format=legacy")).hasMessageContaining("legacy");
     assertThatThrownBy(() -> parse("--oidc-issuer-url=http://a", "--oidc-client-id=b"))

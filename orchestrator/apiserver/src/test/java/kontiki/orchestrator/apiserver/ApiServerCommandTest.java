@@ -11,15 +11,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ApiServerCommandTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void withoutItsStoreTheServerIsLiveButNotReady() throws Exception {
+  void liveButNotReadyWithoutDatastore() throws Exception {
     try (Socket notListening = new Socket()) {
       notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       URI store = URI.create("https://127.0.0.1:" + notListening.getLocalPort());
       try (TestApiServer server =
-              TestApiServer.withStoreAt(folder, RealEtcd.makePki(folder), store);
+              TestApiServer.withStoreAt(directory, EtcdProcess.createPki(directory), store);
           TestClient client = new TestClient(server)) {
         assertThat(client.text("/livez")).isEqualTo("ok");
         assertThat(client.text("/readyz")).contains("[-]etcd failed");

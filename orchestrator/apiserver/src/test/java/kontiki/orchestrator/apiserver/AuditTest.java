@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.TestClient.Answer;
+import kontiki.orchestrator.apiserver.TestClient.Response;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration.Mode;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
@@ -31,16 +31,16 @@ class AuditTest {
       - {level: None}
       """;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private TestApiServer start(Path log, Mode mode) throws IOException {
-    Path policy = Files.writeString(folder.resolve("policy.yaml"), POLICY);
+    Path policy = Files.writeString(directory.resolve("policy.yaml"), POLICY);
     AuditConfiguration.File file =
         new AuditConfiguration.File(log, 1 << 20, 0, Duration.ZERO, mode);
     AuditConfiguration audit = new AuditConfiguration(policy, file, null);
     return TestApiServer.start(
-        folder,
-        RealEtcd.makePki(folder),
+        directory,
+        EtcdProcess.createPki(directory),
         new MemoryStorage(),
         new AccessConfiguration(600, AuthenticationSettings.DEFAULT, audit));
   }
@@ -57,8 +57,8 @@ class AuditTest {
   }
 
   @Test
-  void writesWhatThePolicyAsksForAndNoCredential() throws Exception {
-    Path log = folder.resolve("log/audit.log");
+  void followsPolicyAndRedactsCredentials() throws Exception {
+    Path log = directory.resolve("log/audit.log");
     String token;
     try (TestApiServer server = start(log, Mode.BLOCKING);
         TestClient client = new TestClient(server)) {
@@ -68,10 +68,10 @@ class AuditTest {
           .ok();
       client.post(core + "configmaps", "{'metadata':{'name':'c'},'data':{'k':'v'}}").ok();
       client.get(core + "configmaps").ok();
-      client.as("ann").get(core + "pods").refused(403);
-      client.get(core + "configmaps/none").refused(404);
+      client.as("ann").get(core + "pods").rejected(403);
+      client.get(core + "configmaps/none").rejected(404);
       client.post(core + "serviceaccounts", "{'metadata':{'name':'bot'}}").ok();
-      Answer made = client.post(core + "serviceaccounts/bot/token", "{'spec':{}}");
+      Response made = client.post(core + "serviceaccounts/bot/token", "{'spec':{}}");
       token = String.valueOf(made.ok().stringAt("status", "token"));
     }
     assertThat(Files.readString(log))
@@ -100,20 +100,20 @@ class AuditTest {
   }
 
   @Test
-  void aFullDiskStopsNobodyUnlessThatIsWanted() throws Exception {
+  void fullDiskRejectsRequestsOnlyInStrictMode() throws Exception {
     try (TestApiServer server = start(Path.of("/dev/full"), Mode.BLOCKING);
         TestClient client = new TestClient(server)) {
       client.get("/api/v1/namespaces/default").ok();
     }
     try (TestApiServer server = start(Path.of("/dev/full"), Mode.BLOCKING_STRICT);
         TestClient client = new TestClient(server)) {
-      assertThat(client.get("/api/v1/namespaces/default").refused(500)).contains("audit log");
+      assertThat(client.get("/api/v1/namespaces/default").rejected(500)).contains("audit log");
     }
   }
 
   @Test
-  void aBatchIsWrittenBeforeTheEnd() throws Exception {
-    Path log = folder.resolve("audit.log");
+  void flushesBatchOnShutdown() throws Exception {
+    Path log = directory.resolve("audit.log");
     try (TestApiServer server = start(log, Mode.BATCH);
         TestClient client = new TestClient(server)) {
       client.get("/api/v1/namespaces/default").ok();

@@ -24,11 +24,11 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.AnonymousAccess;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
-import kontiki.orchestrator.apiserver.authentication.ClaimSource.Claim;
-import kontiki.orchestrator.apiserver.authentication.FixedTokens;
+import kontiki.orchestrator.apiserver.authentication.ClaimMapping.Claim;
 import kontiki.orchestrator.apiserver.authentication.OidcIssuer;
-import kontiki.orchestrator.apiserver.authentication.ProxyAuthenticator;
-import kontiki.orchestrator.apiserver.reload.Reloadable;
+import kontiki.orchestrator.apiserver.authentication.RequestHeaderAuthenticator;
+import kontiki.orchestrator.apiserver.authentication.TokenFileAuthenticator;
+import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
@@ -43,15 +43,15 @@ import org.junit.jupiter.api.io.TempDir;
 class AuthenticationTest {
   private static final String WHO_AM_I = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
 
-  @TempDir static Path folder;
-  private static TestIssuer issuer;
+  @TempDir static Path directory;
+  private static TestOidcIssuer issuer;
   private static TestApiServer server;
   private static TestClient admin;
 
   @BeforeAll
   static void start() throws Exception {
-    PkiDirectory pki = RealEtcd.makePki(folder);
-    issuer = new TestIssuer(pki);
+    PkiDirectory pki = EtcdProcess.createPki(directory);
+    issuer = new TestOidcIssuer(pki);
     OidcIssuer oidc =
         OidcIssuer.of(
             URI.create(issuer.url()),
@@ -60,26 +60,26 @@ class AuthenticationTest {
             new Claim("teams", "oidc:"),
             Map.of("zone", "eu"),
             Set.of("RS256"));
-    ProxyAuthenticator.Trust trust =
-        new ProxyAuthenticator.Trust(
+    RequestHeaderAuthenticator.Config trust =
+        new RequestHeaderAuthenticator.Config(
             List.of(),
             List.of("X-Remote-User"),
             List.of("X-Remote-Group"),
             List.of("X-Remote-Extra-"));
     AuthenticationSettings settings =
         new AuthenticationSettings(
-            AnonymousAccess.NOWHERE,
-            new FixedTokens("s3cret,ann,42,\"dev,ops\"\n"),
+            AnonymousAccess.DISABLED,
+            new TokenFileAuthenticator("s3cret,ann,42,\"dev,ops\"\n"),
             true,
             new AuthenticationSettings.Proxy(pki.authority(CertificateSet.NODE), trust),
-            Reloadable.fixed(
+            ReloadableConfig.fixed(
                 List.of(
                     new AuthenticationSettings.Issuer(
                         oidc, Files.readString(pki.authority(CertificateSet.API_SERVER))))),
             null);
     server =
         TestApiServer.start(
-            folder, pki, new MemoryStorage(), new AccessConfiguration(600, settings, null));
+            directory, pki, new MemoryStorage(), new AccessConfiguration(600, settings, null));
     admin = new TestClient(server);
   }
 
@@ -115,16 +115,16 @@ class AuthenticationTest {
       request.headers(headers);
     }
     try (HttpsClient client = HttpsClient.create(identity)) {
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           client.send(request.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
-      JsonObject user = Json.parseObject(answer.body()).objectAt("status", "userInfo");
+      JsonObject user = Json.parseObject(response.body()).objectAt("status", "userInfo");
       return user == null
-          ? Integer.toString(answer.statusCode())
+          ? Integer.toString(response.statusCode())
           : user.string("username") + " " + user.strings("groups");
     }
   }
 
-  private static String whoIsInTheEnd(String token) throws Exception {
+  private static String awaitUser(String token) throws Exception {
     long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
     String who = whoIs(token);
     while (who.equals("401") && System.nanoTime() < deadline) {
@@ -134,11 +134,11 @@ class AuthenticationTest {
   }
 
   @Test
-  void believesAnIssuerAndNoticesItsNewKeys() throws Exception {
+  void trustsOidcIssuerAndFollowsKeyRotation() throws Exception {
     String alice = "oidc:alice@example.com [oidc:dev, oidc:ops, system:authenticated]";
-    assertThat(whoIsInTheEnd(issuer.sign(claims().build()))).isEqualTo(alice);
-    RSAKey stranger = TestIssuer.makeKey("first");
-    assertThat(whoIs(TestIssuer.sign(stranger, claims().build()))).isEqualTo("401");
+    assertThat(awaitUser(issuer.sign(claims().build()))).isEqualTo(alice);
+    RSAKey untrusted = TestOidcIssuer.generateKey("first");
+    assertThat(whoIs(TestOidcIssuer.sign(untrusted, claims().build()))).isEqualTo("401");
     assertThat(whoIs(issuer.sign(claims().audience("other").build()))).isEqualTo("401");
     assertThat(whoIs(issuer.sign(claims().claim("zone", "us").build()))).isEqualTo("401");
     assertThat(whoIs(issuer.sign(claims().claim("email_verified", false).build())))
@@ -148,7 +148,7 @@ class AuthenticationTest {
 
     issuer.rotate();
     String token = issuer.sign(claims().build());
-    assertThat(whoIsInTheEnd(token)).isEqualTo(alice);
+    assertThat(awaitUser(token)).isEqualTo(alice);
     JsonObject review =
         admin
             .post(
@@ -158,13 +158,13 @@ class AuthenticationTest {
   }
 
   @Test
-  void knowsTheTokensOfAFile() throws Exception {
+  void acceptsStaticTokens() throws Exception {
     assertThat(whoIs("s3cret")).isEqualTo("ann [dev, ops, system:authenticated]");
     assertThat(whoIs("s3cre")).isEqualTo("401");
-    assertThatThrownBy(() -> new FixedTokens("good,ann,42\ns3cret,bob"))
+    assertThatThrownBy(() -> new TokenFileAuthenticator("good,ann,42\ns3cret,bob"))
         .hasMessageContaining("line 2: expected token,user,uid (the uid may be empty)")
         .hasMessageNotContaining("s3cret");
-    assertThatThrownBy(() -> new FixedTokens("s3cret,ann,1\ns3cret,bob,2"))
+    assertThatThrownBy(() -> new TokenFileAuthenticator("s3cret,ann,1\ns3cret,bob,2"))
         .hasMessage("line 2: the token is empty or a duplicate");
   }
 
@@ -181,13 +181,13 @@ class AuthenticationTest {
   }
 
   @Test
-  void knowsBootstrapTokensThatAreMeantForItAndHaveNotEnded() throws Exception {
+  void acceptsOnlyUnexpiredAuthenticationBootstrapTokens() throws Exception {
     String use = "'usage-bootstrap-authentication':'true'";
     bootstrapToken(
         "aaaaaa", use + ",'auth-extra-groups':'system:bootstrappers:workers,system:masters'");
     bootstrapToken("bbbbbb", use + ",'expiration':'2020-01-01T00:00:00Z'");
     bootstrapToken("cccccc", "'usage-bootstrap-signing':'true'");
-    assertThat(whoIsInTheEnd("aaaaaa.0123456789abcdef"))
+    assertThat(awaitUser("aaaaaa.0123456789abcdef"))
         .isEqualTo(
             "system:bootstrap:aaaaaa [system:bootstrappers, system:bootstrappers:workers,"
                 + " system:authenticated]");
@@ -197,7 +197,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void believesAProxyAndNobodyElsesHeaders() throws Exception {
+  void trustsRequestHeadersOnlyFromProxy() throws Exception {
     PkiDirectory pki = server.pki();
     Path authority = pki.authority(CertificateSet.API_SERVER);
     TlsIdentity proxy =
@@ -219,27 +219,28 @@ class AuthenticationTest {
 
   /** Otherwise any client could claim to be any user. */
   @Test
-  void proxiesAmongOtherClientsMustBeNamed() {
+  void sharedProxyCaRequiresAllowedNames() {
     PkiDirectory pki = server.pki();
-    ProxyAuthenticator.Trust anybody =
-        new ProxyAuthenticator.Trust(
+    RequestHeaderAuthenticator.Config anybody =
+        new RequestHeaderAuthenticator.Config(
             List.of(), List.of("X-Remote-User"), List.of("X-Remote-Group"), List.of());
     AuthenticationSettings settings =
         new AuthenticationSettings(
-            AnonymousAccess.EVERYWHERE,
+            AnonymousAccess.ENABLED,
             null,
             false,
             new AuthenticationSettings.Proxy(pki.authority(CertificateSet.API_SERVER), anybody),
-            Reloadable.fixed(List.of()),
+            ReloadableConfig.fixed(List.of()),
             null);
     AccessConfiguration access = new AccessConfiguration(600, settings, null);
-    assertThatThrownBy(() -> TestApiServer.start(folder, pki, new MemoryStorage(), access).close())
+    assertThatThrownBy(
+            () -> TestApiServer.start(directory, pki, new MemoryStorage(), access).close())
         .isInstanceOf(PkiException.class)
         .hasMessageContaining("--requestheader-allowed-names");
   }
 
   @Test
-  void serversBehindThisOneLearnWhomToBelieve() throws Exception {
+  void publishesCasForExtensionServers() throws Exception {
     JsonObject data =
         admin
             .get("/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication")
@@ -251,7 +252,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void othersCanCheckServiceAccountTokens() throws Exception {
+  void publishesServiceAccountVerificationKeys() throws Exception {
     JsonObject document = admin.get("/.well-known/openid-configuration").ok();
     assertThat(document.string("jwks_uri", "")).endsWith("/openid/v1/jwks");
     String account = "/api/v1/namespaces/default/serviceaccounts";

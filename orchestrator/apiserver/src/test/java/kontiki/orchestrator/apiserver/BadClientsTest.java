@@ -31,7 +31,7 @@ class BadClientsTest {
   private static final int HEADER_MAX_BYTES = 1 << 20;
   private static final int BODY_MAX_BYTES = 3 << 20;
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static TestApiServer server;
   private static TestClient client;
@@ -40,7 +40,9 @@ class BadClientsTest {
   static void start() throws Exception {
     AccessConfiguration access =
         new AccessConfiguration(600, REQUEST_TIMEOUT, AuthenticationSettings.DEFAULT, null);
-    server = TestApiServer.start(folder, RealEtcd.makePki(folder), new MemoryStorage(), access);
+    server =
+        TestApiServer.start(
+            directory, EtcdProcess.createPki(directory), new MemoryStorage(), access);
     client = new TestClient(server);
   }
 
@@ -80,31 +82,31 @@ class BadClientsTest {
   }
 
   /** Reads until the server closes the connection. */
-  private static String rest(Socket socket) throws IOException {
+  private static String readUntilClosed(Socket socket) throws IOException {
     return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
-  private static JsonObject body(String answer) {
-    return Json.parseObject(answer.substring(answer.indexOf("\r\n\r\n") + 4));
+  private static JsonObject body(String response) {
+    return Json.parseObject(response.substring(response.indexOf("\r\n\r\n") + 4));
   }
 
   @Test
-  void headersHaveALimit() throws Exception {
+  void limitsHeaderSize() throws Exception {
     try (SSLSocket socket = connect()) {
       String much = "x".repeat(HEADER_MAX_BYTES + 1);
       send(socket, "GET /api HTTP/1.1\r\nHost: a\r\nX-Much: " + much + "\r\n\r\n");
-      assertThat(rest(socket)).startsWith("HTTP/1.1 431 ");
+      assertThat(readUntilClosed(socket)).startsWith("HTTP/1.1 431 ");
     }
     try (SSLSocket socket = connect()) {
       send(socket, "GET /" + "x".repeat(HEADER_MAX_BYTES) + " HTTP/1.1\r\nHost: a\r\n\r\n");
-      assertThat(rest(socket)).startsWith("HTTP/1.1 414 ");
+      assertThat(readUntilClosed(socket)).startsWith("HTTP/1.1 414 ");
     }
   }
 
   @Test
-  void bodiesHaveALimit() throws Exception {
+  void limitsBodySize() throws Exception {
     String much = "{'data':{'k':'" + "x".repeat(BODY_MAX_BYTES) + "'}}";
-    assertThat(client.post(MAPS, much).refused(413)).contains("limit is " + BODY_MAX_BYTES);
+    assertThat(client.post(MAPS, much).rejected(413)).contains("limit is " + BODY_MAX_BYTES);
     try (SSLSocket socket = connect()) {
       send(
           socket,
@@ -115,21 +117,21 @@ class BadClientsTest {
               + much.length()
               + "\r\n\r\n"
               + much);
-      String answer = rest(socket);
-      assertThat(answer).startsWith("HTTP/1.1 413 ");
-      assertThat(body(answer).string("reason")).isEqualTo("RequestEntityTooLarge");
+      String response = readUntilClosed(socket);
+      assertThat(response).startsWith("HTTP/1.1 413 ");
+      assertThat(body(response).string("reason")).isEqualTo("RequestEntityTooLarge");
     }
   }
 
   @Test
-  void treesHaveALimit() throws Exception {
+  void limitsJsonComplexity() throws Exception {
     String deep = "{'metadata':{'name':'deep'},'data':" + "{'k':".repeat(100_000);
-    assertThat(client.post(MAPS, deep).refused(400)).isNotEmpty();
+    assertThat(client.post(MAPS, deep).rejected(400)).isNotEmpty();
   }
 
   /** An occasional byte keeps a connection alive, but not a request. */
   @Test
-  void whoDribblesABodyIsCutOff() throws Exception {
+  void timesOutSlowRequestBody() throws Exception {
     try (SSLSocket socket = connect()) {
       send(
           socket,
@@ -137,9 +139,9 @@ class BadClientsTest {
               + MAPS
               + " HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n"
               + "Content-Length: 100\r\n\r\n{");
-      String answer = rest(socket);
-      assertThat(answer).startsWith("HTTP/1.1 504 ");
-      assertThat(body(answer).string("reason")).isEqualTo("Timeout");
+      String response = readUntilClosed(socket);
+      assertThat(response).startsWith("HTTP/1.1 504 ");
+      assertThat(body(response).string("reason")).isEqualTo("Timeout");
     }
   }
 
@@ -154,14 +156,14 @@ class BadClientsTest {
   }
 
   @Test
-  void aWatchEndsWithHalfItsConnection() throws Exception {
+  void watchEndsOnHalfClose() throws Exception {
     try (SSLSocket socket = connect()) {
       send(socket, "GET " + MAPS + "?watch=true HTTP/1.1\r\nHost: a\r\n\r\n");
       InputStream in = socket.getInputStream();
       assertThat(new String(in.readNBytes(12), StandardCharsets.UTF_8)).isEqualTo("HTTP/1.1 200");
       assertThat(watches()).endsWith(" 1");
       socket.shutdownOutput();
-      assertThat(rest(socket)).doesNotContain("ERROR");
+      assertThat(readUntilClosed(socket)).doesNotContain("ERROR");
     }
     long deadline = System.nanoTime() + Duration.ofMillis(DEADLINE_MILLIS).toNanos();
     while (!watches().endsWith(" 0") && System.nanoTime() < deadline) {
@@ -171,14 +173,14 @@ class BadClientsTest {
   }
 
   @Test
-  void whoSpeaksNoTlsIsToldSoOrCutOff() throws Exception {
+  void rejectsPlaintextClients() throws Exception {
     try (Socket socket = plain()) {
       send(socket, "GET /api HTTP/1.1\r\nHost: a\r\n\r\n");
-      assertThat(rest(socket)).contains("400").contains("HTTPS");
+      assertThat(readUntilClosed(socket)).contains("400").contains("HTTPS");
     }
     try (Socket socket = plain()) {
       send(socket, "\0\1\2\3 no protocol at all \377\376");
-      assertThat(rest(socket)).doesNotContain("HTTP");
+      assertThat(readUntilClosed(socket)).doesNotContain("HTTP");
     }
     client.get("/api").ok();
   }

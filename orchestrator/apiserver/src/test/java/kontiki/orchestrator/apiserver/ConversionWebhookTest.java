@@ -21,36 +21,35 @@ import org.junit.jupiter.api.io.TempDir;
  * Kubernetes conformance test use its name.
  */
 class ConversionWebhookTest {
-  private static final String DEFINITIONS =
-      "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+  private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
   private static final String GROUP = "/apis/hooks.example.com/";
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static TestApiServer server;
   private static TestClient client;
-  private static TestHooks hooks;
+  private static TestWebhookServer webhooks;
 
   @BeforeAll
   static void start() throws Exception {
-    PkiDirectory pki = RealEtcd.makePki(folder);
-    server = TestApiServer.start(folder, pki, new MemoryStorage());
+    PkiDirectory pki = EtcdProcess.createPki(directory);
+    server = TestApiServer.start(directory, pki, new MemoryStorage());
     client = new TestClient(server);
-    hooks =
-        new TestHooks(pki)
+    webhooks =
+        new TestWebhookServer(pki)
             .on("/convert", ConversionWebhookTest::convert)
-            .on("/deny", request -> TestHooks.denied("no such thing"))
+            .on("/deny", request -> TestWebhookServer.denied("no such thing"))
             .on(
                 "/mutate",
                 request ->
-                    TestHooks.patched(
+                    TestWebhookServer.patched(
                         "[{'op':'add','path':'/host','value':'mutated'},{'op':'add','path':'/unknown','value':1}]"));
   }
 
   @AfterAll
   static void stop() {
     client.close();
-    hooks.close();
+    webhooks.close();
     server.close();
   }
 
@@ -92,15 +91,16 @@ class ConversionWebhookTest {
 
   private static String webhook(String path) {
     return "{'strategy':'Webhook','webhook':{'conversionReviewVersions':['v1'],'clientConfig':%s}}"
-        .formatted(hooks.at(path));
+        .formatted(webhooks.clientConfig(path));
   }
 
   /** Creates a CRD and waits until it is served. */
-  private static void define(String plural, String conversion, String versions) throws Exception {
+  private static void createCrd(String plural, String conversion, String versions)
+      throws Exception {
     String kind = plural.substring(0, 1).toUpperCase(Locale.ROOT) + plural.substring(1);
     client
         .post(
-            DEFINITIONS,
+            CRDS,
             ("{'apiVersion':'apiextensions.k8s.io/v1','kind':'CustomResourceDefinition',"
                  + "'metadata':{'name':'%1$s.hooks.example.com'},'spec':{'group':'hooks.example.com',"
                  + "'scope':'Namespaced','names':{'plural':'%1$s','kind':'%2$s'},'conversion':%3$s,"
@@ -112,7 +112,7 @@ class ConversionWebhookTest {
 
   private static void awaitServed(String plural, long generation) throws Exception {
     client.await(
-        DEFINITIONS + "?fieldSelector=metadata.name%3D" + plural + ".hooks.example.com",
+        CRDS + "?fieldSelector=metadata.name%3D" + plural + ".hooks.example.com",
         event ->
             Long.valueOf(generation)
                 .equals(event.integerAt("object", "status", "observedGeneration")));
@@ -130,8 +130,8 @@ class ConversionWebhookTest {
 
   @Test
   @DisplayName("CustomResourceConversionWebhook should be able to convert from CR v1 to CR v2")
-  void convertsOne() throws Exception {
-    define("ones", webhook("/convert"), both(true));
+  void convertsSingleObject() throws Exception {
+    createCrd("ones", webhook("/convert"), both(true));
     client.post(path("v1", "ones"), object("v1", "ones", "a", "'hostPort':'h:1'")).ok();
     JsonObject second = client.get(path("v2", "ones") + "/a").ok();
     assertThat(second.string("host") + second.string("port")).isEqualTo("h1");
@@ -146,10 +146,10 @@ class ConversionWebhookTest {
   @Test
   @DisplayName(
       "CustomResourceConversionWebhook should be able to convert a non homogeneous list of CRs")
-  void convertsWhatIsStoredInTwoVersions() throws Exception {
-    define("lists", webhook("/convert"), both(true));
+  void convertsListWithMixedStorageVersions() throws Exception {
+    createCrd("lists", webhook("/convert"), both(true));
     client.post(path("v1", "lists"), object("v1", "lists", "a", "'hostPort':'h:1'")).ok();
-    String name = DEFINITIONS + "/lists.hooks.example.com";
+    String name = CRDS + "/lists.hooks.example.com";
     client
         .patch(
             name,
@@ -159,11 +159,11 @@ class ConversionWebhookTest {
         .ok();
     awaitServed("lists", 2);
     client.post(path("v1", "lists"), object("v1", "lists", "b", "'hostPort':'h:2'")).ok();
-    int before = hooks.asked("/convert").size();
+    int before = webhooks.requests("/convert").size();
     assertThat(client.get(path("v2", "lists")).ok().objects("items"))
         .extracting(each -> each.string("port"))
         .containsExactly("1", "2");
-    assertThat(hooks.asked("/convert")).hasSize(before + 1);
+    assertThat(webhooks.requests("/convert")).hasSize(before + 1);
     assertThat(client.get(path("v1", "lists")).ok().objects("items"))
         .extracting(each -> each.string("hostPort"))
         .containsExactly("h:1", "h:2");
@@ -173,29 +173,29 @@ class ConversionWebhookTest {
   }
 
   @Test
-  void failuresAreTold() throws Exception {
-    define("fails", webhook("/fail"), both(true));
+  void reportsConversionFailures() throws Exception {
+    createCrd("fails", webhook("/fail"), both(true));
     client.post(path("v1", "fails"), object("v1", "fails", "a", "'hostPort':'h:1'")).ok();
     String at = path("v2", "fails") + "/a";
     String start = "conversion webhook for hooks.example.com/v1, Kind=Fails ";
-    assertThat(client.get(at).refused(500))
+    assertThat(client.get(at).rejected(500))
         .startsWith(
-            start + "failed: Post \"https://127.0.0.1:" + hooks.port() + "/fail?timeout=30s");
-    hooks.on(
+            start + "failed: Post \"https://127.0.0.1:" + webhooks.port() + "/fail?timeout=30s");
+    webhooks.on(
         "/fail",
         request ->
             JsonObject.of("result", JsonObject.of("status", "Failure", "message", "cannot")));
-    assertThat(client.get(at).refused(500)).isEqualTo(start + "failed: cannot");
-    hooks.on("/fail", request -> JsonObject.of("result", JsonObject.of("status", "Success")));
-    assertThat(client.get(at).refused(500)).isEqualTo(start + "returned 0 objects, expected 1");
-    hooks.on(
+    assertThat(client.get(at).rejected(500)).isEqualTo(start + "failed: cannot");
+    webhooks.on("/fail", request -> JsonObject.of("result", JsonObject.of("status", "Success")));
+    assertThat(client.get(at).rejected(500)).isEqualTo(start + "returned 0 objects, expected 1");
+    webhooks.on(
         "/fail",
         request -> {
           JsonObject response = convert(request);
           response.objects("convertedObjects").getFirst().ensureObject("metadata").put("name", "b");
           return response;
         });
-    assertThat(client.get(at).refused(500)).endsWith("must have the same name: a != b");
+    assertThat(client.get(at).rejected(500)).endsWith("must have the same name: a != b");
     assertThat(client.get(path("v1", "fails") + "/a").ok().string("hostPort")).isEqualTo("h:1");
   }
 
@@ -204,15 +204,15 @@ class ConversionWebhookTest {
    * different version.
    */
   @Test
-  void ownersOfAnotherVersionStayWhereNothingIsConverted() throws Exception {
-    hooks.on("/sometimes", ConversionWebhookTest::convert);
-    define("owns", webhook("/sometimes"), both(true));
+  void keepsManagersOfOtherVersionsWithoutConversion() throws Exception {
+    webhooks.on("/sometimes", ConversionWebhookTest::convert);
+    createCrd("owns", webhook("/sometimes"), both(true));
     client
         .post(
             path("v2", "owns") + "?fieldManager=ann",
             object("v2", "owns", "a", "'host':'h','port':'1'"))
         .ok();
-    hooks.on(
+    webhooks.on(
         "/sometimes",
         request ->
             JsonObject.of("result", JsonObject.of("status", "Failure", "message", "cannot")));
@@ -222,7 +222,7 @@ class ConversionWebhookTest {
         .extracting(entry -> entry.string("manager") + " " + entry.string("apiVersion"))
         .containsExactlyInAnyOrder("ann hooks.example.com/v2", "bob hooks.example.com/v1");
     String applied = object("v1", "owns", "a", "'hostPort':'j:1'");
-    assertThat(client.patch(one, "apply-patch", applied).refused(500)).contains("cannot");
+    assertThat(client.patch(one, "apply-patch", applied).rejected(500)).contains("cannot");
   }
 
   private static void admit(String kind, String path, String plural, String operations)
@@ -235,7 +235,7 @@ class ConversionWebhookTest {
                  + "'webhooks':[{'name':'a.hooks.example.com','clientConfig':%s,'sideEffects':'None',"
                  + "'admissionReviewVersions':['v1'],'rules':[{'operations':[%s],'apiGroups':"
                  + "['hooks.example.com'],'apiVersions':['v2'],'resources':['%s']}]}]}")
-                .formatted(kind, plural, hooks.at(path), operations, plural))
+                .formatted(kind, plural, webhooks.clientConfig(path), operations, plural))
         .ok();
     String newest = client.get(all).ok().stringAt("metadata", "resourceVersion");
     client.get(all + "?resourceVersion=" + newest).ok();
@@ -244,21 +244,21 @@ class ConversionWebhookTest {
   @Test
   @DisplayName(
       "AdmissionWebhook should be able to deny custom resource creation, update and deletion")
-  void canBeDenied() throws Exception {
-    define("denies", "{'strategy':'None'}", version("v2", true, "host"));
+  void webhookDeniesCustomResource() throws Exception {
+    createCrd("denies", "{'strategy':'None'}", version("v2", true, "host"));
     String path = path("v2", "denies");
     client.post(path, object("v2", "denies", "a", "'host':'h'")).ok();
     admit("ValidatingWebhookConfiguration", "/deny", "denies", "'*'");
-    client.post(path, object("v2", "denies", "b", "'host':'h'")).refused(403);
-    client.patch(path + "/a", "merge-patch", "{'host':'i'}").refused(403);
-    assertThat(client.delete(path + "/a").refused(403))
+    client.post(path, object("v2", "denies", "b", "'host':'h'")).rejected(403);
+    client.patch(path + "/a", "merge-patch", "{'host':'i'}").rejected(403);
+    assertThat(client.delete(path + "/a").rejected(403))
         .isEqualTo("admission webhook \"a.hooks.example.com\" denied the request: no such thing");
   }
 
   @Test
   @DisplayName("AdmissionWebhook should mutate custom resource")
-  void isMutated() throws Exception {
-    define("mutates", "{'strategy':'None'}", version("v2", true, "host", "port"));
+  void webhookMutatesCustomResource() throws Exception {
+    createCrd("mutates", "{'strategy':'None'}", version("v2", true, "host", "port"));
     admit("MutatingWebhookConfiguration", "/mutate", "mutates", "'CREATE','UPDATE'");
     JsonObject made =
         client.post(path("v2", "mutates"), object("v2", "mutates", "a", "'port':'1'")).ok();
@@ -269,8 +269,8 @@ class ConversionWebhookTest {
 
   @Test
   @DisplayName("AdmissionWebhook should mutate custom resource with pruning")
-  void isPrunedAfterMutation() throws Exception {
-    define("prunes", "{'strategy':'None'}", version("v2", true, "host"));
+  void prunesAfterMutation() throws Exception {
+    createCrd("prunes", "{'strategy':'None'}", version("v2", true, "host"));
     admit("MutatingWebhookConfiguration", "/mutate", "prunes", "'CREATE'");
     JsonObject made =
         client.post(path("v2", "prunes"), object("v2", "prunes", "a", "'host':'h'")).ok();
@@ -280,8 +280,8 @@ class ConversionWebhookTest {
 
   @Test
   @DisplayName("AdmissionWebhook should mutate custom resource with different stored version")
-  void isMutatedInTheVersionOfTheWebhook() throws Exception {
-    define("stores", webhook("/convert"), both(true));
+  void mutatesInWebhookVersion() throws Exception {
+    createCrd("stores", webhook("/convert"), both(true));
     admit("MutatingWebhookConfiguration", "/mutate", "stores", "'CREATE','UPDATE'");
     JsonObject made =
         client.post(path("v1", "stores"), object("v1", "stores", "a", "'hostPort':'h:1'")).ok();

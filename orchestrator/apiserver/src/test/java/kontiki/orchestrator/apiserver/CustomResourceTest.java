@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.registry.StoredForm;
+import kontiki.orchestrator.apiserver.registry.StorageCodec;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import org.junit.jupiter.api.AfterAll;
@@ -20,8 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kubernetes conformance test use its name.
  */
 class CustomResourceTest {
-  private static final String DEFINITIONS =
-      "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+  private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
   private static final String SPEC =
       "'spec':{'type':'object','required':['size'],'properties':{"
@@ -31,7 +30,7 @@ class CustomResourceTest {
           + "'items':{'type':'object','required':['name'],'properties':{'name':{'type':'string'},"
           + "'image':{'type':'string'}}}}}}";
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static final Storage STORAGE = new MemoryStorage();
 
@@ -40,7 +39,7 @@ class CustomResourceTest {
 
   @BeforeAll
   static void start() throws IOException {
-    server = TestApiServer.start(folder, RealEtcd.makePki(folder), STORAGE);
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), STORAGE);
     client = new TestClient(server);
   }
 
@@ -56,7 +55,7 @@ class CustomResourceTest {
         .formatted(name, storage, more, SPEC);
   }
 
-  private static String definition(String plural, String kind, String versions) {
+  private static String crd(String plural, String kind, String versions) {
     return ("{'apiVersion':'apiextensions.k8s.io/v1','kind':'CustomResourceDefinition',"
                 + "'metadata':{'name':'%1$s.test.example.com','labels':{'kind':'%2$s'}},"
                 + "'spec':{'group':'test.example.com','scope':'Namespaced','names':{'plural':'%1$s','kind':'%2$s',"
@@ -65,15 +64,15 @@ class CustomResourceTest {
   }
 
   /** Creates a CRD and returns the path of its objects once they are served. */
-  private static String define(String plural, String kind, String versions) throws Exception {
-    client.post(DEFINITIONS, definition(plural, kind, versions)).ok();
+  private static String createCrd(String plural, String kind, String versions) throws Exception {
+    client.post(CRDS, crd(plural, kind, versions)).ok();
     awaitServed(plural, 1);
     return "/apis/test.example.com/v1/namespaces/default/" + plural;
   }
 
   private static void awaitServed(String plural, long generation) throws Exception {
     client.await(
-        DEFINITIONS + "?fieldSelector=metadata.name%3D" + plural + ".test.example.com",
+        CRDS + "?fieldSelector=metadata.name%3D" + plural + ".test.example.com",
         event ->
             event.toString().contains("\"InitialNamesAccepted\"")
                 && Long.valueOf(generation)
@@ -89,58 +88,58 @@ class CustomResourceTest {
   @DisplayName(
       "CustomResourceDefinition resources Simple CustomResourceDefinition creating/deleting custom"
           + " resource definition objects works")
-  void comesAndGoesWithItsObjects() throws Exception {
-    String path = define("comes", "Come", version("v1", true, ""));
+  void createsAndDeletesCrdWithItsObjects() throws Exception {
+    String path = createCrd("comes", "Come", version("v1", true, ""));
     client.post(path, object("Come", "a", "'size':1")).ok();
-    JsonObject marked = client.delete(DEFINITIONS + "/comes.test.example.com").ok();
+    JsonObject marked = client.delete(CRDS + "/comes.test.example.com").ok();
     assertThat(marked.objectAt("metadata").strings("finalizers"))
         .containsExactly("customresourcecleanup.apiextensions.k8s.io");
-    awaitGone("comes");
-    client.get(path).refused(404);
-    path = define("comes", "Come", version("v1", true, ""));
+    awaitDeleted("comes");
+    client.get(path).rejected(404);
+    path = createCrd("comes", "Come", version("v1", true, ""));
     assertThat(client.get(path).ok().objects("items")).isEmpty();
   }
 
   @Test
-  void objectsWithFinalizersHoldTheirDefinition() throws Exception {
-    String path = define("holds", "Hold", version("v1", true, ""));
+  void objectFinalizersBlockCrdDeletion() throws Exception {
+    String path = createCrd("holds", "Hold", version("v1", true, ""));
     client.post(path, object("Hold", "a", "'size':1")).ok();
     client.patch(path + "/a", "merge-patch", "{'metadata':{'finalizers':['e.org/wait']}}").ok();
-    String definition = DEFINITIONS + "/holds.test.example.com";
-    client.delete(definition).ok();
+    String crd = CRDS + "/holds.test.example.com";
+    client.delete(crd).ok();
     client.await(path, event -> event.at("object", "metadata", "deletionTimestamp") != null);
-    client.post(path, object("Hold", "b", "'size':1")).refused(405);
-    client.get(definition).ok();
+    client.post(path, object("Hold", "b", "'size':1")).rejected(405);
+    client.get(crd).ok();
     client.patch(path + "/a", "merge-patch", "{'metadata':{'finalizers':null}}").ok();
-    awaitGone("holds");
-    client.get(path).refused(404);
+    awaitDeleted("holds");
+    client.get(path).rejected(404);
   }
 
   /** An older server may have accepted a CRD that this one rejects. */
   @Test
-  void oneThatCannotBeWrittenDoesNotHoldUpOthers() throws Exception {
-    define("kept", "Keep", version("v1", true, ""));
+  void unwritableCrdDoesNotBlockOthers() throws Exception {
+    createCrd("kept", "Keep", version("v1", true, ""));
     String key = "/registry/apiextensions.k8s.io/customresourcedefinitions/%s.test.example.com";
     JsonObject old =
-        StoredForm.decode(Objects.requireNonNull(STORAGE.get(key.formatted("kept")).entry()));
+        StorageCodec.decode(Objects.requireNonNull(STORAGE.get(key.formatted("kept")).entry()));
     old.remove("status");
     old.ensureObject("metadata").put("name", "bad.test.example.com");
     old.ensureObject("metadata").put("labels", JsonObject.of("kind", "not a label!"));
-    STORAGE.create(key.formatted("bad"), StoredForm.encode(old), Storage.FOREVER);
-    define("later", "Later", version("v1", true, ""));
+    STORAGE.create(key.formatted("bad"), StorageCodec.encode(old), Storage.NO_TTL);
+    createCrd("later", "Later", version("v1", true, ""));
   }
 
-  private static boolean gone(JsonObject event) {
+  private static boolean isDeleted(JsonObject event) {
     return event.string("type", "").equals("DELETED");
   }
 
-  private static void awaitGone(String plural) throws Exception {
+  private static void awaitDeleted(String plural) throws Exception {
     String name = plural + ".test.example.com";
-    JsonObject list = client.get(DEFINITIONS).ok();
+    JsonObject list = client.get(CRDS).ok();
     if (list.toString().contains("\"name\":\"" + name + "\"")) {
       client.await(
-          DEFINITIONS + "?resourceVersion=" + list.stringAt("metadata", "resourceVersion"),
-          event -> gone(event) && name.equals(event.stringAt("object", "metadata", "name")));
+          CRDS + "?resourceVersion=" + list.stringAt("metadata", "resourceVersion"),
+          event -> isDeleted(event) && name.equals(event.stringAt("object", "metadata", "name")));
     }
   }
 
@@ -148,27 +147,27 @@ class CustomResourceTest {
   @DisplayName(
       "CustomResourceDefinition Watch CustomResourceDefinition Watch watch on custom resource"
           + " definition objects")
-  void isWatched() throws Exception {
-    String path = define("watches", "Watch", version("v1", true, ""));
+  void watchesCustomResources() throws Exception {
+    String path = createCrd("watches", "Watch", version("v1", true, ""));
     JsonObject made = client.post(path, object("Watch", "a", "'size':1")).ok();
     client.await(path, event -> event.string("type", "").equals("ADDED"));
     client.patch(path + "/a", "merge-patch", "{'spec':{'size':2}}").ok();
     client.delete(path + "/a").ok();
     String after = path + "?resourceVersion=" + made.stringAt("metadata", "resourceVersion");
     assertThat(client.await(after, event -> true).string("type")).isEqualTo("MODIFIED");
-    client.await(after, CustomResourceTest::gone);
+    client.await(after, CustomResourceTest::isDeleted);
   }
 
   @Test
   @DisplayName(
       "CustomResourceDefinition resources custom resource defaulting for requests and from storage"
           + " works")
-  void defaultsAreFilledIn() throws Exception {
+  void appliesDefaults() throws Exception {
     String bare = version("v1", true, "").replace(",'default':'red'", "");
-    String path = define("fills", "Fill", bare);
+    String path = createCrd("fills", "Fill", bare);
     client.post(path, object("Fill", "old", "'size':1")).ok();
     assertThat(client.get(path + "/old").ok().at("spec", "color")).isNull();
-    String name = DEFINITIONS + "/fills.test.example.com";
+    String name = CRDS + "/fills.test.example.com";
     String property = "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/color";
     client
         .patch(
@@ -187,40 +186,40 @@ class CustomResourceTest {
   @DisplayName(
       "FieldValidation should create/apply an invalid CR with extra properties for CRD with"
           + " validation schema")
-  void isCheckedByItsSchema() throws Exception {
-    String path = define("checks", "Check", version("v1", true, ""));
+  void validatesAgainstSchema() throws Exception {
+    String path = createCrd("checks", "Check", version("v1", true, ""));
     String extra = object("Check", "a", "'size':1,'foo':2");
-    assertThat(client.post(path + "?fieldValidation=Strict", extra).refused(400))
+    assertThat(client.post(path + "?fieldValidation=Strict", extra).rejected(400))
         .endsWith("strict decoding error: unknown field \"spec.foo\"");
-    TestClient.Answer warned = client.post(path, extra);
+    TestClient.Response warned = client.post(path, extra);
     assertThat(warned.ok().at("spec", "foo")).isNull();
     assertThat(warned.warnings()).contains("unknown field \\\"spec.foo\\\"");
-    assertThat(client.post(path, object("Check", "b", "'size':0")).refused(422))
+    assertThat(client.post(path, object("Check", "b", "'size':0")).rejected(422))
         .isEqualTo(
             "Check.test.example.com \"b\" is invalid: spec.size: Invalid value: 0: spec.size in"
                 + " body should be greater than or equal to 1");
-    client.patch(path + "/a", "strategic-merge-patch", "{'spec':{'size':2}}").refused(415);
+    client.patch(path + "/a", "strategic-merge-patch", "{'spec':{'size':2}}").rejected(415);
   }
 
   @Test
   @DisplayName(
       "CustomResourceFieldSelectors CustomResourceFieldSelectors MUST list and watch custom"
           + " resources matching the field selector")
-  void isSelectedByItsFields() throws Exception {
+  void supportsFieldSelectors() throws Exception {
     String fields = "'selectableFields':[{'jsonPath':'.spec.color'}],";
-    String path = define("selects", "Select", version("v1", true, fields));
+    String path = createCrd("selects", "Select", version("v1", true, fields));
     client.post(path, object("Select", "a", "'size':1")).ok();
     client.post(path, object("Select", "b", "'size':1,'color':'green'")).ok();
     assertThat(client.get(path + "?fieldSelector=spec.color%3Dgreen").ok().objects("items"))
         .extracting(item -> item.stringAt("metadata", "name"))
         .containsExactly("b");
-    client.get(path + "?fieldSelector=spec.size%3D1").refused(400);
+    client.get(path + "?fieldSelector=spec.size%3D1").rejected(400);
   }
 
   @Test
   @DisplayName("AggregatedDiscovery should support raw aggregated discovery request for CRDs")
-  void isDiscoveredAndDescribed() throws Exception {
-    define("finds", "Find", version("v1", true, "") + "," + version("v2alpha1", false, ""));
+  void appearsInDiscoveryAndOpenApi() throws Exception {
+    createCrd("finds", "Find", version("v1", true, "") + "," + version("v2alpha1", false, ""));
     JsonObject resources = client.get("/apis/test.example.com/v2alpha1").ok();
     assertThat(resources.toString()).contains("\"findsx\"", "\"categories\":[\"all\"]");
     assertThat(client.get("/apis").ok().toString()).contains("test.example.com/v2alpha1");
@@ -230,12 +229,12 @@ class CustomResourceTest {
   }
 
   @Test
-  void hasStatusScaleAndColumns() throws Exception {
+  void supportsStatusScaleAndPrinterColumns() throws Exception {
     String more =
         "'subresources':{'status':{},'scale':{'specReplicasPath':'.spec.replicas',"
             + "'statusReplicasPath':'.status.replicas'}},'additionalPrinterColumns':["
             + "{'name':'Size','type':'integer','jsonPath':'.spec.size'}],";
-    String path = define("scales", "Scale1", version("v1", true, more));
+    String path = createCrd("scales", "Scale1", version("v1", true, more));
     String whole =
         object("Scale1", "a", "'size':1,'replicas':2")
             .replace("'spec'", "'status':{'replicas':9},'spec'");
@@ -255,27 +254,27 @@ class CustomResourceTest {
   }
 
   @Test
-  void isAppliedByTheKeysOfItsLists() throws Exception {
-    String path = define("applies", "Apply", version("v1", true, "")) + "/a";
+  void applyMergesListsByKey() throws Exception {
+    String path = createCrd("applies", "Apply", version("v1", true, "")) + "/a";
     String config = object("Apply", "a", "'size':1,'parts':[{'name':'%s','image':'%s'}]");
     client.patch(path + "?fieldManager=one", "apply-patch", config.formatted("x", "1")).ok();
     String other = object("Apply", "a", "'parts':[{'name':'y','image':'1'}]");
     JsonObject both = client.patch(path + "?fieldManager=two", "apply-patch", other).ok();
     assertThat(both.objectAt("spec").objects("parts")).hasSize(2);
     String taken = object("Apply", "a", "'parts':[{'name':'x','image':'2'}]");
-    assertThat(client.patch(path + "?fieldManager=two", "apply-patch", taken).refused(409))
+    assertThat(client.patch(path + "?fieldManager=two", "apply-patch", taken).rejected(409))
         .contains("conflict with \"one\"", ".spec.parts[name=\"x\"].image");
   }
 
   @Test
-  void isOneObjectInAllVersions() throws Exception {
+  void servesSameObjectInAllVersions() throws Exception {
     String path =
-        define(
+        createCrd(
             "turns",
             "Turn",
             version("v1", true, "") + "," + version("v2", false, "'deprecated':true,"));
     client.post(path, object("Turn", "a", "'size':1")).ok();
-    TestClient.Answer other = client.get(path.replace("/v1/", "/v2/") + "/a");
+    TestClient.Response other = client.get(path.replace("/v1/", "/v2/") + "/a");
     assertThat(other.ok().string("apiVersion")).isEqualTo("test.example.com/v2");
     assertThat(other.warnings()).contains("test.example.com/v2 Turn is deprecated");
   }

@@ -23,13 +23,13 @@ class DataLossTest {
   private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
   private static final Storage STORAGE = new MemoryStorage();
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
   private static TestApiServer server;
   private static TestClient client;
 
   @BeforeAll
   static void start() throws IOException {
-    server = TestApiServer.start(folder, RealEtcd.makePki(folder), STORAGE);
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), STORAGE);
     client = new TestClient(server);
   }
 
@@ -39,13 +39,13 @@ class DataLossTest {
     server.close();
   }
 
-  private static TestClient.Answer apply(String path, String manager, String body)
+  private static TestClient.Response apply(String path, String manager, String body)
       throws Exception {
     return client.patch(path + "?fieldManager=" + manager, "apply-patch", body);
   }
 
   @Test
-  void anEmptyBlockInAnApplyRemovesOnlyTheAppliersOwnFields() throws Exception {
+  void applyWithEmptyBlockRemovesOnlyOwnFields() throws Exception {
     String path = CONFIG_MAPS + "/blocks";
     String object =
         "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'labels':%1$s,'annotations':%1$s,'finalizers':%2$s},'data':%1$s}";
@@ -64,14 +64,14 @@ class DataLossTest {
   }
 
   @Test
-  void clearingAnotherManagersValueIsAConflict() throws Exception {
+  void clearingAnotherManagersValueConflicts() throws Exception {
     String path = "/api/v1/namespaces/default/podtemplates/cleared";
     String object =
         "{'apiVersion':'v1','kind':'PodTemplate','template':{'spec':{'containers':[{'name':'c','image':'i',%s}]}}}";
     apply(path, "a", object.formatted("'args':['x'],'workingDir':'/w'")).ok();
     for (String cleared :
         List.of("'args':null", "'args':[]", "'workingDir':null", "'workingDir':''")) {
-      assertThat(apply(path, "b", object.formatted(cleared)).refused(409))
+      assertThat(apply(path, "b", object.formatted(cleared)).rejected(409))
           .contains("conflict with \"a\"");
     }
     assertThat(apply(path, "a", object.formatted("'args':null")).ok().toString())
@@ -79,37 +79,37 @@ class DataLossTest {
   }
 
   @Test
-  void anApplyForAnotherNamespaceIsRefused() throws Exception {
+  void rejectsApplyForAnotherNamespace() throws Exception {
     String object = "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'kube-system'}}";
-    apply(CONFIG_MAPS + "/elsewhere", "a", object).refused(400);
-    client.get(CONFIG_MAPS + "/elsewhere").refused(404);
+    apply(CONFIG_MAPS + "/elsewhere", "a", object).rejected(400);
+    client.get(CONFIG_MAPS + "/elsewhere").rejected(404);
   }
 
   @Test
-  void aMisspeltDryRunIsRefusedAndChangesNothing() throws Exception {
+  void rejectsMisspelledDryRunWithoutWriting() throws Exception {
     String path = CONFIG_MAPS + "/dry";
     JsonObject before = client.post(CONFIG_MAPS, "{'metadata':{'name':'dry'}}").ok();
     for (String target : List.of(path, CONFIG_MAPS)) {
-      delete(target, "{'dryRun':['all']}").refused(422);
-      delete(target, "{'dryRun':['All','x']}").refused(422);
-      delete(target, "{'dryRun':'All'}").refused(400);
-      delete(target, "{'dryrun':['All']}").refused(400);
-      delete(target, "{'preconditions':{'uid':1}}").refused(400);
-      delete(target + "?dryRun=true", "").refused(422);
-      delete(target + "?dry-run=All", "").refused(400);
+      delete(target, "{'dryRun':['all']}").rejected(422);
+      delete(target, "{'dryRun':['All','x']}").rejected(422);
+      delete(target, "{'dryRun':'All'}").rejected(400);
+      delete(target, "{'dryrun':['All']}").rejected(400);
+      delete(target, "{'preconditions':{'uid':1}}").rejected(400);
+      delete(target + "?dryRun=true", "").rejected(422);
+      delete(target + "?dry-run=All", "").rejected(400);
     }
     delete(path + "?dryRun=&dryRun=All", "").ok();
-    client.patch(path + "?dryRun=server", "merge-patch", "{'data':{'a':'b'}}").refused(422);
+    client.patch(path + "?dryRun=server", "merge-patch", "{'data':{'a':'b'}}").rejected(422);
     client
         .post(
             "/api/v1/namespaces/default/pods/p/eviction",
             "{'metadata':{'name':'p'},'deleteOptions':{'dryRun':['all']}}")
-        .refused(422);
+        .rejected(422);
     assertThat(client.get(path).ok()).isEqualTo(before);
   }
 
   @Test
-  void orphanDependentsCountsInTheQueryToo() throws Exception {
+  void honorsOrphanDependentsQueryParameter() throws Exception {
     client.post(CONFIG_MAPS, "{'metadata':{'name':'owner'}}").ok();
     assertThat(
             delete(CONFIG_MAPS + "/owner?orphanDependents=true", "")
@@ -118,7 +118,7 @@ class DataLossTest {
         .containsExactly("orphan");
   }
 
-  private static TestClient.Answer delete(String path, String body) throws Exception {
+  private static TestClient.Response delete(String path, String body) throws Exception {
     return client.send("DELETE", path, "application/json", body.replace('\'', '"'));
   }
 
@@ -138,7 +138,7 @@ class DataLossTest {
   }
 
   @Test
-  void aCrdWithBoundsAndItsObjectsCanBeAppliedTwice() throws Exception {
+  void crdWithBoundsAndItsObjectsCanBeAppliedTwice() throws Exception {
     String path = CRDS + "/bounds.example.com";
     String crd =
         crd(
@@ -164,7 +164,7 @@ class DataLossTest {
   }
 
   @Test
-  void aStoredStatusManagerThatOwnsTheSpecCausesNoConflict() throws Exception {
+  void storedStatusManagerOwningSpecCausesNoConflict() throws Exception {
     String path = CRDS + "/olds.example.com";
     apply(path, "helm", crd("olds", "{'type':'integer','minimum':1}")).ok();
     awaitServed("olds", 1);
@@ -182,17 +182,17 @@ class DataLossTest {
   }
 
   @Test
-  void aPatternOverTheLimitsIsRefusedButStoredObjectsStayReadable() throws Exception {
+  void rejectsOversizedPatternButKeepsStoredObjectsReadable() throws Exception {
     String nested = "((a{1000}){1000}){1000}";
     assertThat(
             client
                 .post(CRDS, crd("larges", "{'type':'string','pattern':'" + nested + "'}"))
-                .refused(422))
+                .rejected(422))
         .contains("invalid repeat count");
     String large = "{'pattern':'" + "a{1000}".repeat(19) + "'}";
     String many =
         "{'type':'string','allOf':[" + String.join(",", Collections.nCopies(120, large)) + "]}";
-    assertThat(client.post(CRDS, crd("larges", many)).refused(422))
+    assertThat(client.post(CRDS, crd("larges", many)).rejected(422))
         .contains("patterns of all schemas");
 
     client.post(CRDS, crd("larges", "{'type':'string','pattern':'a'}")).ok();
@@ -212,7 +212,7 @@ class DataLossTest {
               .put("pattern", nested);
         });
     awaitServed("larges", 2);
-    assertThat(client.post(objects, object.formatted("new")).refused(422))
+    assertThat(client.post(objects, object.formatted("new")).rejected(422))
         .contains("must be fixed");
     client.patch(objects + "/old", "merge-patch", "{'metadata':{'labels':{'a':'b'}}}").ok();
     client.delete(objects + "/old").ok();
@@ -223,7 +223,7 @@ class DataLossTest {
     STORAGE.guaranteedUpdate(
         "/registry/apiextensions.k8s.io/customresourcedefinitions/" + plural + ".example.com",
         null,
-        Storage.FOREVER,
+        Storage.NO_TTL,
         entry -> {
           JsonObject crd = Json.parseObject(entry.value());
           change.accept(crd);
@@ -232,14 +232,15 @@ class DataLossTest {
   }
 
   @Test
-  void aStoreOfKubeApiserverIsRefusedAndNotWrittenTo() throws Exception {
+  void rejectsKubeApiserverDatastoreWithoutWriting() throws Exception {
     Storage foreign = new MemoryStorage();
-    foreign.create("/registry/namespaces/default", "k8s\0".getBytes(UTF_8), Storage.FOREVER);
+    foreign.create("/registry/namespaces/default", "k8s\0".getBytes(UTF_8), Storage.NO_TTL);
     long revision = foreign.currentRevision();
     try (TestApiServer refusing =
-            TestApiServer.starting(folder, server.pki(), foreign, AccessConfiguration.DEFAULT);
+            TestApiServer.startWithoutWaiting(
+                directory, server.pki(), foreign, AccessConfiguration.DEFAULT);
         TestClient other = new TestClient(refusing)) {
-      assertThat(refusing.server().refusal().toCompletableFuture().get())
+      assertThat(refusing.server().foreignStoreDetected().toCompletableFuture().get())
           .hasMessageContaining("holds a kube-apiserver cluster");
       assertThat(other.get("/readyz").code()).isEqualTo(500);
       assertThat(foreign.currentRevision()).isEqualTo(revision);

@@ -12,12 +12,12 @@ final class DevServer {
   private DevServer() {}
 
   public static void main(String[] args) throws Exception {
-    Path folder = Path.of(args[0]);
-    PkiDirectory pki = RealEtcd.makePki(folder);
-    try (RealEtcd etcd =
-        RealEtcd.start(RealEtcd.installed().orElseThrow(), folder.resolve("etcd"), pki)) {
+    Path directory = Path.of(args[0]);
+    PkiDirectory pki = EtcdProcess.createPki(directory);
+    try (EtcdProcess etcd =
+        EtcdProcess.start(EtcdProcess.installed().orElseThrow(), directory.resolve("etcd"), pki)) {
       EtcdStorage storage = etcd.connect(pki);
-      try (TestApiServer server = TestApiServer.start(folder, pki, storage)) {
+      try (TestApiServer server = TestApiServer.start(directory, pki, storage)) {
         System.out.println(server.kubeconfig(CertificateSet.API_SERVER, "admin"));
         System.out.println(server.kubeconfig(CertificateSet.API_SERVER_NODE, "kn1-client"));
         System.out.println(etcd.endpoints());

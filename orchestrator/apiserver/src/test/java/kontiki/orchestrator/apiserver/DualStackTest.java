@@ -18,7 +18,7 @@ class DualStackTest {
   private static final String SERVICES = "/api/v1/namespaces/default/services";
   private static final String NETWORKING = "/apis/networking.k8s.io/v1/";
 
-  @TempDir private static Path folder;
+  @TempDir private static Path directory;
   private static TestApiServer server;
   private static TestClient client;
 
@@ -26,7 +26,10 @@ class DualStackTest {
   static void start() throws IOException {
     server =
         TestApiServer.withServices(
-            folder, RealEtcd.makePki(folder), new MemoryStorage(), "10.96.0.0/16,fd00:10:96::/112");
+            directory,
+            EtcdProcess.createPki(directory),
+            new MemoryStorage(),
+            "10.96.0.0/16,fd00:10:96::/112");
     client = new TestClient(server);
   }
 
@@ -45,8 +48,8 @@ class DualStackTest {
     return client.post(SERVICES, service(name, fields)).ok();
   }
 
-  private static String refusal(String name, String fields) throws Exception {
-    return client.post(SERVICES, service(name, fields)).refused(422);
+  private static String rejection(String name, String fields) throws Exception {
+    return client.post(SERVICES, service(name, fields)).rejected(422);
   }
 
   /**
@@ -75,7 +78,7 @@ class DualStackTest {
   }
 
   @Test
-  void familiesAreThoseThatAServiceAsksFor() throws Exception {
+  void allocatesRequestedIpFamilies() throws Exception {
     assertThat(families(create("plain", ""))).isEqualTo("IPv4 SingleStack");
     assertThat(families(create("six", "'ipFamilies':['IPv6']"))).isEqualTo("IPv6 SingleStack");
     assertThat(families(create("both", "'ipFamilyPolicy':'PreferDualStack'")))
@@ -85,9 +88,9 @@ class DualStackTest {
         .isEqualTo("IPv6 IPv4 RequireDualStack");
     assertThat(families(create("asked", "'clusterIP':'fd00:10:96::7'")))
         .isEqualTo("IPv6 SingleStack");
-    assertThat(refusal("taken", "'clusterIP':'fd00:10:96::7'"))
+    assertThat(rejection("taken", "'clusterIP':'fd00:10:96::7'"))
         .contains("failed to allocate IP fd00:10:96::7: provided IP is already allocated");
-    assertThat(refusal("two", "'ipFamilies':['IPv4','IPv6']"))
+    assertThat(rejection("two", "'ipFamilies':['IPv4','IPv6']"))
         .contains("must be 'RequireDualStack' or 'PreferDualStack' when multiple IP families are");
     JsonObject headless =
         create("headless", "'clusterIP':'None','ipFamilyPolicy':'PreferDualStack'");
@@ -96,7 +99,7 @@ class DualStackTest {
   }
 
   @Test
-  void aServiceGetsAndLosesItsSecondFamily() throws Exception {
+  void addsAndRemovesSecondaryIpFamily() throws Exception {
     JsonObject first = create("grows", "");
     JsonObject both = patch("grows", "'ipFamilyPolicy':'RequireDualStack'");
     assertThat(families(both)).isEqualTo("IPv4 IPv6 RequireDualStack");
@@ -107,7 +110,7 @@ class DualStackTest {
 
     JsonObject reduced = both.deepCopy();
     reduced.ensureObject("spec").put("ipFamilies", JsonArray.of("IPv4"));
-    assertThat(client.put(SERVICES + "/grows", reduced).refused(422))
+    assertThat(client.put(SERVICES + "/grows", reduced).rejected(422))
         .contains("must be 'SingleStack' to release the secondary IP family");
     JsonObject again = both.deepCopy();
     List.of("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy")
@@ -116,11 +119,11 @@ class DualStackTest {
 
     JsonObject single = patch("grows", "'ipFamilyPolicy':'SingleStack'");
     assertThat(families(single)).isEqualTo("IPv4 SingleStack");
-    client.get(NETWORKING + "ipaddresses/" + second).refused(404);
+    client.get(NETWORKING + "ipaddresses/" + second).rejected(404);
   }
 
   @Test
-  void theClustersOwnObjectsHaveItsRanges() throws Exception {
+  void bootstrapObjectsUseConfiguredCidrs() throws Exception {
     assertThat(
             client
                 .get(NETWORKING + "servicecidrs/kubernetes")

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Base64;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
 import kontiki.orchestrator.apiserver.options.EncryptionOptions;
-import kontiki.orchestrator.apiserver.reload.Reloadable;
+import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
@@ -22,9 +22,9 @@ import picocli.CommandLine;
 /** Tests encryption at rest and the key rotation procedure from the Kubernetes documentation. */
 class EncryptionTest {
   private static final String SECRET = "/registry/core/secrets/default/mine";
-  private static final Duration WITHIN = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final MemoryStorage store = new MemoryStorage();
 
@@ -34,12 +34,12 @@ class EncryptionTest {
     return "{name: " + name + ", secret: " + Base64.getEncoder().encodeToString(secret) + "}";
   }
 
-  private Reloadable<EncryptionSettings> encryption(String keys) throws IOException {
+  private ReloadableConfig<EncryptionSettings> encryption(String keys) throws IOException {
     String text =
         "apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\n"
             + "resources: [{resources: [secrets], providers: [{aesgcm: {keys: [KEYS]}}]}]\n";
-    Path next = Files.writeString(folder.resolve("next"), text.replace("KEYS", keys));
-    Path file = folder.resolve("encryption.yaml");
+    Path next = Files.writeString(directory.resolve("next"), text.replace("KEYS", keys));
+    Path file = directory.resolve("encryption.yaml");
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     EncryptionOptions options = new EncryptionOptions();
     new CommandLine(options)
@@ -55,7 +55,7 @@ class EncryptionTest {
 
   private static void awaitReload(TestClient admin, int times) throws Exception {
     String wanted = "apiserver_encryption_config_controller_automatic_reloads_total";
-    long deadline = System.nanoTime() + WITHIN.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (admin
         .text("/metrics")
         .lines()
@@ -68,18 +68,18 @@ class EncryptionTest {
   }
 
   @Test
-  void secretsAreEncryptedAndGetAnotherKey() throws Exception {
-    PkiDirectory pki = RealEtcd.makePki(folder);
+  void encryptsSecretsAndRotatesKey() throws Exception {
+    PkiDirectory pki = EtcdProcess.createPki(directory);
     String password =
         Base64.getEncoder().encodeToString("hunter2".getBytes(StandardCharsets.UTF_8));
     try (TestApiServer server =
-            TestApiServer.encrypting(folder, pki, store, encryption(key("old")));
+            TestApiServer.withEncryption(directory, pki, store, encryption(key("old")));
         TestClient admin = new TestClient(server)) {
-      Kubectl kubectl =
-          new Kubectl(
-              Kubectl.all().getLast(),
+      KubectlRunner kubectl =
+          new KubectlRunner(
+              KubectlRunner.all().getLast(),
               server.kubeconfig(CertificateSet.API_SERVER, "admin"),
-              folder,
+              directory,
               "default");
       kubectl.run("create", "secret", "generic", "mine", "--from-literal=p=hunter2").ok();
       kubectl.run("create", "configmap", "mine", "--from-literal=p=hunter2").ok();
@@ -92,11 +92,11 @@ class EncryptionTest {
           .contains(password);
       assertThat(stored(SECRET)).startsWith("k8s:enc:aesgcm:v1:old:");
       String all = kubectl.run("get", "secrets", "-A", "-o", "json").ok().output();
-      kubectl.feed(all, "replace", "-f", "-").ok();
+      kubectl.runWithInput(all, "replace", "-f", "-").ok();
       assertThat(stored(SECRET)).startsWith("k8s:enc:aesgcm:v1:new:");
     }
     try (TestApiServer server =
-            TestApiServer.encrypting(folder, pki, store, encryption(key("new")));
+            TestApiServer.withEncryption(directory, pki, store, encryption(key("new")));
         TestClient admin = new TestClient(server)) {
       assertThat(admin.get("/api/v1/namespaces/default/secrets/mine").ok().stringAt("data", "p"))
           .isEqualTo(password);

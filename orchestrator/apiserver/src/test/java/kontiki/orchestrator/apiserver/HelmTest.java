@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs a real Helm through the lifecycle of a chart release. */
 class HelmTest {
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static TestApiServer server;
   private static TestClient client;
@@ -26,7 +26,7 @@ class HelmTest {
 
   @BeforeAll
   static void start() throws Exception {
-    server = TestApiServer.start(folder, RealEtcd.makePki(folder), new MemoryStorage());
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
     client = new TestClient(server);
     kubeconfig = server.kubeconfig(CertificateSet.API_SERVER, "admin");
   }
@@ -39,29 +39,30 @@ class HelmTest {
 
   static List<Path> versions() {
     List<Path> found =
-        Stream.of("helm.3", "helm.4").map(Kubectl::find).flatMap(Optional::stream).toList();
+        Stream.of("helm.3", "helm.4").map(KubectlRunner::find).flatMap(Optional::stream).toList();
     Assumptions.assumeFalse(found.isEmpty(), "skipped: neither helm.3 nor helm.4 is on the PATH");
     return found;
   }
 
   /** Each program keeps its state in the test's directory. */
-  private static Kubectl.Run run(Path helm, String... arguments) throws Exception {
+  private static KubectlRunner.Result run(Path helm, String... arguments) throws Exception {
     String name = helm.getFileName().toString();
     List<String> command =
         new ArrayList<>(
-            List.of("env", "HOME=" + folder.resolve(name), "KUBECONFIG=" + kubeconfig, "" + helm));
+            List.of(
+                "env", "HOME=" + directory.resolve(name), "KUBECONFIG=" + kubeconfig, "" + helm));
     command.addAll(List.of(arguments));
-    return Kubectl.execute(folder, "", command);
+    return KubectlRunner.execute(directory, "", command);
   }
 
   @ParameterizedTest
   @MethodSource("versions")
-  void aChartIsInstalledChangedAndTakenBack(Path helm) throws Exception {
+  void installsUpgradesAndRollsBackChart(Path helm) throws Exception {
     String release = helm.getFileName().toString().replace(".", "-");
     String deployment = "/apis/apps/v1/namespaces/default/deployments/" + release + "-chart";
     run(helm, "create", "chart").ok();
-    run(helm, "install", release, "chart").ok().says("STATUS: deployed");
-    run(helm, "install", release, "chart").fails().says("a name that is still in use");
+    run(helm, "install", release, "chart").ok().outputContains("STATUS: deployed");
+    run(helm, "install", release, "chart").fails().outputContains("a name that is still in use");
     assertThat(client.get(deployment).ok().integerAt("spec", "replicas")).isEqualTo(1);
     run(
             helm,
@@ -74,12 +75,12 @@ class HelmTest {
             "ingress.enabled=true")
         .ok();
     assertThat(client.get(deployment).ok().integerAt("spec", "replicas")).isEqualTo(3);
-    run(helm, "rollback", release, "1").ok().says("Rollback was a success");
+    run(helm, "rollback", release, "1").ok().outputContains("Rollback was a success");
     assertThat(client.get(deployment).ok().integerAt("spec", "replicas")).isEqualTo(1);
-    run(helm, "history", release).ok().says("superseded", "Rollback to 1");
+    run(helm, "history", release).ok().outputContains("superseded", "Rollback to 1");
     run(helm, "template", "chart", "--validate").ok();
-    run(helm, "uninstall", release).ok().says("uninstalled");
-    client.get(deployment).refused(404);
+    run(helm, "uninstall", release).ok().outputContains("uninstalled");
+    client.get(deployment).rejected(404);
     assertThat(client.get("/api/v1/secrets?labelSelector=owner%3Dhelm").ok().objects("items"))
         .isEmpty();
   }

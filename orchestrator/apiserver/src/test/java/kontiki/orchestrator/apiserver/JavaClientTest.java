@@ -32,16 +32,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the unmodified fabric8 Java client and its informers. */
 @Timeout(60)
 class JavaClientTest {
-  private static final long WITHIN_SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static TestApiServer server;
   private static KubernetesClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    server = TestApiServer.start(folder, RealEtcd.makePki(folder), new MemoryStorage());
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
     Path kubeconfig = server.kubeconfig(CertificateSet.API_SERVER, "admin");
     client =
         new KubernetesClientBuilder()
@@ -66,44 +66,44 @@ class JavaClientTest {
 
   /** The client watches over WebSockets. */
   @Test
-  void informersHearOfEachChange() throws Exception {
+  void informersReceiveEveryChange() throws Exception {
     NonNamespaceOperation<ConfigMap, ?, Resource<ConfigMap>> maps =
         client.configMaps().inNamespace("default");
-    BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-    try (SharedIndexInformer<ConfigMap> informer = maps.inform(telling(heard))) {
+    BlockingQueue<String> received = new LinkedBlockingQueue<>();
+    try (SharedIndexInformer<ConfigMap> informer = maps.inform(recordingHandler(received))) {
       assertThat(informer.hasSynced()).isTrue();
       maps.resource(map("a")).create();
-      assertThat(heard.poll(WITHIN_SECONDS, TimeUnit.SECONDS)).isEqualTo("added a");
+      assertThat(received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo("added a");
       maps.withName("a").edit(old -> new ConfigMapBuilder(old).addToData("b", "2").build());
-      assertThat(heard.poll(WITHIN_SECONDS, TimeUnit.SECONDS)).isEqualTo("changed a");
+      assertThat(received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo("changed a");
       maps.resource(map("a")).forceConflicts().serverSideApply();
-      assertThat(heard.poll(WITHIN_SECONDS, TimeUnit.SECONDS)).isEqualTo("changed a");
+      assertThat(received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo("changed a");
       maps.withName("a").delete();
-      assertThat(heard.poll(WITHIN_SECONDS, TimeUnit.SECONDS)).isEqualTo("deleted a");
+      assertThat(received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo("deleted a");
     }
   }
 
-  private static ResourceEventHandler<ConfigMap> telling(BlockingQueue<String> heard) {
+  private static ResourceEventHandler<ConfigMap> recordingHandler(BlockingQueue<String> received) {
     return new ResourceEventHandler<>() {
       @Override
       public void onAdd(ConfigMap added) {
-        heard.add("added " + added.getMetadata().getName());
+        received.add("added " + added.getMetadata().getName());
       }
 
       @Override
       public void onUpdate(ConfigMap old, ConfigMap changed) {
-        heard.add("changed " + changed.getMetadata().getName());
+        received.add("changed " + changed.getMetadata().getName());
       }
 
       @Override
       public void onDelete(ConfigMap deleted, boolean unknown) {
-        heard.add("deleted " + deleted.getMetadata().getName());
+        received.add("deleted " + deleted.getMetadata().getName());
       }
     };
   }
 
   @Test
-  void oneOfSeveralLeads() throws Exception {
+  void electsSingleLeader() throws Exception {
     CountDownLatch leading = new CountDownLatch(1);
     CountDownLatch over = new CountDownLatch(1);
     CompletableFuture<?> election =
@@ -122,8 +122,8 @@ class JavaClientTest {
                     .build())
             .build()
             .start();
-    assertThat(leading.await(WITHIN_SECONDS, TimeUnit.SECONDS)).isTrue();
+    assertThat(leading.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     election.cancel(true);
-    assertThat(over.await(WITHIN_SECONDS, TimeUnit.SECONDS)).isTrue();
+    assertThat(over.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 }

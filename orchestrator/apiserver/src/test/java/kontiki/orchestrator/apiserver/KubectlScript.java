@@ -11,23 +11,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.apiserver.conformance.SigningRequests;
+import kontiki.orchestrator.apiserver.conformance.TestCsrs;
 
 /** Runs {@code verbs.script}, whose header describes its syntax. Single use. */
 final class KubectlScript {
-  private static final Pattern KEPT = Pattern.compile("(\\w+) = (.*)");
+  private static final Pattern VARIABLE = Pattern.compile("(\\w+) = (.*)");
   private static final Pattern SINCE = Pattern.compile("1\\.(\\d+)\\+ (.*)");
 
-  private final Kubectl kubectl;
+  private final KubectlRunner kubectl;
   private final int minor;
-  private final Map<String, String> kept = new HashMap<>();
+  private final Map<String, String> variables = new HashMap<>();
   private final Map<String, String> files = new HashMap<>();
-  private final List<String> wrong = new ArrayList<>();
+  private final List<String> failures = new ArrayList<>();
 
   /**
    * @param minor the minor version of kubectl
    */
-  KubectlScript(Kubectl kubectl, int minor) {
+  KubectlScript(KubectlRunner kubectl, int minor) {
     this.kubectl = kubectl;
     this.minor = minor;
   }
@@ -50,8 +50,8 @@ final class KubectlScript {
 
   /** Runs the script and returns the failed steps with kubectl's output. */
   List<String> run() throws Exception {
-    kept.put("namespace", kubectl.namespace());
-    kept.put("request", SigningRequests.request());
+    variables.put("namespace", kubectl.namespace());
+    variables.put("request", TestCsrs.request());
     String file = "";
     for (String line : lines()) {
       if (line.startsWith("== ")) {
@@ -62,41 +62,41 @@ final class KubectlScript {
         step(line);
       }
     }
-    return wrong;
+    return failures;
   }
 
   private void step(String line) throws Exception {
     Matcher since = SINCE.matcher(line);
-    Matcher keeps = KEPT.matcher(line);
+    Matcher keeps = VARIABLE.matcher(line);
     if (since.matches()) {
       if (minor >= Integer.parseInt(since.group(1))) {
         step(since.group(2));
       }
     } else if (keeps.matches()) {
-      kept.put(keeps.group(1), command(keeps.group(2)).ok().output().strip());
+      variables.put(keeps.group(1), command(keeps.group(2)).ok().output().strip());
     } else {
       boolean fails = line.startsWith("! ");
-      String[] parts = filled(fails ? line.substring(2) : line).split(" \\| ?");
-      Kubectl.Run run = command(parts[0]);
+      String[] parts = substitute(fails ? line.substring(2) : line).split(" \\| ?");
+      KubectlRunner.Result run = command(parts[0]);
       List<String> missing =
           Arrays.stream(parts).skip(1).filter(part -> !run.output().contains(part)).toList();
       if (fails == (run.code() == 0) || !missing.isEmpty()) {
-        wrong.add(line + "\n  said with code " + run.code() + ": " + run.output().strip());
+        failures.add(line + "\n  said with code " + run.code() + ": " + run.output().strip());
       }
     }
   }
 
-  private String filled(String text) {
-    String filled = text;
-    for (Map.Entry<String, String> each : kept.entrySet()) {
-      filled = filled.replace("${" + each.getKey() + "}", each.getValue());
+  private String substitute(String text) {
+    String substitute = text;
+    for (Map.Entry<String, String> each : variables.entrySet()) {
+      substitute = substitute.replace("${" + each.getKey() + "}", each.getValue());
     }
-    return filled;
+    return substitute;
   }
 
-  private Kubectl.Run command(String command) throws Exception {
+  private KubectlRunner.Result command(String command) throws Exception {
     for (Map.Entry<String, String> file : files.entrySet()) {
-      Files.writeString(kubectl.folder().resolve(file.getKey()), filled(file.getValue()));
+      Files.writeString(kubectl.directory().resolve(file.getKey()), substitute(file.getValue()));
     }
     List<String> words = new ArrayList<>();
     for (String word : command.strip().split(" ")) {

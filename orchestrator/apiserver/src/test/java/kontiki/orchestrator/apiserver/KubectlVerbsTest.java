@@ -20,14 +20,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  * or with all of them if {@code -Dkubectl.all=true} is set. No controllers run.
  */
 class KubectlVerbsTest {
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static TestApiServer server;
   private static Path admin;
 
   @BeforeAll
   static void start() throws IOException {
-    server = TestApiServer.start(folder, RealEtcd.makePki(folder), new MemoryStorage());
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
     admin = server.kubeconfig(CertificateSet.API_SERVER, "admin");
   }
 
@@ -37,7 +37,7 @@ class KubectlVerbsTest {
   }
 
   @Test
-  void thePageHasTheCounts() throws IOException {
+  void docsListCurrentCounts() throws IOException {
     List<String> commands = KubectlScript.commands();
     long verbs = commands.stream().map(each -> each.split(" ")[0]).distinct().count();
     assertThat(Path.of(System.getProperty("kontiki.root"), "docs", "conformance.md"))
@@ -46,15 +46,17 @@ class KubectlVerbsTest {
   }
 
   static List<Path> kubectls() {
-    return Boolean.getBoolean("kubectl.all") ? Kubectl.all() : Kubectl.oldestAndNewest();
+    return Boolean.getBoolean("kubectl.all")
+        ? KubectlRunner.all()
+        : KubectlRunner.oldestAndNewest();
   }
 
   @ParameterizedTest
   @MethodSource("kubectls")
   void everyVerbWorks(Path kubectl) throws Exception {
     String version = kubectl.getFileName().toString().replace("kubectl.1.", "");
-    Path own = Files.createDirectory(folder.resolve("verbs-" + version));
-    Kubectl session = new Kubectl(kubectl, admin, own, "verbs-" + version);
+    Path own = Files.createDirectory(directory.resolve("verbs-" + version));
+    KubectlRunner session = new KubectlRunner(kubectl, admin, own, "verbs-" + version);
     session.run("create", "namespace", session.namespace()).ok();
     session.run("create", "serviceaccount", "default").ok();
     assertThat(new KubectlScript(session, Integer.parseInt(version)).run()).isEmpty();

@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import kontiki.orchestrator.apiserver.TestClient.Answer;
+import kontiki.orchestrator.apiserver.TestClient.Response;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.orchestrator.apiserver.storage.Storage;
@@ -27,7 +27,7 @@ class OpeningTest {
   private static final String MAPS = "/api/v1/namespaces/default/configmaps";
   private static final String RAFTS = "/apis/example.org/v1/rafts";
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static final Storage STORE = new MemoryStorage();
   private static PkiDirectory pki;
@@ -36,9 +36,9 @@ class OpeningTest {
   private final CountDownLatch readable = new CountDownLatch(1);
 
   @BeforeAll
-  static void aClusterWithRules() throws Exception {
-    pki = RealEtcd.makePki(folder);
-    first = TestApiServer.start(folder, pki, STORE);
+  static void createClusterWithPolicies() throws Exception {
+    pki = EtcdProcess.createPki(directory);
+    first = TestApiServer.start(directory, pki, STORE);
     try (TestClient client = new TestClient(first)) {
       client
           .post(
@@ -93,14 +93,14 @@ class OpeningTest {
                   }
                   return method.getName().equals("close") ? null : method.invoke(STORE, arguments);
                 });
-    return TestApiServer.starting(
-        folder,
+    return TestApiServer.startWithoutWaiting(
+        directory,
         pki,
         slow,
         new AccessConfiguration(600, requestTimeout, AuthenticationSettings.DEFAULT, null));
   }
 
-  private static List<Callable<Answer>> questions(TestClient client) {
+  private static List<Callable<Response>> requests(TestClient client) {
     return List.of(
         () -> client.post(MAPS, "{'metadata':{'name':'against-the-policy'}}"),
         () -> client.as("system:kube-scheduler").get("/api/v1/nodes"),
@@ -108,34 +108,34 @@ class OpeningTest {
         () -> client.get("/apis/gone.example.org/v1/things"));
   }
 
-  private static List<Integer> codes(List<Future<Answer>> answers) {
-    return answers.stream().map(answer -> answer.resultNow().code()).toList();
+  private static List<Integer> codes(List<Future<Response>> responses) {
+    return responses.stream().map(response -> response.resultNow().code()).toList();
   }
 
   @Test
-  void whoComesEarlyWaitsAndGetsTheAnswerOfAServerThatKnowsTheRules() throws Exception {
+  void earlyRequestsWaitForCacheSync() throws Exception {
     try (TestApiServer server = starting(Duration.ofMinutes(4));
         TestClient client = new TestClient(server)) {
-      List<Future<Answer>> answers;
+      List<Future<Response>> responses;
       try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-        answers = questions(client).stream().map(threads::submit).toList();
+        responses = requests(client).stream().map(threads::submit).toList();
         try {
           assertThat(client.text("/livez")).isEqualTo("ok");
         } finally {
           readable.countDown();
         }
       }
-      assertThat(codes(answers)).containsExactly(422, 200, 200, 503);
+      assertThat(codes(responses)).containsExactly(422, 200, 200, 503);
     }
   }
 
   @Test
-  void whoHasWaitedTooLongIsToldToComeAgain() throws Exception {
+  void requestsThatWaitTooLongAreToldToRetry() throws Exception {
     try (TestApiServer server = starting(Duration.ofSeconds(8));
         TestClient client = new TestClient(server);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       try {
-        assertThat(codes(threads.invokeAll(questions(client)))).containsExactly(429, 429, 429, 429);
+        assertThat(codes(threads.invokeAll(requests(client)))).containsExactly(429, 429, 429, 429);
       } finally {
         readable.countDown();
       }

@@ -37,19 +37,19 @@ class ResourceMetricsTest {
   private static final String PODS = "/api/v1/namespaces/default/pods";
   private static final Instant START = Instant.parse("2026-01-02T03:00:00Z");
 
-  private static final Duration BACK_WITHIN = Duration.ofSeconds(30);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static TestApiServer server;
   private static TestClient client;
   private static TlsServer kubelet;
-  private static final AtomicInteger ASKED = new AtomicInteger();
+  private static final AtomicInteger SCRAPES = new AtomicInteger();
 
   @BeforeAll
   static void start() throws Exception {
-    PkiDirectory pki = RealEtcd.makePki(folder);
-    server = TestApiServer.start(folder, pki, new MemoryStorage());
+    PkiDirectory pki = EtcdProcess.createPki(directory);
+    server = TestApiServer.start(directory, pki, new MemoryStorage());
     client = new TestClient(server);
     kubelet =
         TlsServer.builder()
@@ -62,7 +62,7 @@ class ResourceMetricsTest {
             .clientAuth(TlsServer.ClientAuth.REQUIRED)
             .http(ResourceMetricsTest::summary)
             .start();
-    TlsServer silent = OtherServer.with(pki).http(exchange -> {}).start();
+    TlsServer silent = TestBackendServer.with(pki).http(exchange -> {}).start();
     int closed = silent.addresses().getFirst().getPort();
     silent.close();
     node("kn1", kubelet.addresses().getFirst().getPort());
@@ -115,7 +115,7 @@ class ResourceMetricsTest {
 
   private static void summary(HttpExchange exchange) {
     assertThat(exchange.path()).isEqualTo("/stats/summary");
-    int passed = 10 * ASKED.incrementAndGet();
+    int passed = 10 * SCRAPES.incrementAndGet();
     String pods =
         String.join(
             ",",
@@ -148,25 +148,25 @@ class ResourceMetricsTest {
   }
 
   static List<Path> kubectls() {
-    return Kubectl.oldestAndNewest();
+    return KubectlRunner.oldestAndNewest();
   }
 
   @ParameterizedTest
   @MethodSource("kubectls")
   void kubectlShowsTop(Path kubectl) throws Exception {
-    Path own = Files.createDirectory(folder.resolve(kubectl.getFileName().toString()));
+    Path own = Files.createDirectory(directory.resolve(kubectl.getFileName().toString()));
     Path admin = server.kubeconfig(CertificateSet.API_SERVER, "admin");
-    Kubectl command = new Kubectl(kubectl, admin, own, "default");
+    KubectlRunner command = new KubectlRunner(kubectl, admin, own, "default");
     assertThat(command.run("top", "nodes").ok().output())
         .containsPattern("kn1 +250m +25% +1024Mi +25%");
     assertThat(command.run("top", "pods", "-l", "app=web", "--containers").ok().output())
         .containsPattern("web +c +100m +2Mi")
         .doesNotContain("db");
-    command.run("get", "pods.metrics.k8s.io").ok().says("CPU", "WINDOW", "2Mi", "10s");
+    command.run("get", "pods.metrics.k8s.io").ok().outputContains("CPU", "WINDOW", "2Mi", "10s");
   }
 
   @Test
-  void listsWhatRunsWhereItsNodeAnswers() throws Exception {
+  void listsRunningPodsOnReachableNodes() throws Exception {
     JsonObject nodes = client.get(GROUP + "/nodes").ok();
     assertThat(nodes.string("kind")).isEqualTo("NodeMetricsList");
     assertThat(names(nodes)).containsExactly("kn1");
@@ -185,39 +185,39 @@ class ResourceMetricsTest {
   }
 
   @Test
-  void manyQuestionsAreFewToAKubelet() throws Exception {
-    int before = ASKED.get();
+  void coalescesKubeletScrapes() throws Exception {
+    int before = SCRAPES.get();
     for (int i = 0; i < 30; i++) {
       client.get(GROUP + "/pods").ok();
     }
-    assertThat(ASKED.get() - before).isLessThanOrEqualTo(2);
+    assertThat(SCRAPES.get() - before).isLessThanOrEqualTo(2);
   }
 
   @Test
-  void getsOne() throws Exception {
+  void getsSingleObject() throws Exception {
     JsonObject pod = client.get(GROUP + "/namespaces/default/pods/web").ok();
     assertThat(pod.string("kind")).isEqualTo("PodMetrics");
     assertThat(pod.stringAt("metadata", "labels", "app")).isEqualTo("web");
     assertThat(pod.objects("containers").getFirst().stringAt("usage", "cpu"))
         .isEqualTo("100000000n");
     assertThat(client.get(GROUP + "/nodes/kn1").ok().string("kind")).isEqualTo("NodeMetrics");
-    assertThat(client.get(GROUP + "/nodes/lost").refused(404))
+    assertThat(client.get(GROUP + "/nodes/lost").rejected(404))
         .isEqualTo("nodes.metrics.k8s.io \"lost\" not found");
-    assertThat(client.get(GROUP + "/namespaces/default/pods/done").refused(404))
+    assertThat(client.get(GROUP + "/namespaces/default/pods/done").rejected(404))
         .isEqualTo("pods.metrics.k8s.io \"done\" not found");
   }
 
   @Test
-  void refusesWhatItDoesNotHave() throws Exception {
-    client.get(GROUP + "/nodes?watch=true").refused(405);
-    client.delete(GROUP + "/nodes/kn1").refused(405);
-    client.get(GROUP + "/volumes").refused(404);
-    assertThat(client.get(GROUP + "/pods?fieldSelector=spec.nodeName%3Dkn1").refused(400))
+  void rejectsUnsupportedRequests() throws Exception {
+    client.get(GROUP + "/nodes?watch=true").rejected(405);
+    client.delete(GROUP + "/nodes/kn1").rejected(405);
+    client.get(GROUP + "/volumes").rejected(404);
+    assertThat(client.get(GROUP + "/pods?fieldSelector=spec.nodeName%3Dkn1").rejected(400))
         .isEqualTo("field label not supported: spec.nodeName");
   }
 
   @Test
-  void isDiscovered() throws Exception {
+  void appearsInDiscovery() throws Exception {
     assertThat(client.get("/apis").ok().toString()).contains("metrics.k8s.io/v1beta1");
     assertThat(client.get(GROUP).ok().objects("resources"))
         .extracting(each -> each.string("name") + " " + each.string("kind") + each.strings("verbs"))
@@ -225,7 +225,7 @@ class ResourceMetricsTest {
   }
 
   @Test
-  void whoMayViewMaySeeIt() throws Exception {
+  void viewRoleCanReadMetrics() throws Exception {
     client
         .post(
             "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings",
@@ -238,15 +238,15 @@ class ResourceMetricsTest {
         "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings",
         event -> event.toString().contains("viewer"));
     client.as("viewer").get(pods).ok();
-    client.as("viewer").get(GROUP + "/nodes").refused(403);
-    client.as("stranger").get(pods).refused(403);
+    client.as("viewer").get(GROUP + "/nodes").rejected(403);
+    client.as("stranger").get(pods).rejected(403);
   }
 
   @Test
-  void anInstalledMetricsServerTakesItsPlace() throws Exception {
+  void installedMetricsServerTakesOver() throws Exception {
     PkiDirectory pki = server.pki();
-    Path own = Files.createDirectory(folder.resolve("another"));
-    try (TlsServer other = OtherServer.with(pki).http(ResourceMetricsTest::other).start();
+    Path own = Files.createDirectory(directory.resolve("another"));
+    try (TlsServer other = TestBackendServer.with(pki).http(ResourceMetricsTest::other).start();
         TestApiServer another = TestApiServer.start(own, pki, new MemoryStorage());
         TestClient user = new TestClient(another)) {
       assertThat(names(user.get(GROUP + "/nodes").ok())).isEmpty();
@@ -261,7 +261,7 @@ class ResourceMetricsTest {
       assertThat(user.get(GROUP).ok().objects("resources")).hasSize(1);
 
       user.delete(SERVICES + "/v1beta1.metrics.k8s.io").ok();
-      long deadline = System.nanoTime() + BACK_WITHIN.toNanos();
+      long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
       while (user.get(GROUP).ok().objects("resources").size() == 1
           && System.nanoTime() < deadline) {
         Thread.onSpinWait();

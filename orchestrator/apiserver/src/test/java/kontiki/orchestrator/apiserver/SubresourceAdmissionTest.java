@@ -12,34 +12,38 @@ import org.junit.jupiter.api.Test;
  * Tests that webhooks and policies see subresource requests and non-persisted reviews with their
  * own kinds.
  */
-class SubresourceAdmissionTest extends WebhookSuite {
+class SubresourceAdmissionTest extends WebhookTestBase {
   private static final String NAMESPACE = "/api/v1/namespaces/default/";
   private static final String DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments";
 
   @BeforeAll
   static void prepare() throws Exception {
-    hooks
-        .on("/scale", request -> TestHooks.allowed())
+    webhooks
+        .on("/scale", request -> TestWebhookServer.allowed())
         .on("/scaled", request -> replaced("/spec/replicas", "7"))
-        .on("/evict", request -> TestHooks.denied("nobody leaves"))
-        .on("/pods", request -> TestHooks.allowed())
+        .on("/evict", request -> TestWebhookServer.denied("nobody leaves"))
+        .on("/pods", request -> TestWebhookServer.allowed())
         .on("/bind", request -> replaced("/target/name", "'other'"))
         .on("/token", request -> replaced("/spec/expirationSeconds", "700"))
-        .on("/review", request -> TestHooks.allowed());
+        .on("/review", request -> TestWebhookServer.allowed());
   }
 
   private static JsonObject replaced(String path, String value) {
-    return TestHooks.patched("[{'op':'replace','path':'%s','value':%s}]".formatted(path, value));
+    return TestWebhookServer.patched(
+        "[{'op':'replace','path':'%s','value':%s}]".formatted(path, value));
   }
 
-  private static void ask(String kind, String name, String group, String resource, String when)
-      throws Exception {
-    configure(kind, name, webhook(name, hooks.at("/" + name), rule(group, resource, when), ""));
+  private static void registerWebhook(
+      String kind, String name, String group, String resource, String when) throws Exception {
+    configure(
+        kind,
+        name,
+        webhook(name, webhooks.clientConfig("/" + name), rule(group, resource, when), ""));
   }
 
   /** Returns the last request that a webhook received. */
   private static JsonObject last(String name) {
-    return hooks.asked("/" + name).getLast();
+    return webhooks.requests("/" + name).getLast();
   }
 
   private static String kind(JsonObject request) {
@@ -56,7 +60,7 @@ class SubresourceAdmissionTest extends WebhookSuite {
         + request.get("operation");
   }
 
-  private static void makeDeployment(String name) throws Exception {
+  private static void createDeployment(String name) throws Exception {
     client
         .post(
             DEPLOYMENTS,
@@ -67,7 +71,7 @@ class SubresourceAdmissionTest extends WebhookSuite {
         .ok();
   }
 
-  private static void makePod(String name) throws Exception {
+  private static void createPod(String name) throws Exception {
     client
         .post(
             NAMESPACE + "pods",
@@ -77,10 +81,10 @@ class SubresourceAdmissionTest extends WebhookSuite {
   }
 
   @Test
-  void scalesAreScales() throws Exception {
-    makeDeployment("scales");
-    ask(VALIDATING, "scale", "'apps'", "deployments/scale", "'*'");
-    ask(VALIDATING, "evict", "'apps'", "deployments", "'*'");
+  void webhookSeesScaleKind() throws Exception {
+    createDeployment("scales");
+    registerWebhook(VALIDATING, "scale", "'apps'", "deployments/scale", "'*'");
+    registerWebhook(VALIDATING, "evict", "'apps'", "deployments", "'*'");
     String path = DEPLOYMENTS + "/scales/scale";
     client.patch(path, "merge-patch", "{'spec':{'replicas':3}}").ok();
     JsonObject request = last("scale");
@@ -88,7 +92,7 @@ class SubresourceAdmissionTest extends WebhookSuite {
     assertThat(request.at("object", "apiVersion")).isEqualTo("autoscaling/v1");
     assertThat(request.at("object", "spec", "replicas")).isEqualTo(3L);
     assertThat(request.at("oldObject", "spec", "replicas")).isEqualTo(2L);
-    ask(MUTATING, "scaled", "'apps'", "deployments/scale", "'UPDATE'");
+    registerWebhook(MUTATING, "scaled", "'apps'", "deployments/scale", "'UPDATE'");
     JsonObject scale = client.get(path).ok();
     scale.ensureObject("spec").put("replicas", 4L);
     assertThat(client.put(path, scale).ok().at("spec", "replicas")).isEqualTo(7L);
@@ -97,27 +101,27 @@ class SubresourceAdmissionTest extends WebhookSuite {
   }
 
   @Test
-  void evictionsAreEvictions() throws Exception {
-    makePod("stays");
-    ask(VALIDATING, "evict", "''", "pods/eviction", "'CREATE'");
-    ask(VALIDATING, "pods", "''", "pods", "'DELETE'");
+  void webhookSeesEvictionKind() throws Exception {
+    createPod("stays");
+    registerWebhook(VALIDATING, "evict", "''", "pods/eviction", "'CREATE'");
+    registerWebhook(VALIDATING, "pods", "''", "pods", "'DELETE'");
     String body = "{'apiVersion':'policy/v1','kind':'Eviction','metadata':{'name':'stays'}}";
-    int deletions = hooks.asked("/pods").size();
-    assertThat(client.post(NAMESPACE + "pods/stays/eviction", body).refused(403))
+    int deletions = webhooks.requests("/pods").size();
+    assertThat(client.post(NAMESPACE + "pods/stays/eviction", body).rejected(403))
         .endsWith("denied the request: nobody leaves");
     assertThat(kind(last("evict"))).isEqualTo("policy/v1 Eviction pods/eviction CREATE");
     assertThat(last("evict").at("object", "metadata", "name")).isEqualTo("stays");
     client.get(NAMESPACE + "pods/stays").ok();
     client.delete(path(VALIDATING) + "/evict").ok();
-    awaitKnown(VALIDATING);
+    awaitCacheSync(VALIDATING);
     client.post(NAMESPACE + "pods/stays/eviction", body).ok();
-    assertThat(hooks.asked("/pods")).hasSize(deletions);
+    assertThat(webhooks.requests("/pods")).hasSize(deletions);
   }
 
   @Test
-  void bindingsAreBindings() throws Exception {
-    ask(MUTATING, "bind", "''", "pods/binding", "'CREATE'");
-    makePod("bound");
+  void webhookSeesBindingKind() throws Exception {
+    registerWebhook(MUTATING, "bind", "''", "pods/binding", "'CREATE'");
+    createPod("bound");
     client
         .post(
             NAMESPACE + "pods/bound/binding",
@@ -132,8 +136,8 @@ class SubresourceAdmissionTest extends WebhookSuite {
   }
 
   @Test
-  void requestsForTokensAreSeen() throws Exception {
-    ask(MUTATING, "token", "''", "serviceaccounts/token", "'CREATE'");
+  void webhookSeesTokenRequests() throws Exception {
+    registerWebhook(MUTATING, "token", "''", "serviceaccounts/token", "'CREATE'");
     JsonObject made =
         client
             .post(
@@ -147,9 +151,9 @@ class SubresourceAdmissionTest extends WebhookSuite {
 
   @Test
   void webhooksSeeReviewsAndPoliciesDoNot() throws Exception {
-    ask(VALIDATING, "review", "'authorization.k8s.io'", "*", "'*'");
+    registerWebhook(VALIDATING, "review", "'authorization.k8s.io'", "*", "'*'");
     policy("never", "'*'", "*", "false");
-    client.post(NAMESPACE + "configmaps?dryRun=All", "{'metadata':{'name':'a'}}").refused(422);
+    client.post(NAMESPACE + "configmaps?dryRun=All", "{'metadata':{'name':'a'}}").rejected(422);
     String review =
         "{'apiVersion':'authorization.k8s.io/v1','kind':'SelfSubjectAccessReview',"
             + "'spec':{'resourceAttributes':{'verb':'get','resource':'pods'}}}";
@@ -160,11 +164,11 @@ class SubresourceAdmissionTest extends WebhookSuite {
 
   @Test
   void policiesSeeScales() throws Exception {
-    makeDeployment("policies");
+    createDeployment("policies");
     policy("scales", "'apps'", "deployments/scale", "object.spec.replicas < 5");
     String path = DEPLOYMENTS + "/policies/scale";
     client.patch(path, "merge-patch", "{'spec':{'replicas':4}}").ok();
-    assertThat(client.patch(path, "merge-patch", "{'spec':{'replicas':5}}").refused(422))
+    assertThat(client.patch(path, "merge-patch", "{'spec':{'replicas':5}}").rejected(422))
         .endsWith("denied request: failed expression: object.spec.replicas < 5");
   }
 

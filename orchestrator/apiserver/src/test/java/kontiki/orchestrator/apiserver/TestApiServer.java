@@ -10,15 +10,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationMode;
-import kontiki.orchestrator.apiserver.ApiServerConfiguration.Decider;
+import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizerConfig;
 import kontiki.orchestrator.apiserver.authentication.AnonymousAccess;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.Proxy;
-import kontiki.orchestrator.apiserver.authentication.ProxyAuthenticator;
+import kontiki.orchestrator.apiserver.authentication.RequestHeaderAuthenticator;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
-import kontiki.orchestrator.apiserver.registry.AddressRange;
-import kontiki.orchestrator.apiserver.registry.ServiceAllocations.PortRange;
-import kontiki.orchestrator.apiserver.reload.Reloadable;
+import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
+import kontiki.orchestrator.apiserver.registry.ServiceCidr;
+import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
@@ -30,70 +30,73 @@ public final class TestApiServer implements AutoCloseable {
 
   private static final String SERVICES = "10.96.0.0/16";
 
-  private static final Duration READY_WITHIN = Duration.ofSeconds(30);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
 
   private final ApiServer server;
   private final PkiDirectory pki;
-  private final Path folder;
+  private final Path directory;
 
-  private TestApiServer(ApiServer server, PkiDirectory pki, Path folder) {
+  private TestApiServer(ApiServer server, PkiDirectory pki, Path directory) {
     this.server = server;
     this.pki = pki;
-    this.folder = folder;
+    this.directory = directory;
   }
 
-  public static TestApiServer start(Path folder, PkiDirectory pki, Storage storage)
+  public static TestApiServer start(Path directory, PkiDirectory pki, Storage storage)
       throws IOException {
-    return start(folder, pki, storage, List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC));
+    return start(directory, pki, storage, List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC));
   }
 
   static TestApiServer start(
-      Path folder, PkiDirectory pki, Storage storage, List<AuthorizationMode> authorization)
+      Path directory, PkiDirectory pki, Storage storage, List<AuthorizationMode> authorization)
       throws IOException {
     Proxy proxy =
         new Proxy(
             pki.authority(CertificateSet.API_SERVER),
-            new ProxyAuthenticator.Trust(
+            new RequestHeaderAuthenticator.Config(
                 List.of("front-proxy-client"),
                 List.of("X-Remote-User"),
                 List.of("X-Remote-Group"),
                 List.of("X-Remote-Extra-")));
     AuthenticationSettings settings =
         new AuthenticationSettings(
-            AnonymousAccess.EVERYWHERE, null, false, proxy, Reloadable.fixed(List.of()), null);
+            AnonymousAccess.ENABLED, null, false, proxy, ReloadableConfig.fixed(List.of()), null);
     AccessConfiguration access = new AccessConfiguration(600, settings, null);
-    return start(folder, pki, storage, Reloadable.fixed(List.copyOf(authorization)), access);
+    return start(
+        directory, pki, storage, ReloadableConfig.fixed(List.copyOf(authorization)), access);
   }
 
   public static TestApiServer start(
-      Path folder, PkiDirectory pki, Storage storage, AccessConfiguration access)
+      Path directory, PkiDirectory pki, Storage storage, AccessConfiguration access)
       throws IOException {
-    List<Decider> authorization = List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC);
-    return start(folder, pki, storage, Reloadable.fixed(authorization), access);
+    List<AuthorizerConfig> authorization = List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC);
+    return start(directory, pki, storage, ReloadableConfig.fixed(authorization), access);
   }
 
   static TestApiServer start(
-      Path folder,
+      Path directory,
       PkiDirectory pki,
       Storage storage,
-      Reloadable<List<Decider>> authorization,
+      ReloadableConfig<List<AuthorizerConfig>> authorization,
       AccessConfiguration access)
       throws IOException {
-    Reloadable<EncryptionSettings> encryption = Reloadable.fixed(EncryptionSettings.NONE);
-    return starting(folder, pki, storage, SERVICES, encryption, authorization, access).ready();
+    ReloadableConfig<EncryptionSettings> encryption =
+        ReloadableConfig.fixed(EncryptionSettings.NONE);
+    return startWithoutWaiting(directory, pki, storage, SERVICES, encryption, authorization, access)
+        .ready();
   }
 
   /** Starts a server without waiting for it to be ready. */
-  static TestApiServer starting(
-      Path folder, PkiDirectory pki, Storage storage, AccessConfiguration access)
+  static TestApiServer startWithoutWaiting(
+      Path directory, PkiDirectory pki, Storage storage, AccessConfiguration access)
       throws IOException {
-    return starting(
-        folder,
+    return startWithoutWaiting(
+        directory,
         pki,
         storage,
         SERVICES,
-        Reloadable.fixed(EncryptionSettings.NONE),
-        Reloadable.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
+        ReloadableConfig.fixed(EncryptionSettings.NONE),
+        ReloadableConfig.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
         access);
   }
 
@@ -103,69 +106,72 @@ public final class TestApiServer implements AutoCloseable {
    * @param services the CIDRs, comma-separated
    */
   public static TestApiServer withServices(
-      Path folder, PkiDirectory pki, Storage storage, String services) throws IOException {
-    List<Decider> authorization = List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC);
-    return starting(
-            folder,
+      Path directory, PkiDirectory pki, Storage storage, String services) throws IOException {
+    List<AuthorizerConfig> authorization = List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC);
+    return startWithoutWaiting(
+            directory,
             pki,
             storage,
             services,
-            Reloadable.fixed(EncryptionSettings.NONE),
-            Reloadable.fixed(authorization),
+            ReloadableConfig.fixed(EncryptionSettings.NONE),
+            ReloadableConfig.fixed(authorization),
             AccessConfiguration.DEFAULT)
         .ready();
   }
 
   /** Starts a server with encryption at rest. */
-  static TestApiServer encrypting(
-      Path folder, PkiDirectory pki, Storage storage, Reloadable<EncryptionSettings> encryption)
+  static TestApiServer withEncryption(
+      Path directory,
+      PkiDirectory pki,
+      Storage storage,
+      ReloadableConfig<EncryptionSettings> encryption)
       throws IOException {
-    List<Decider> authorization = List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC);
-    return starting(
-            folder,
+    List<AuthorizerConfig> authorization = List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC);
+    return startWithoutWaiting(
+            directory,
             pki,
             storage,
             SERVICES,
             encryption,
-            Reloadable.fixed(authorization),
+            ReloadableConfig.fixed(authorization),
             AccessConfiguration.DEFAULT)
         .ready();
   }
 
-  private static TestApiServer starting(
-      Path folder,
+  private static TestApiServer startWithoutWaiting(
+      Path directory,
       PkiDirectory pki,
       Storage storage,
       String services,
-      Reloadable<EncryptionSettings> encryption,
-      Reloadable<List<Decider>> authorization,
+      ReloadableConfig<EncryptionSettings> encryption,
+      ReloadableConfig<List<AuthorizerConfig>> authorization,
       AccessConfiguration access)
       throws IOException {
     ApiServerConfiguration configuration =
         configuration(pki, List.of(), services, encryption, authorization, access);
-    return new TestApiServer(ApiServer.start(configuration, storage), pki, folder);
+    return new TestApiServer(ApiServer.start(configuration, storage), pki, directory);
   }
 
   /** Starts a server the way the command does, without waiting for it to be ready. */
-  static TestApiServer withStoreAt(Path folder, PkiDirectory pki, URI store)
+  static TestApiServer withStoreAt(Path directory, PkiDirectory pki, URI store)
       throws IOException, InterruptedException {
     ApiServerConfiguration configuration =
         configuration(
             pki,
             List.of(store),
             SERVICES,
-            Reloadable.fixed(EncryptionSettings.NONE),
-            Reloadable.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
+            ReloadableConfig.fixed(EncryptionSettings.NONE),
+            ReloadableConfig.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
             AccessConfiguration.DEFAULT);
-    return new TestApiServer(ApiServerCommand.start(configuration, Duration.ZERO), pki, folder);
+    return new TestApiServer(ApiServerCommand.start(configuration, Duration.ZERO), pki, directory);
   }
 
   private static ApiServerConfiguration configuration(
       PkiDirectory pki,
       List<URI> endpoints,
       String services,
-      Reloadable<EncryptionSettings> encryption,
-      Reloadable<List<Decider>> authorization,
+      ReloadableConfig<EncryptionSettings> encryption,
+      ReloadableConfig<List<AuthorizerConfig>> authorization,
       AccessConfiguration access) {
     return new ApiServerConfiguration(
         store(pki, endpoints),
@@ -176,12 +182,12 @@ public final class TestApiServer implements AutoCloseable {
         pki.key(CertificateSet.API_SERVER, "apiserver"),
         List.of(pki.authority(CertificateSet.API_SERVER)),
         List.of(pki.authority(CertificateSet.API_SERVER_NODE)),
-        new ApiServerConfiguration.Accounts(
+        new ApiServerConfiguration.ServiceAccounts(
             "https://kubernetes.default.svc.cluster.local",
             null,
             List.of(pki.serviceAccountPublicKey()),
             pki.serviceAccountKey()),
-        AddressRange.parseAll(services),
+        ServiceCidr.parseAll(services),
         PortRange.DEFAULT,
         new ApiServerConfiguration.Kubelets(
             pki.authority(CertificateSet.API_SERVER_NODE),
@@ -206,7 +212,7 @@ public final class TestApiServer implements AutoCloseable {
   private TestApiServer ready() {
     boolean ready;
     try {
-      ready = server.awaitReady(READY_WITHIN);
+      ready = server.awaitReady(READY_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       ready = false;
@@ -233,7 +239,7 @@ public final class TestApiServer implements AutoCloseable {
 
   /** Returns a kubeconfig for a client certificate. */
   public Path kubeconfig(CertificateSet set, String name) throws IOException {
-    Path file = folder.resolve(name + ".kubeconfig");
+    Path file = directory.resolve(name + ".kubeconfig");
     Files.writeString(
         file,
         """

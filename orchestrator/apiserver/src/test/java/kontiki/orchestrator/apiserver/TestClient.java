@@ -67,41 +67,41 @@ public final class TestClient implements AutoCloseable {
   }
 
   /** The status code, body and warnings of a response. */
-  public record Answer(int code, JsonObject body, String warnings) {
+  public record Response(int code, JsonObject body, String warnings) {
     public JsonObject ok() {
       assertThat(code).as(body.toString()).isBetween(200, 201);
       return body;
     }
 
-    public String refused(int expected) {
+    public String rejected(int expected) {
       assertThat(code).as(body.toString()).isEqualTo(expected);
       return body.string("message", "");
     }
   }
 
-  public Answer get(String path) throws IOException, InterruptedException {
+  public Response get(String path) throws IOException, InterruptedException {
     return send("GET", path, "application/json", "");
   }
 
   /**
    * @param body JSON with single quotes in place of double quotes
    */
-  public Answer post(String path, String body) throws IOException, InterruptedException {
+  public Response post(String path, String body) throws IOException, InterruptedException {
     return send("POST", path, "application/json", quoted(body));
   }
 
-  public Answer put(String path, JsonObject body) throws IOException, InterruptedException {
+  public Response put(String path, JsonObject body) throws IOException, InterruptedException {
     return send("PUT", path, "application/json", body.toString());
   }
 
-  public Answer delete(String path) throws IOException, InterruptedException {
+  public Response delete(String path) throws IOException, InterruptedException {
     return send("DELETE", path, "application/json", "");
   }
 
   /**
    * @param type the patch type: json-patch, merge-patch, strategic-merge-patch or apply-patch
    */
-  public Answer patch(String path, String type, String body)
+  public Response patch(String path, String type, String body)
       throws IOException, InterruptedException {
     String suffix = type.equals("apply-patch") ? "+yaml" : "+json";
     return send("PATCH", path, "application/" + type + suffix, quoted(body));
@@ -111,7 +111,7 @@ public final class TestClient implements AutoCloseable {
     return body.replace('\'', '"');
   }
 
-  public Answer table(String path) throws IOException, InterruptedException {
+  public Response table(String path) throws IOException, InterruptedException {
     return send(
         "GET", path, "application/json", "", "application/json;as=Table;v=v1;g=meta.k8s.io");
   }
@@ -120,13 +120,13 @@ public final class TestClient implements AutoCloseable {
    * Sends a request unchanged. A response body that is not an object is returned as an empty
    * object.
    */
-  public Answer send(String method, String path, String type, String body)
+  public Response send(String method, String path, String type, String body)
       throws IOException, InterruptedException {
     return send(method, path, type, body, "application/json");
   }
 
   /** Sends a request with an Accept header. */
-  public Answer send(String method, String path, String type, String body, String accept)
+  public Response send(String method, String path, String type, String body, String accept)
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + path))
@@ -137,12 +137,12 @@ public final class TestClient implements AutoCloseable {
       request.header("impersonate-user", user);
       groups.forEach(group -> request.header("impersonate-group", group));
     }
-    HttpResponse<String> answer =
+    HttpResponse<String> response =
         https.send(request.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
-    return new Answer(
-        answer.statusCode(),
-        answer.body().startsWith("{") ? Json.parseObject(answer.body()) : new JsonObject(),
-        String.join("\n", answer.headers().allValues("warning")));
+    return new Response(
+        response.statusCode(),
+        response.body().startsWith("{") ? Json.parseObject(response.body()) : new JsonObject(),
+        String.join("\n", response.headers().allValues("warning")));
   }
 
   /** Returns a non-JSON response, such as that of /metrics. */
@@ -161,8 +161,8 @@ public final class TestClient implements AutoCloseable {
     return events;
   }
 
-  private static BufferedReader lines(HttpResponse<InputStream> answer) {
-    return new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8));
+  private static BufferedReader lines(HttpResponse<InputStream> response) {
+    return new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
   }
 
   /** Watches until a matching event arrives, and returns it. */

@@ -115,7 +115,7 @@ public final class ComponentArgumentCheck {
         var _ = options.settings();
       }
       case AuthorizationOptions options -> {
-        var _ = options.deciders();
+        var _ = options.authorizers();
       }
       case SettingsFlags options -> {
         var _ = options.read(options.files());

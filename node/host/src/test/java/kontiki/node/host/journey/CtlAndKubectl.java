@@ -10,14 +10,16 @@ import java.util.List;
 import java.util.stream.Stream;
 import kontiki.node.host.Main;
 import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.apiserver.Kubectl;
+import kontiki.orchestrator.apiserver.KubectlRunner;
 
 /** Runs command lines with {@code kontiki ctl} and with the real kubectl, in one new namespace. */
 final class CtlAndKubectl {
-  private final Kubectl kubectl;
+  private final KubectlRunner kubectl;
 
   CtlAndKubectl(SmallHouse house, Path folder, String namespace) throws Exception {
-    kubectl = new Kubectl(Kubectl.all().getLast(), house.adminKubeconfig(), folder, namespace);
+    kubectl =
+        new KubectlRunner(
+            KubectlRunner.all().getLast(), house.adminKubeconfig(), folder, namespace);
     ctl("create ns " + namespace).ok();
   }
 
@@ -27,22 +29,23 @@ final class CtlAndKubectl {
   }
 
   /** The cluster flags come before the verb. */
-  Kubectl.Run ctl(String line) {
+  KubectlRunner.Result ctl(String line) {
     List<String> all =
         new ArrayList<>(
             List.of("ctl", "--kubeconfig=" + kubectl.kubeconfig(), "-n", kubectl.namespace()));
     all.addAll(words(line));
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text);
-    return new Kubectl.Run(Main.run(out, out, all.toArray(String[]::new)), text.toString());
+    return new KubectlRunner.Result(
+        Main.run(out, out, all.toArray(String[]::new)), text.toString());
   }
 
-  Kubectl.Run kubectl(String line) throws Exception {
+  KubectlRunner.Result kubectl(String line) throws Exception {
     return kubectl.run(words(line).toArray(String[]::new));
   }
 
   void apply(String manifest) throws Exception {
-    kubectl.feed(manifest, "apply", "--validate=false", "-f", "-").ok();
+    kubectl.runWithInput(manifest, "apply", "--validate=false", "-f", "-").ok();
   }
 
   /** Asserts that both succeed and print the same text, and returns it. */
@@ -54,8 +57,8 @@ final class CtlAndKubectl {
 
   /** Asserts that both fail with a message that contains the text. */
   void bothFail(String line, String message) throws Exception {
-    kubectl(line).fails().says(message);
-    ctl(line).fails().says(message);
+    kubectl(line).fails().outputContains(message);
+    ctl(line).fails().outputContains(message);
   }
 
   /** Asserts that both build the same object in a client dry run. */

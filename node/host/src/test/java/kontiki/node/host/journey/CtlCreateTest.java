@@ -52,11 +52,11 @@ class CtlCreateTest {
     both.sameObject(
         "expose deploy/dns --port 1 --target-port 2 --protocol SCTP --cluster-ip None"
             + " --session-affinity ClientIP");
-    both.ctl("expose deployment dns").ok().says("service/dns exposed\n");
+    both.ctl("expose deployment dns").ok().outputContains("service/dns exposed\n");
     both.sameObject("expose service dns --name again --port 80");
     both.ctl("create deployment bare --image a --replicas 0")
         .ok()
-        .says("deployment.apps/bare created");
+        .outputContains("deployment.apps/bare created");
     both.bothFail("expose deployment bare", "couldn't find port");
     both.bothFail("create deployment bare --image a", "already exists");
   }
@@ -97,21 +97,27 @@ class CtlCreateTest {
     both.ctl("create deployment web --image a --replicas 0").ok();
     for (String mode : List.of(" --dry-run=client", " --dry-run=server")) {
       both.same("create configmap never" + mode);
-      both.ctl("create" + mode + " secret generic never").ok().says("dry run)");
-      both.ctl("create -R" + mode + " configmap never").fails().says("put the flags after");
+      both.ctl("create" + mode + " secret generic never").ok().outputContains("dry run)");
+      both.ctl("create -R" + mode + " configmap never")
+          .fails()
+          .outputContains("put the flags after");
       both.same("create -f " + nested + " -o name" + mode);
       both.same("apply -R -f " + nested.getParent() + mode);
       both.same("expose deployment web --port 80" + mode);
       both.ctl("scale deployment web --replicas 2 -o jsonpath={.spec.replicas}" + mode)
           .ok()
-          .says("2");
-      both.ctl("delete deployment web" + mode).ok().says("deployment.apps \"web\" deleted (");
+          .outputContains("2");
+      both.ctl("delete deployment web" + mode)
+          .ok()
+          .outputContains("deployment.apps \"web\" deleted (");
     }
     assertThat(both.same("get services,configmaps,secrets -o name"))
         .doesNotContain("never", "deep", "web");
     assertThat(both.same("get deployment web -o jsonpath={.spec.replicas}")).isEqualTo("0");
-    both.ctl("apply -R -f " + nested.getParent()).ok().says("configmap/deep created");
-    both.ctl("apply -f " + nested + " --dry-run=server").ok().says("unchanged (server dry run)");
+    both.ctl("apply -R -f " + nested.getParent()).ok().outputContains("configmap/deep created");
+    both.ctl("apply -f " + nested + " --dry-run=server")
+        .ok()
+        .outputContains("unchanged (server dry run)");
   }
 
   @Test
@@ -119,7 +125,9 @@ class CtlCreateTest {
     CtlAndKubectl both = new CtlAndKubectl(house, folder, "ctl-force");
     both.ctl("wait --for=create serviceaccount/default").ok();
     both.ctl("run stuck --image a --overrides {\"spec\":{\"nodeName\":\"absent\"}}").ok();
-    both.ctl("delete pod stuck --force --grace-period 0").ok().says("pod \"stuck\" force deleted");
+    both.ctl("delete pod stuck --force --grace-period 0")
+        .ok()
+        .outputContains("pod \"stuck\" force deleted");
     both.bothFail("get pod stuck", "not found");
   }
 
@@ -131,6 +139,6 @@ class CtlCreateTest {
           .hasLineCount(1)
           .contains("use 'kubectl " + verb + "'");
     }
-    both.ctl("why pod/absent").fails().says("absent");
+    both.ctl("why pod/absent").fails().outputContains("absent");
   }
 }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import kontiki.orchestrator.apiserver.Kubectl;
+import kontiki.orchestrator.apiserver.KubectlRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -93,10 +93,11 @@ class CtlQueryTest {
   @Test
   void waitEndsOnAChangeOrAtTheTimeout(SmallHouse house) throws Exception {
     CtlAndKubectl both = new CtlAndKubectl(house, folder, "ctl-wait");
-    FutureTask<Kubectl.Run> created = new FutureTask<>(() -> both.ctl("wait --for=create svc/bb"));
+    FutureTask<KubectlRunner.Result> created =
+        new FutureTask<>(() -> both.ctl("wait --for=create svc/bb"));
     Thread.startVirtualThread(created);
     both.apply(SERVICES);
-    created.get().ok().says("service/bb condition met");
+    created.get().ok().outputContains("service/bb condition met");
     both.same("wait --for=jsonpath={.spec.ports[?(@.name==\"w\")].port}=80 svc/a");
     both.same("wait --for=jsonpath={.spec.clusterIP} svc --all --timeout 0");
     both.same("wait --for=delete svc/absent");
@@ -105,7 +106,7 @@ class CtlQueryTest {
         "wait --for=delete svc/a --timeout 300ms",
         "timed out waiting for the condition on services/a");
 
-    FutureTask<Kubectl.Run> changed =
+    FutureTask<KubectlRunner.Result> changed =
         new FutureTask<>(() -> both.ctl("wait --for=jsonpath={.spec.ports[1].port}=91 svc/bb"));
     Thread.startVirtualThread(changed);
     both.apply(SERVICES.replace("{port: 90}", "{name: a, port: 90}, {name: b, port: 91}"));
@@ -119,27 +120,31 @@ class CtlQueryTest {
       String web = " " + kind + "/web";
       both.apply(WORKLOAD.formatted(kind, "old"));
       both.ctl("wait --for=jsonpath={.status.observedGeneration}" + web).ok();
-      both.ctl("rollout undo" + web).fails().says("no rollout history");
+      both.ctl("rollout undo" + web).fails().outputContains("no rollout history");
       both.apply(WORKLOAD.formatted(kind, "new"));
       awaitObserved(both, web);
       both.same("rollout history" + web);
       both.bothFail("rollout undo --to-revision 7" + web, "unable to find specified revision 7");
-      both.ctl("rollout undo --to-revision 2" + web).ok().says("skipped rollback");
-      both.ctl("rollout undo" + web).ok().says("/web rolled back");
+      both.ctl("rollout undo --to-revision 2" + web).ok().outputContains("skipped rollback");
+      both.ctl("rollout undo" + web).ok().outputContains("/web rolled back");
       both.ctl("get -o jsonpath={..image}{..spec.nodeSelector}" + web)
-          .says("old{\"old\":\"absent\"}");
-      both.ctl("rollout restart -o yaml" + web).ok().says("kubectl.kubernetes.io/restartedAt");
+          .outputContains("old{\"old\":\"absent\"}");
+      both.ctl("rollout restart -o yaml" + web)
+          .ok()
+          .outputContains("kubectl.kubernetes.io/restartedAt");
     }
     awaitObserved(both, " daemonset/web");
     both.same("rollout status daemonset/web");
     awaitObserved(both, " statefulset/web");
     both.same("rollout status statefulset/web --watch=false");
-    both.ctl("rollout status deploy/web --timeout 300ms").fails().says("Waiting for", "timed out");
+    both.ctl("rollout status deploy/web --timeout 300ms")
+        .fails()
+        .outputContains("Waiting for", "timed out");
     both.same("wait --for=condition=available=false deployment/web");
-    both.ctl("rollout pause deployment/web").ok().says("deployment.apps/web paused");
+    both.ctl("rollout pause deployment/web").ok().outputContains("deployment.apps/web paused");
     both.bothFail("rollout pause deployment/web", "is already paused");
     both.bothFail("rollout restart deployment/web", "paused");
-    both.ctl("rollout resume deployment/web").ok().says("deployment.apps/web resumed");
+    both.ctl("rollout resume deployment/web").ok().outputContains("deployment.apps/web resumed");
     both.ctl("scale deployment/web --replicas 0").ok();
     both.ctl("rollout status deployment/web --timeout 1m").ok();
     both.same("rollout status deployment/web");

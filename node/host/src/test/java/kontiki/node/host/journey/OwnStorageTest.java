@@ -5,7 +5,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import kontiki.orchestrator.apiserver.RealEtcd;
+import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.storage.EtcdStorage;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.StorageContract;
@@ -27,10 +27,10 @@ class OwnStorageTest extends StorageContract {
 
   @BeforeAll
   static void start() throws IOException, InterruptedException {
-    PkiDirectory pki = RealEtcd.makePki(folder);
+    PkiDirectory pki = EtcdProcess.createPki(folder);
     store = RoleProcess.start(folder, "info", StoreMember.flags(folder.resolve("store"), pki));
     URI endpoint = URI.create("https://127.0.0.1:" + store.port("listening address="));
-    storage = RealEtcd.connect(List.of(endpoint), pki);
+    storage = EtcdProcess.connect(List.of(endpoint), pki);
   }
 
   @AfterAll

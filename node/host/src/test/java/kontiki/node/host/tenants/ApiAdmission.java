@@ -13,10 +13,10 @@ import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
-import kontiki.orchestrator.apiserver.RealEtcd;
+import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.TestApiServer;
 import kontiki.orchestrator.apiserver.TestClient;
-import kontiki.orchestrator.apiserver.TestClient.Answer;
+import kontiki.orchestrator.apiserver.TestClient.Response;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 
 /** A real API server on loopback that shows whether it accepts an object, and in what form. */
@@ -26,7 +26,7 @@ final class ApiAdmission implements AutoCloseable {
   private final Map<String, String> customPlurals = new HashMap<>();
 
   ApiAdmission(Path folder, String... namespaces) throws IOException, InterruptedException {
-    server = TestApiServer.start(folder, RealEtcd.makePki(folder), new MemoryStorage());
+    server = TestApiServer.start(folder, EtcdProcess.createPki(folder), new MemoryStorage());
     client = new TestClient(server);
     for (String name : namespaces) {
       client.post("/api/v1/namespaces", "{'metadata':{'name':'" + name + "'}}").ok();
@@ -56,19 +56,19 @@ final class ApiAdmission implements AutoCloseable {
   }
 
   /** Returns the response to creating an object, without keeping the object. */
-  Answer tryCreate(JsonObject object) throws IOException, InterruptedException {
+  Response tryCreate(JsonObject object) throws IOException, InterruptedException {
     if (!object.string("kind").equals("Service")) {
       return post(object, "?dryRun=All");
     }
     // As in Kubernetes, a dry run does not check that a ClusterIP or a node port is free.
-    Answer response = post(object, "");
+    Response response = post(object, "");
     if (response.code() == 201) {
       client.delete(path(object) + "/" + object.stringAt("metadata", "name")).ok();
     }
     return response;
   }
 
-  private Answer post(JsonObject object, String query) throws IOException, InterruptedException {
+  private Response post(JsonObject object, String query) throws IOException, InterruptedException {
     return client.send("POST", path(object) + query, "application/json", object.toString());
   }
 

@@ -21,7 +21,7 @@ import kontiki.node.gateway.objects.TlsRules;
 import kontiki.node.gateway.route.HostOwners;
 import kontiki.node.gateway.route.HostOwners.Claim;
 import kontiki.node.gateway.route.HostPattern;
-import kontiki.orchestrator.apiserver.RealEtcd;
+import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.TestApiServer;
 import kontiki.orchestrator.apiserver.TestClient;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
@@ -64,7 +64,7 @@ class HostOwnersRestartTest {
   @Test
   void aRestartDoesNotHandAHostToAnOlderObject(@TempDir Path folder) throws Exception {
     try (TestApiServer server =
-            TestApiServer.start(folder, RealEtcd.makePki(folder), new MemoryStorage());
+            TestApiServer.start(folder, EtcdProcess.createPki(folder), new MemoryStorage());
         TestClient admin = new TestClient(server);
         ApiClient api =
             ApiClient.connect(

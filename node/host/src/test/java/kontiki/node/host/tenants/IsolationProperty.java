@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.TestClient.Answer;
+import kontiki.orchestrator.apiserver.TestClient.Response;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,7 +141,7 @@ abstract class IsolationProperty {
       }
       int index = random.nextInt(sent.size());
       JsonObject changed = mutations.of(sent.get(index));
-      Answer response = api.tryCreate(changed);
+      Response response = api.tryCreate(changed);
       String context =
           "-Dseed=%d, attempt %d, after the change of %s"
               .formatted(seed, attempt, shorten(changed));

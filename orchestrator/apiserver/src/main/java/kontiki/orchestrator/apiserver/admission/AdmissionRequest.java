@@ -1,7 +1,7 @@
 package kontiki.orchestrator.apiserver.admission;
 
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.registry.Call;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,13 +13,16 @@ import org.jspecify.annotations.Nullable;
  */
 public record AdmissionRequest(
     Operation operation,
-    Call call,
+    ResourceCall call,
     @Nullable JsonObject object,
     @Nullable JsonObject old,
-    Reinvocation reinvocation) {
+    ReinvocationContext reinvocation) {
   public AdmissionRequest(
-      Operation operation, Call call, @Nullable JsonObject object, @Nullable JsonObject old) {
-    this(operation, call, object, old, new Reinvocation());
+      Operation operation,
+      ResourceCall call,
+      @Nullable JsonObject object,
+      @Nullable JsonObject old) {
+    this(operation, call, object, old, new ReinvocationContext());
   }
 
   /** The type of the request. */
@@ -31,16 +34,16 @@ public record AdmissionRequest(
   }
 
   /** Returns whether the request is for the given resource itself, not one of its subresources. */
-  public boolean isMain(String group, String plural) {
-    return call.subresource().isEmpty() && isOf(group, plural);
+  public boolean isMainResource(String group, String plural) {
+    return call.subresource().isEmpty() && isForResource(group, plural);
   }
 
   /** Returns the pod being created, or null for any other request. */
   public @Nullable JsonObject newPod() {
-    return operation == Operation.CREATE && isMain("", "pods") ? object : null;
+    return operation == Operation.CREATE && isMainResource("", "pods") ? object : null;
   }
 
-  public boolean isOf(String group, String plural) {
+  public boolean isForResource(String group, String plural) {
     return call.type().group().equals(group) && call.type().plural().equals(plural);
   }
 }

@@ -21,7 +21,7 @@ public final class DefaultTolerationSeconds implements AdmissionPlugin {
   @Override
   public void admit(AdmissionRequest request) {
     JsonObject pod = request.object();
-    if (pod == null || !request.isMain("", "pods")) {
+    if (pod == null || !request.isMainResource("", "pods")) {
       return;
     }
     JsonObject spec = pod.ensureObject("spec");

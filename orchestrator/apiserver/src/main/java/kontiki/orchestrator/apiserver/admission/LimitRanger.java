@@ -10,9 +10,9 @@ import kontiki.orchestrator.api.quota.PodAmounts;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
-import kontiki.orchestrator.apiserver.registry.Call;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 
 /**
  * Applies the default requests and limits of a namespace's LimitRanges to containers, and rejects
@@ -37,9 +37,9 @@ public final class LimitRanger implements AdmissionPlugin {
   @Override
   public void admit(AdmissionRequest request) {
     JsonObject pod = request.object();
-    if (pod != null && isPod(request)) {
+    if (pod != null && setsPodResources(request)) {
       for (CachedObject range : ranges(request.call())) {
-        fill(pod, items(range.tree()));
+        applyDefaults(pod, items(range.tree()));
       }
     }
   }
@@ -47,17 +47,17 @@ public final class LimitRanger implements AdmissionPlugin {
   @Override
   public void validate(AdmissionRequest request) {
     JsonObject object = request.object();
-    boolean isClaim = request.isMain("", "persistentvolumeclaims");
-    if (object == null || !(isClaim || isPod(request))) {
+    boolean isClaim = request.isMainResource("", "persistentvolumeclaims");
+    if (object == null || !(isClaim || setsPodResources(request))) {
       return;
     }
-    Call call = request.call();
+    ResourceCall call = request.call();
     for (CachedObject range : ranges(call)) {
       List<JsonObject> items = items(range.tree());
       Set<String> problems = isClaim ? claimProblems(object, items) : podProblems(object, items);
       if (!problems.isEmpty()) {
         String all = String.join(", ", problems);
-        throw Failures.forbidden(
+        throw ApiErrors.forbidden(
             "", call.type().plural(), call.name(), problems.size() == 1 ? all : "[" + all + "]");
       }
     }
@@ -67,15 +67,16 @@ public final class LimitRanger implements AdmissionPlugin {
    * Returns whether the request creates or resizes a pod. An ordinary update cannot change
    * resources.
    */
-  private static boolean isPod(AdmissionRequest request) {
+  private static boolean setsPodResources(AdmissionRequest request) {
     return switch (request.operation()) {
-      case CREATE -> request.isMain("", "pods");
-      case UPDATE -> request.isOf("", "pods") && request.call().subresource().equals("resize");
+      case CREATE -> request.isMainResource("", "pods");
+      case UPDATE ->
+          request.isForResource("", "pods") && request.call().subresource().equals("resize");
       case DELETE, CONNECT -> false;
     };
   }
 
-  private List<CachedObject> ranges(Call call) {
+  private List<CachedObject> ranges(ResourceCall call) {
     return ranges.cache().snapshot(call.namespace() + "/").objects();
   }
 
@@ -85,7 +86,7 @@ public final class LimitRanger implements AdmissionPlugin {
   }
 
   /** Sets missing requests and limits on each container and records them in a pod annotation. */
-  static void fill(JsonObject pod, List<JsonObject> items) {
+  static void applyDefaults(JsonObject pod, List<JsonObject> items) {
     Amounts requests = Amounts.NONE;
     Amounts limits = Amounts.NONE;
     for (JsonObject item : items) {
@@ -99,9 +100,9 @@ public final class LimitRanger implements AdmissionPlugin {
     for (String list : CONTAINERS) {
       String kind = list.equals("containers") ? "container " : "init container ";
       for (JsonObject container : spec.objects(list)) {
-        String who = kind + container.string("name", "");
-        fill(container, "requests", requests, " request for " + who, notes);
-        fill(container, "limits", limits, " limit for " + who, notes);
+        String label = kind + container.string("name", "");
+        applyDefaults(container, "requests", requests, " request for " + label, notes);
+        applyDefaults(container, "limits", limits, " limit for " + label, notes);
       }
     }
     if (!notes.isEmpty()) {
@@ -111,12 +112,12 @@ public final class LimitRanger implements AdmissionPlugin {
     }
   }
 
-  private static void fill(
-      JsonObject container, String which, Amounts defaults, String note, List<String> notes) {
-    Amounts present = PodAmounts.of(container, which);
+  private static void applyDefaults(
+      JsonObject container, String field, Amounts defaults, String note, List<String> notes) {
+    Amounts present = PodAmounts.of(container, field);
     Amounts missing = defaults.only(name -> !present.has(name));
     if (!missing.isEmpty()) {
-      JsonObject target = container.ensureObject("resources").ensureObject(which);
+      JsonObject target = container.ensureObject("resources").ensureObject(field);
       missing.toTree().forEach(target::put);
       notes.add(String.join(", ", missing.names()) + note);
     }
@@ -150,13 +151,13 @@ public final class LimitRanger implements AdmissionPlugin {
     Amounts requests = Amounts.of(claim.objectAt("spec", "resources", "requests"));
     for (JsonObject item : items) {
       if (item.string("type", "").equals("PersistentVolumeClaim")) {
-        Bound bound = new Bound("PersistentVolumeClaim", requests, Amounts.NONE);
+        LimitCheck bound = new LimitCheck("PersistentVolumeClaim", requests, Amounts.NONE);
         Amounts.of(item.object("min"))
             .byName()
-            .forEach((name, least) -> add(problems, bound.below(name, least)));
+            .forEach((name, min) -> add(problems, bound.checkMin(name, min)));
         Amounts.of(item.object("max"))
             .byName()
-            .forEach((name, most) -> add(problems, bound.requestAbove(name, most)));
+            .forEach((name, max) -> add(problems, bound.checkMaxRequest(name, max)));
       }
     }
     return problems;
@@ -164,16 +165,16 @@ public final class LimitRanger implements AdmissionPlugin {
 
   private static void check(
       JsonObject item, Amounts requests, Amounts limits, Set<String> problems) {
-    Bound bound = new Bound(item.string("type", ""), requests, limits);
+    LimitCheck bound = new LimitCheck(item.string("type", ""), requests, limits);
     Amounts.of(item.object("min"))
         .byName()
-        .forEach((name, least) -> add(problems, bound.below(name, least)));
+        .forEach((name, min) -> add(problems, bound.checkMin(name, min)));
     Amounts.of(item.object("max"))
         .byName()
-        .forEach((name, most) -> add(problems, bound.above(name, most)));
+        .forEach((name, max) -> add(problems, bound.checkMax(name, max)));
     Amounts.of(item.object("maxLimitRequestRatio"))
         .byName()
-        .forEach((name, ratio) -> add(problems, bound.stretched(name, ratio)));
+        .forEach((name, ratio) -> add(problems, bound.checkRatio(name, ratio)));
   }
 
   private static void add(Set<String> problems, String problem) {
@@ -186,46 +187,48 @@ public final class LimitRanger implements AdmissionPlugin {
    * Checks requests and limits against one constraint. Each check returns a message, or an empty
    * string if it passes.
    */
-  private record Bound(String type, Amounts requests, Amounts limits) {
+  private record LimitCheck(String type, Amounts requests, Amounts limits) {
 
-    String below(String name, Quantity least) {
-      String rule = "minimum " + name + " usage per " + type + " is " + least;
+    String checkMin(String name, Quantity min) {
+      String rule = "minimum " + name + " usage per " + type + " is " + min;
       Quantity request = requests.get(name);
       Quantity limit = limits.get(name);
       if (request == null) {
         return rule + ".  No request is specified";
       }
-      if (request.compareTo(least) < 0) {
+      if (request.compareTo(min) < 0) {
         return rule + ", but request is " + request;
       }
-      return limit != null && limit.compareTo(least) < 0 ? rule + ", but limit is " + limit : "";
+      return limit != null && limit.compareTo(min) < 0 ? rule + ", but limit is " + limit : "";
     }
 
-    String above(String name, Quantity most) {
-      String rule = maximum(name, most);
+    String checkMax(String name, Quantity max) {
+      String rule = maxMessage(name, max);
       Quantity limit = limits.get(name);
       if (limit == null) {
         return rule + ".  No limit is specified";
       }
-      if (limit.compareTo(most) > 0) {
+      if (limit.compareTo(max) > 0) {
         return rule + ", but limit is " + limit;
       }
-      return requests.has(name) ? requestAbove(name, most) : "";
+      return requests.has(name) ? checkMaxRequest(name, max) : "";
     }
 
-    String requestAbove(String name, Quantity most) {
+    String checkMaxRequest(String name, Quantity max) {
       Quantity request = requests.get(name);
       if (request == null) {
-        return maximum(name, most) + ".  No request is specified";
+        return maxMessage(name, max) + ".  No request is specified";
       }
-      return request.compareTo(most) > 0 ? maximum(name, most) + ", but request is " + request : "";
+      return request.compareTo(max) > 0
+          ? maxMessage(name, max) + ", but request is " + request
+          : "";
     }
 
-    private String maximum(String name, Quantity most) {
-      return "maximum " + name + " usage per " + type + " is " + most;
+    private String maxMessage(String name, Quantity max) {
+      return "maximum " + name + " usage per " + type + " is " + max;
     }
 
-    String stretched(String name, Quantity ratio) {
+    String checkRatio(String name, Quantity ratio) {
       String rule = name + " max limit to request ratio per " + type + " is " + ratio;
       Quantity request = requests.get(name);
       Quantity limit = limits.get(name);

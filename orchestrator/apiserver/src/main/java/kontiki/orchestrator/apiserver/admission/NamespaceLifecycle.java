@@ -3,8 +3,8 @@ package kontiki.orchestrator.apiserver.admission;
 import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.registry.Call;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
@@ -14,9 +14,9 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 public final class NamespaceLifecycle implements AdmissionPlugin {
   private static final Set<String> IMMORTAL = Set.of("default", "kube-system", "kube-public");
 
-  private final Lookup namespaces;
+  private final ObjectLookup namespaces;
 
-  public NamespaceLifecycle(Lookup namespaces) {
+  public NamespaceLifecycle(ObjectLookup namespaces) {
     this.namespaces = namespaces;
   }
 
@@ -27,7 +27,7 @@ public final class NamespaceLifecycle implements AdmissionPlugin {
 
   @Override
   public void admit(AdmissionRequest request) {
-    Call call = request.call();
+    ResourceCall call = request.call();
     if (request.operation() != AdmissionRequest.Operation.CREATE
         || call.namespace().isEmpty()
         || !call.type().namespaced()
@@ -36,16 +36,16 @@ public final class NamespaceLifecycle implements AdmissionPlugin {
     }
     JsonObject namespace = namespaces.find("", call.namespace());
     if (namespace == null) {
-      throw Failures.notFound("", "namespaces", call.namespace());
+      throw ApiErrors.notFound("", "namespaces", call.namespace());
     }
     if (namespace.at("metadata", "deletionTimestamp") != null) {
       throw terminating(call);
     }
   }
 
-  private static StatusException terminating(Call call) {
+  private static StatusException terminating(ResourceCall call) {
     StatusException forbidden =
-        Failures.forbidden(
+        ApiErrors.forbidden(
             call.type().group(),
             call.type().plural(),
             call.name(),
@@ -67,9 +67,9 @@ public final class NamespaceLifecycle implements AdmissionPlugin {
   @Override
   public void validate(AdmissionRequest request) {
     if (request.operation() == AdmissionRequest.Operation.DELETE
-        && request.isMain("", "namespaces")
+        && request.isMainResource("", "namespaces")
         && IMMORTAL.contains(request.call().name())) {
-      throw Failures.forbidden(
+      throw ApiErrors.forbidden(
           "", "namespaces", request.call().name(), "this namespace may not be deleted");
     }
   }

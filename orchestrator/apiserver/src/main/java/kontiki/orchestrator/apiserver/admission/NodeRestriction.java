@@ -7,12 +7,12 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.Difference;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.User;
-import kontiki.orchestrator.apiserver.authorization.Attributes;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
-import kontiki.orchestrator.apiserver.authorization.Decision;
 import kontiki.orchestrator.apiserver.authorization.PodReferences;
-import kontiki.orchestrator.apiserver.registry.Call;
 import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeRestriction implements AdmissionPlugin {
   /** Pod status fields that name ResourceClaims, which the pod's node is then allowed to read. */
-  private static final List<String> CLAIMS_OF_PODS =
+  private static final List<String> POD_CLAIM_STATUS_FIELDS =
       List.of(
           "resourceClaimStatuses",
           "extendedResourceClaimStatus",
           "nodeAllocatableResourceClaimStatuses");
 
   /** PVC fields that change when a kubelet expands the file system. */
-  private static final List<String> RESIZING =
+  private static final List<String> PVC_RESIZE_FIELDS =
       List.of(
           "metadata.resourceVersion",
           "metadata.managedFields",
@@ -48,15 +48,16 @@ public final class NodeRestriction implements AdmissionPlugin {
           "kubernetes.io/kubelet-serving", User.NODE_PREFIX,
           "kontiki.io/node-to-node", "");
 
-  private final Lookup nodes;
-  private final Lookup pods;
-  private final DriverTokens drivers;
+  private final ObjectLookup nodes;
+  private final ObjectLookup pods;
+  private final CsiTokenAudiences drivers;
   private final Authorizer authorizer;
 
   /**
    * @param drivers the token audiences that CSI drivers request
    */
-  public NodeRestriction(Lookup nodes, Lookup pods, DriverTokens drivers, Authorizer authorizer) {
+  public NodeRestriction(
+      ObjectLookup nodes, ObjectLookup pods, CsiTokenAudiences drivers, Authorizer authorizer) {
     this.drivers = drivers;
     this.nodes = nodes;
     this.pods = pods;
@@ -71,63 +72,63 @@ public final class NodeRestriction implements AdmissionPlugin {
   /** Checks token requests before the default audience is applied. */
   @Override
   public void admit(AdmissionRequest request) {
-    Call call = request.call();
-    JsonObject asked = request.object();
+    ResourceCall call = request.call();
+    JsonObject requested = request.object();
     String node = call.user().nodeName();
     if (!node.isEmpty()
-        && asked != null
-        && request.isOf("", "serviceaccounts")
+        && requested != null
+        && request.isForResource("", "serviceaccounts")
         && call.subresource().equals("token")) {
-      token(call, asked.ensureObject("spec"), node);
+      admitTokenRequest(call, requested.ensureObject("spec"), node);
     }
   }
 
-  private void token(Call call, JsonObject asked, String node) {
-    JsonObject bound = asked.object("boundObjectRef");
+  private void admitTokenRequest(ResourceCall call, JsonObject requested, String node) {
+    JsonObject bound = requested.object("boundObjectRef");
     if (bound == null
         || !bound.string("kind", "").equals("Pod")
         || bound.string("name", "").isEmpty()) {
-      throw refuse(call, node, "requested token not bound to a pod");
+      throw forbidden(call, node, "requested token not bound to a pod");
     }
     if (bound.string("uid", "").isEmpty()) {
-      throw refuse(call, node, "requested token with a pod binding without a uid");
+      throw forbidden(call, node, "requested token with a pod binding without a uid");
     }
     JsonObject pod = pods.find(call.namespace(), bound.string("name", ""));
     if (pod == null) {
       throw pods.resource().notFound(bound.string("name", ""));
     }
     if (!node.equals(pod.stringAt("spec", "nodeName"))) {
-      throw refuse(call, node, "requested token bound to a pod scheduled on a different node");
+      throw forbidden(call, node, "requested token bound to a pod scheduled on a different node");
     }
-    List<String> audiences = asked.strings("audiences");
+    List<String> audiences = requested.strings("audiences");
     if (audiences.size() > 1) {
-      throw refuse(call, node, "may only request 0 or 1 audiences");
+      throw forbidden(call, node, "may only request 0 or 1 audiences");
     }
     String audience = audiences.isEmpty() ? "" : audiences.getFirst();
     if (!PodReferences.hasToken(pod, audience)
-        && !drivers.has(pod, audience)
-        && !mayRequest(call, audience)) {
-      throw refuse(
+        && !drivers.includes(pod, audience)
+        && !mayRequestAudience(call, audience)) {
+      throw forbidden(
           call, node, "audience \"" + audience + "\" not found in pod spec volume or by a role");
     }
   }
 
   /** Image credential providers need audiences that no pod spec mentions. */
-  private boolean mayRequest(Call call, String audience) {
-    Attributes attributes =
-        Attributes.ofResource(
+  private boolean mayRequestAudience(ResourceCall call, String audience) {
+    AuthorizationAttributes attributes =
+        AuthorizationAttributes.ofResource(
             call.user(),
             "request-serviceaccounts-token-audience",
             "",
             audience,
             call.namespace(),
             call.name());
-    return authorizer.decide(attributes) instanceof Decision.Allow;
+    return authorizer.decide(attributes) instanceof AuthorizationDecision.Allow;
   }
 
   @Override
   public void validate(AdmissionRequest request) {
-    Call call = request.call();
+    ResourceCall call = request.call();
     String node = call.user().nodeName();
     if (call.user().name().equals(User.NODE_PREFIX)
         && call.user().groups().contains(User.NODES_GROUP)) {
@@ -139,21 +140,21 @@ public final class NodeRestriction implements AdmissionPlugin {
       return;
     }
     switch (call.type().groupResource()) {
-      case "nodes" -> node(request, node);
-      case "pods" -> pod(request, node);
-      case "persistentvolumeclaims" -> claim(request, node);
-      case "certificatesigningrequests.certificates.k8s.io" -> certificate(request, node);
-      case "csinodes.storage.k8s.io" -> ownName(request, node);
+      case "nodes" -> validateNode(request, node);
+      case "pods" -> validatePod(request, node);
+      case "persistentvolumeclaims" -> validatePvc(request, node);
+      case "certificatesigningrequests.certificates.k8s.io" -> validateCsr(request, node);
+      case "csinodes.storage.k8s.io" -> requireOwnName(request, node);
       case "leases.coordination.k8s.io" -> {
         if (!call.namespace().equals("kube-node-lease")) {
-          throw refuse(call, node, "can only access leases in the namespace kube-node-lease");
+          throw forbidden(call, node, "can only access leases in the namespace kube-node-lease");
         }
-        ownName(request, node);
+        requireOwnName(request, node);
       }
       case "resourceslices.resource.k8s.io" -> {
         JsonObject slice = request.old() == null ? request.object() : request.old();
         if (slice != null && !node.equals(slice.stringAt("spec", "nodeName"))) {
-          throw refuse(call, node, "can only write its own ResourceSlices");
+          throw forbidden(call, node, "can only write its own ResourceSlices");
         }
       }
       default -> {
@@ -162,79 +163,82 @@ public final class NodeRestriction implements AdmissionPlugin {
     }
   }
 
-  private static void ownName(AdmissionRequest request, String node) {
+  private static void requireOwnName(AdmissionRequest request, String node) {
     JsonObject object = request.old() == null ? request.object() : request.old();
     if (object != null && !node.equals(ObjectMeta.name(object))) {
-      throw refuse(
+      throw forbidden(
           request.call(), node, "can only write the object with the same name as the node");
     }
   }
 
-  private static void claim(AdmissionRequest request, String node) {
-    Call call = request.call();
+  private static void validatePvc(AdmissionRequest request, String node) {
+    ResourceCall call = request.call();
     JsonObject claim = request.object();
     JsonObject old = request.old();
     if (claim == null || old == null || !call.subresource().equals("status")) {
-      throw refuse(call, node, "may only update PVC status");
+      throw forbidden(call, node, "may only update PVC status");
     }
-    List<String> others =
+    List<String> forbiddenPaths =
         Stream.of("metadata", "spec", "status")
             .flatMap(part -> Difference.between(part, old.get(part), claim.get(part)).stream())
             .map(Difference::path)
-            .filter(path -> RESIZING.stream().noneMatch(path::startsWith))
+            .filter(path -> PVC_RESIZE_FIELDS.stream().noneMatch(path::startsWith))
             .toList();
-    if (!others.isEmpty()) {
-      throw refuse(
+    if (!forbiddenPaths.isEmpty()) {
+      throw forbidden(
           call,
           node,
           "is not allowed to update fields other than the resize status: "
-              + String.join(", ", others));
+              + String.join(", ", forbiddenPaths));
     }
   }
 
-  private static void certificate(AdmissionRequest request, String node) {
-    JsonObject asked = request.object();
-    if (asked == null || request.old() != null) {
+  private static void validateCsr(AdmissionRequest request, String node) {
+    JsonObject requested = request.object();
+    if (requested == null || request.old() != null) {
       return;
     }
-    String prefix = SIGNERS.get(String.valueOf(asked.stringAt("spec", "signerName")));
+    String prefix = SIGNERS.get(String.valueOf(requested.stringAt("spec", "signerName")));
     if (prefix != null
-        && !CertificateSigners.parse(request.call(), asked).commonName().equals(prefix + node)) {
-      throw refuse(request.call(), node, "can only create a node CSR with CN=" + prefix + node);
+        && !CertificateSigningAdmission.parse(request.call(), requested)
+            .commonName()
+            .equals(prefix + node)) {
+      throw forbidden(request.call(), node, "can only create a node CSR with CN=" + prefix + node);
     }
   }
 
-  private static void node(AdmissionRequest request, String node) {
-    Call call = request.call();
+  private static void validateNode(AdmissionRequest request, String node) {
+    ResourceCall call = request.call();
     JsonObject object = request.object();
     String name =
         object == null ? call.name() : Objects.toString(object.stringAt("metadata", "name"), "");
     if (!name.equals(node)) {
-      throw refuse(call, node, "is not allowed to modify node \"" + name + "\"");
+      throw forbidden(call, node, "is not allowed to modify node \"" + name + "\"");
     }
     if (object == null) {
       return;
     }
     JsonObject old = request.old();
     if (old != null && !Objects.equals(old.at("spec", "taints"), object.at("spec", "taints"))) {
-      throw refuse(call, node, "is not allowed to modify taints");
+      throw forbidden(call, node, "is not allowed to modify taints");
     }
     if (!owners(old).equals(owners(object))) {
       // With an owner reference, a node could have itself garbage collected and re-register without
       // its taints.
-      throw refuse(call, node, "is not allowed to modify ownerReferences");
+      throw forbidden(call, node, "is not allowed to modify ownerReferences");
     }
     if (!podCidrs(old).equals(podCidrs(object))) {
       // Other nodes route these CIDRs to this node.
-      throw refuse(call, node, "is not allowed to set podCIDR or podCIDRs");
+      throw forbidden(call, node, "is not allowed to set podCIDR or podCIDRs");
     }
     Object source = object.at("spec", "configSource");
     if (source != null && (old == null || !source.equals(old.at("spec", "configSource")))) {
-      throw refuse(call, node, "is not allowed to set a configSource");
+      throw forbidden(call, node, "is not allowed to set a configSource");
     }
-    List<String> forbidden = NodeLabels.forbidden(labels(old), labels(object));
+    List<String> forbidden = KubeletLabelPolicy.forbidden(labels(old), labels(object));
     if (!forbidden.isEmpty()) {
-      throw refuse(call, node, "is not allowed to modify labels: " + String.join(", ", forbidden));
+      throw forbidden(
+          call, node, "is not allowed to modify labels: " + String.join(", ", forbidden));
     }
   }
 
@@ -257,10 +261,10 @@ public final class NodeRestriction implements AdmissionPlugin {
     return labels == null ? new JsonObject() : labels;
   }
 
-  private void pod(AdmissionRequest request, String node) {
-    Call call = request.call();
+  private void validatePod(AdmissionRequest request, String node) {
+    ResourceCall call = request.call();
     if (!List.of("", "status", "eviction").contains(call.subresource())) {
-      throw refuse(
+      throw forbidden(
           call,
           node,
           "requested an unexpected pod subresource \""
@@ -276,21 +280,22 @@ public final class NodeRestriction implements AdmissionPlugin {
     switch (request.operation()) {
       case CREATE -> {
         if (call.subresource().isEmpty()) {
-          mirror(call, pod, bound, node);
+          validateMirrorPod(call, pod, bound, node);
         } else {
-          eviction(call, node);
+          validateEviction(call, node);
         }
       }
       case UPDATE -> {
         boolean status = call.subresource().equals("status");
         if (!status || !bound.equals(node)) {
-          throw refuse(call, node, "can only update the status of pods that are bound to itself");
+          throw forbidden(
+              call, node, "can only update the status of pods that are bound to itself");
         }
-        podStatus(call, pod, Objects.requireNonNull(request.object()), node);
+        validatePodStatus(call, pod, Objects.requireNonNull(request.object()), node);
       }
       case DELETE -> {
         if (!bound.equals(node)) {
-          throw refuse(call, node, "can only delete pods that are bound to itself");
+          throw forbidden(call, node, "can only delete pods that are bound to itself");
         }
       }
       case CONNECT -> {
@@ -299,42 +304,43 @@ public final class NodeRestriction implements AdmissionPlugin {
     }
   }
 
-  private static void podStatus(Call call, JsonObject old, JsonObject pod, String node) {
+  private static void validatePodStatus(
+      ResourceCall call, JsonObject old, JsonObject pod, String node) {
     if (!labels(old).equals(labels(pod))) {
-      throw refuse(call, node, "cannot update labels through pod status");
+      throw forbidden(call, node, "cannot update labels through pod status");
     }
-    for (String field : CLAIMS_OF_PODS) {
+    for (String field : POD_CLAIM_STATUS_FIELDS) {
       if (!Objects.equals(old.at("status", field), pod.at("status", field))) {
-        throw refuse(call, node, "cannot update status." + field);
+        throw forbidden(call, node, "cannot update status." + field);
       }
     }
   }
 
   /** Runs before the eviction is charged to the pod's disruption budget. */
-  private void eviction(Call call, String node) {
+  private void validateEviction(ResourceCall call, String node) {
     JsonObject pod = pods.find(call.namespace(), call.name());
     if (pod == null) {
       throw pods.resource().notFound(call.name());
     }
     if (!node.equals(pod.stringAt("spec", "nodeName"))) {
-      throw refuse(call, node, "can only evict pods that are bound to itself");
+      throw forbidden(call, node, "can only evict pods that are bound to itself");
     }
   }
 
   /** A mirror pod must not reference other objects, or its node would gain read access to them. */
-  private void mirror(Call call, JsonObject pod, String bound, String node) {
+  private void validateMirrorPod(ResourceCall call, JsonObject pod, String bound, String node) {
     if (!PodReferences.isMirror(pod) || !bound.equals(node)) {
-      throw refuse(call, node, "can only create mirror pods that are bound to itself");
+      throw forbidden(call, node, "can only create mirror pods that are bound to itself");
     }
     List<JsonObject> owners = owners(pod);
     JsonObject self = nodes.find("", node);
     if (owners.size() != 1 || self == null || !isOwner(owners.getFirst(), self)) {
-      throw refuse(
+      throw forbidden(
           call, node, "can only create pods with a controller owner reference set to itself");
     }
     String reference = PodReferences.anyReference(pod);
     if (reference != null) {
-      throw refuse(call, node, "can not create pods that reference " + reference);
+      throw forbidden(call, node, "can not create pods that reference " + reference);
     }
   }
 
@@ -347,7 +353,7 @@ public final class NodeRestriction implements AdmissionPlugin {
         && !owner.bool("blockOwnerDeletion");
   }
 
-  private static StatusException refuse(Call call, String node, String why) {
-    return call.resource().forbidden(call.name(), "node \"" + node + "\" " + why);
+  private static StatusException forbidden(ResourceCall call, String node, String reason) {
+    return call.resource().forbidden(call.name(), "node \"" + node + "\" " + reason);
   }
 }

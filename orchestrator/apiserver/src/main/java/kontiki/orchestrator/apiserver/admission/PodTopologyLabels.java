@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * scheduled pods, the labels are set on the Binding and copied from there.
  */
 public final class PodTopologyLabels implements AdmissionPlugin {
-  private static final List<String> COPIED =
+  private static final List<String> TOPOLOGY_LABELS =
       List.of("topology.kubernetes.io/zone", "topology.kubernetes.io/region");
 
-  private final Lookup nodes;
+  private final ObjectLookup nodes;
 
-  public PodTopologyLabels(Lookup nodes) {
+  public PodTopologyLabels(ObjectLookup nodes) {
     this.nodes = nodes;
   }
 
@@ -29,28 +29,28 @@ public final class PodTopologyLabels implements AdmissionPlugin {
     JsonObject object = request.object();
     if (object == null
         || request.operation() != AdmissionRequest.Operation.CREATE
-        || !request.isOf("", "pods")) {
+        || !request.isForResource("", "pods")) {
       return;
     }
     switch (request.call().subresource()) {
-      case "" -> copy(object.stringAt("spec", "nodeName"), object);
-      case "binding" -> copy(object.stringAt("target", "name"), object);
+      case "" -> copyLabels(object.stringAt("spec", "nodeName"), object);
+      case "binding" -> copyLabels(object.stringAt("target", "name"), object);
       default -> {
         // No other subresource assigns a node.
       }
     }
   }
 
-  private void copy(@Nullable String name, JsonObject to) {
+  private void copyLabels(@Nullable String name, JsonObject target) {
     JsonObject node = name == null || name.isEmpty() ? null : nodes.find("", name);
     JsonObject labels = node == null ? null : node.objectAt("metadata", "labels");
     if (labels == null) {
       return;
     }
-    for (String key : COPIED) {
+    for (String key : TOPOLOGY_LABELS) {
       String value = labels.string(key);
       if (value != null) {
-        ObjectMeta.of(to).ensureObject("labels").put(key, value);
+        ObjectMeta.of(target).ensureObject("labels").put(key, value);
       }
     }
   }

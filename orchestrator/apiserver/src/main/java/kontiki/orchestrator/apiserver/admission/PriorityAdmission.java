@@ -3,7 +3,7 @@ package kontiki.orchestrator.apiserver.admission;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
 /** Sets a pod's priority from its PriorityClass or from the global default. */
@@ -22,14 +22,14 @@ public final class PriorityAdmission implements AdmissionPlugin {
   @Override
   public void admit(AdmissionRequest request) {
     JsonObject pod = request.object();
-    if (pod == null || !request.isMain("", "pods")) {
+    if (pod == null || !request.isMainResource("", "pods")) {
       return;
     }
     JsonObject spec = pod.ensureObject("spec");
     JsonObject old = request.old();
     if (old != null) {
-      keep(spec, old, "priority");
-      keep(spec, old, "preemptionPolicy");
+      preserveField(spec, old, "priority");
+      preserveField(spec, old, "preemptionPolicy");
       return;
     }
     String name = spec.string("priorityClassName", "");
@@ -43,7 +43,7 @@ public final class PriorityAdmission implements AdmissionPlugin {
     long priority = found == null ? 0 : found.integer("value", 0);
     Long given = spec.integer("priority");
     if (given != null && given != priority) {
-      throw Failures.forbidden(
+      throw ApiErrors.forbidden(
           "",
           "pods",
           request.call().name(),
@@ -67,22 +67,22 @@ public final class PriorityAdmission implements AdmissionPlugin {
   /** Rejects a second global default PriorityClass, which would be ambiguous. */
   @Override
   public void validate(AdmissionRequest request) {
-    JsonObject made = request.object();
-    if (made == null
-        || !request.isMain("scheduling.k8s.io", "priorityclasses")
-        || !made.bool("globalDefault")) {
+    JsonObject priorityClass = request.object();
+    if (priorityClass == null
+        || !request.isMainResource("scheduling.k8s.io", "priorityclasses")
+        || !priorityClass.bool("globalDefault")) {
       return;
     }
-    JsonObject present = globalDefault();
-    String name = present == null ? null : present.stringAt("metadata", "name");
-    if (name != null && !name.equals(made.stringAt("metadata", "name"))) {
+    JsonObject existing = globalDefault();
+    String name = existing == null ? null : existing.stringAt("metadata", "name");
+    if (name != null && !name.equals(priorityClass.stringAt("metadata", "name"))) {
       throw classes.forbidden(
           request.call().name(),
           "PriorityClass " + name + " is already marked as default. Only one default can exist");
     }
   }
 
-  private static void keep(JsonObject spec, JsonObject old, String key) {
+  private static void preserveField(JsonObject spec, JsonObject old, String key) {
     Object before = old.at("spec", key);
     if (before != null && spec.get(key) == null) {
       spec.put(key, before);

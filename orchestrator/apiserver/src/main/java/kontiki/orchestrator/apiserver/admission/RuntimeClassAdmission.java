@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.admission;
 
 import java.util.Objects;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.registry.Call;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * (https://kubernetes.io/docs/concepts/containers/runtime-class/).
  */
 public final class RuntimeClassAdmission implements AdmissionPlugin {
-  private final Lookup classes;
+  private final ObjectLookup classes;
 
-  public RuntimeClassAdmission(Lookup classes) {
+  public RuntimeClassAdmission(ObjectLookup classes) {
     this.classes = classes;
   }
 
@@ -30,41 +30,44 @@ public final class RuntimeClassAdmission implements AdmissionPlugin {
     }
     JsonObject spec = pod.ensureObject("spec");
     String name = spec.string("runtimeClassName", "");
-    Call call = request.call();
-    JsonObject runtime = name.isEmpty() ? null : classes.find("", name);
-    if (runtime == null && !name.isEmpty()) {
-      throw refuse(call, "RuntimeClass \"" + name + "\" not found");
+    ResourceCall call = request.call();
+    JsonObject runtimeClass = name.isEmpty() ? null : classes.find("", name);
+    if (runtimeClass == null && !name.isEmpty()) {
+      throw forbidden(call, "RuntimeClass \"" + name + "\" not found");
     }
-    overhead(call, spec, runtime == null ? null : runtime.objectAt("overhead", "podFixed"));
-    JsonObject scheduling = runtime == null ? null : runtime.object("scheduling");
+    applyOverhead(
+        call, spec, runtimeClass == null ? null : runtimeClass.objectAt("overhead", "podFixed"));
+    JsonObject scheduling = runtimeClass == null ? null : runtimeClass.object("scheduling");
     if (scheduling != null) {
-      schedule(call, spec, scheduling);
+      applyScheduling(call, spec, scheduling);
     }
   }
 
-  private static void overhead(Call call, JsonObject spec, @Nullable JsonObject fixed) {
+  private static void applyOverhead(
+      ResourceCall call, JsonObject spec, @Nullable JsonObject fixed) {
     JsonObject given = spec.object("overhead");
-    boolean stated = given != null && !given.isEmpty();
+    boolean specified = given != null && !given.isEmpty();
     if (fixed == null || fixed.isEmpty()) {
-      if (stated) {
-        throw refuse(call, "Pod Overhead set without corresponding RuntimeClass defined Overhead");
+      if (specified) {
+        throw forbidden(
+            call, "Pod Overhead set without corresponding RuntimeClass defined Overhead");
       }
       return;
     }
-    if (stated && !fixed.equals(given)) {
-      throw refuse(call, "Pod's Overhead doesn't match RuntimeClass's defined Overhead");
+    if (specified && !fixed.equals(given)) {
+      throw forbidden(call, "Pod's Overhead doesn't match RuntimeClass's defined Overhead");
     }
     spec.put("overhead", fixed.deepCopy());
   }
 
-  private static void schedule(Call call, JsonObject spec, JsonObject scheduling) {
-    JsonObject wanted = scheduling.object("nodeSelector");
-    if (wanted != null && !wanted.isEmpty()) {
+  private static void applyScheduling(ResourceCall call, JsonObject spec, JsonObject scheduling) {
+    JsonObject classSelector = scheduling.object("nodeSelector");
+    if (classSelector != null && !classSelector.isEmpty()) {
       JsonObject selector = spec.ensureObject("nodeSelector");
-      wanted.forEach((key, value) -> {
+      classSelector.forEach((key, value) -> {
         Object present = selector.get(key);
         if (present != null && !Objects.equals(present, value)) {
-          throw refuse(
+          throw forbidden(
               call,
               "conflict: runtimeClass.scheduling.nodeSelector["
                   + key
@@ -85,7 +88,7 @@ public final class RuntimeClassAdmission implements AdmissionPlugin {
     }
   }
 
-  private static StatusException refuse(Call call, String why) {
-    return call.resource().forbidden(call.name(), "pod rejected: " + why);
+  private static StatusException forbidden(ResourceCall call, String reason) {
+    return call.resource().forbidden(call.name(), "pod rejected: " + reason);
   }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authorization.PodReferences;
-import kontiki.orchestrator.apiserver.registry.Call;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +27,11 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
   /** Retry count and delay for looking up the default service account. */
   private static final int ATTEMPTS = 10;
 
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-  private final Lookup accounts;
+  private final ObjectLookup accounts;
 
-  public ServiceAccountAdmission(Lookup accounts) {
+  public ServiceAccountAdmission(ObjectLookup accounts) {
     this.accounts = accounts;
   }
 
@@ -56,8 +56,8 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
       spec.put("serviceAccountName", name);
     }
     spec.put("serviceAccount", name);
-    Call call = request.call();
-    JsonObject account = account(call.namespace(), name);
+    ResourceCall call = request.call();
+    JsonObject account = findAccount(call.namespace(), name);
     if (account == null) {
       throw call.resource()
           .forbidden(
@@ -70,8 +70,8 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
                   + name
                   + "\" not found");
     }
-    if (mounts(spec, account)) {
-      mount(spec);
+    if (shouldAutomount(spec, account)) {
+      mountToken(spec);
     }
     if (spec.objects("imagePullSecrets").isEmpty()
         && !account.objects("imagePullSecrets").isEmpty()) {
@@ -83,11 +83,11 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
    * Waits briefly for the default service account, which a controller creates in each new
    * namespace.
    */
-  private @Nullable JsonObject account(String namespace, String name) {
+  private @Nullable JsonObject findAccount(String namespace, String name) {
     JsonObject account = accounts.find(namespace, name);
     try {
       for (int i = 0; account == null && name.equals(DEFAULT) && i < ATTEMPTS; i++) {
-        Thread.sleep(PAUSE);
+        Thread.sleep(RETRY_DELAY);
         account = accounts.find(namespace, name);
       }
     } catch (InterruptedException closed) {
@@ -99,53 +99,57 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
   @Override
   public void validate(AdmissionRequest request) {
     JsonObject pod = request.newPod();
-    boolean debugged =
-        request.isOf("", "pods") && request.call().subresource().equals("ephemeralcontainers");
+    boolean addsEphemeralContainer =
+        request.isForResource("", "pods")
+            && request.call().subresource().equals("ephemeralcontainers");
     if (pod != null && PodReferences.isMirror(pod)) {
       validateMirror(request.call(), pod);
-    } else if (pod != null || debugged) {
+    } else if (pod != null || addsEphemeralContainer) {
       validateSecrets(request.call(), pod == null ? request.object() : pod);
     }
   }
 
-  private void validateSecrets(Call call, @Nullable JsonObject pod) {
+  private void validateSecrets(ResourceCall call, @Nullable JsonObject pod) {
     String name = pod == null ? null : pod.stringAt("spec", "serviceAccountName");
     JsonObject account = name == null ? null : accounts.find(call.namespace(), name);
-    String refusal = pod == null || account == null ? null : MountableSecrets.refusal(account, pod);
-    if (refusal != null) {
-      throw call.resource().forbidden(call.name(), refusal);
+    String violation =
+        pod == null || account == null ? null : MountableSecretsValidator.violation(account, pod);
+    if (violation != null) {
+      throw call.resource().forbidden(call.name(), violation);
     }
   }
 
   /** Writing a static pod manifest on a node must not grant permissions in the cluster. */
-  private static void validateMirror(Call call, JsonObject pod) {
+  private static void validateMirror(ResourceCall call, JsonObject pod) {
     JsonObject spec = pod.ensureObject("spec");
-    String refused =
+    String violation =
         !spec.string("serviceAccountName", "").isEmpty()
             ? "reference service accounts"
             : PodReferences.refersToSecrets(pod) ? "reference secrets" : "";
-    if (refused.isEmpty() && PodReferences.hasToken(pod)) {
-      refused = "use service account token volume projections";
+    if (violation.isEmpty() && PodReferences.hasToken(pod)) {
+      violation = "use service account token volume projections";
     }
-    if (!refused.isEmpty()) {
-      throw call.resource().forbidden(call.name(), "a mirror pod may not " + refused);
+    if (!violation.isEmpty()) {
+      throw call.resource().forbidden(call.name(), "a mirror pod may not " + violation);
     }
   }
 
-  private static boolean mounts(JsonObject spec, JsonObject account) {
-    Object own = spec.get("automountServiceAccountToken");
-    Object inherited = account.get("automountServiceAccountToken");
-    return own != null ? own.equals(true) : inherited == null || inherited.equals(true);
+  private static boolean shouldAutomount(JsonObject spec, JsonObject account) {
+    Object podSetting = spec.get("automountServiceAccountToken");
+    Object accountSetting = account.get("automountServiceAccountToken");
+    return podSetting != null
+        ? podSetting.equals(true)
+        : accountSetting == null || accountSetting.equals(true);
   }
 
-  private static void mount(JsonObject spec) {
+  private static void mountToken(JsonObject spec) {
     String volume = "";
     for (JsonObject each : spec.objects("volumes")) {
       if (each.string("name", "").startsWith(VOLUME_PREFIX)) {
         volume = each.string("name", "");
       }
     }
-    String name = volume.isEmpty() ? VOLUME_PREFIX + RandomSuffix.next() : volume;
+    String name = volume.isEmpty() ? VOLUME_PREFIX + RandomNameSuffix.next() : volume;
     boolean needed = false;
     for (String list : List.of("initContainers", "containers")) {
       for (JsonObject container : spec.objects(list)) {
@@ -161,13 +165,13 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
       }
     }
     if (needed && volume.isEmpty()) {
-      spec.ensureList("volumes").add(volume(name));
+      spec.ensureList("volumes").add(tokenVolume(name));
     }
   }
 
-  private static JsonObject volume(String name) {
+  private static JsonObject tokenVolume(String name) {
     JsonObject token = JsonObject.of("expirationSeconds", TOKEN_SECONDS, "path", "token");
-    JsonObject authority =
+    JsonObject rootCa =
         JsonObject.of(
             "name",
             "kube-root-ca.crt",
@@ -179,7 +183,7 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
     JsonArray sources =
         JsonArray.of(
             JsonObject.of("serviceAccountToken", token),
-            JsonObject.of("configMap", authority),
+            JsonObject.of("configMap", rootCa),
             JsonObject.of("downwardAPI", downward));
     return JsonObject.of(
         "name",

@@ -19,7 +19,7 @@ public final class TaintNodesByCondition implements AdmissionPlugin {
     JsonObject node = request.object();
     if (node == null
         || request.operation() != AdmissionRequest.Operation.CREATE
-        || !request.isMain("", "nodes")) {
+        || !request.isMainResource("", "nodes")) {
       return;
     }
     JsonObject spec = node.ensureObject("spec");

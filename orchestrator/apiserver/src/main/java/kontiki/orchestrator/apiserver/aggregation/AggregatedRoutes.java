@@ -6,11 +6,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.apiserver.http.ApiRequest;
-import kontiki.orchestrator.apiserver.http.Dispatcher;
-import kontiki.orchestrator.apiserver.outbound.Target;
-import kontiki.orchestrator.apiserver.proxying.Passage;
-import kontiki.orchestrator.apiserver.proxying.PassedHeaders;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.http.RequestDispatcher;
+import kontiki.orchestrator.apiserver.outbound.WebhookEndpoint;
+import kontiki.orchestrator.apiserver.proxying.ProxyHeaderFilter;
+import kontiki.orchestrator.apiserver.proxying.StreamCopier;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
@@ -20,11 +20,11 @@ import kontiki.pki.transport.UpgradedConnection;
  * Proxies requests for aggregated API groups on behalf of the user and streams the responses back.
  * A watch stays open until either side closes it. Thread-safe.
  */
-public final class AggregatedRoutes implements Dispatcher.PathRoute {
-  private final AggregationLoop aggregation;
+public final class AggregatedRoutes implements RequestDispatcher.PathRoute {
+  private final AggregationController aggregation;
   private final FrontProxy proxy;
 
-  public AggregatedRoutes(AggregationLoop aggregation, FrontProxy proxy) {
+  public AggregatedRoutes(AggregationController aggregation, FrontProxy proxy) {
     this.aggregation = aggregation;
     this.proxy = proxy;
   }
@@ -36,67 +36,69 @@ public final class AggregatedRoutes implements Dispatcher.PathRoute {
       return false;
     }
     GroupVersion version = new GroupVersion(parts[2], parts[3]);
-    if (aggregation.isUnasked(version)) {
-      throw Failures.unavailable(
+    if (aggregation.isAwaitingFirstCheck(version)) {
+      throw ApiErrors.unavailable(
           "service unavailable: the API server has just started and has not checked this APIService"
               + " yet");
     }
-    Backend backend = aggregation.backend(version);
+    AggregatedBackend backend = aggregation.backend(version);
     if (backend == null) {
       return false;
     }
     if (!backend.condition().available()) {
-      throw Failures.unavailable("service unavailable: " + backend.condition().message());
+      throw ApiErrors.unavailable("service unavailable: " + backend.condition().message());
     }
-    if (Passage.isUpgrade(request)) {
+    if (StreamCopier.isUpgrade(request)) {
       upgrade(request, backend.target());
     } else {
-      pass(request, backend.target());
+      forward(request, backend.target());
     }
     return true;
   }
 
-  private void pass(ApiRequest request, Target target) throws IOException, InterruptedException {
-    HttpResponse<InputStream> answer;
+  private void forward(ApiRequest request, WebhookEndpoint target)
+      throws IOException, InterruptedException {
+    HttpResponse<InputStream> response;
     try {
-      answer = proxy.send(target, outgoing(request, target));
+      response = proxy.send(target, outgoing(request, target));
     } catch (IOException | IllegalArgumentException e) {
-      throw unreached(e);
+      throw unreachable(e);
     }
-    try (InputStream body = answer.body()) {
-      Headers headers = PassedHeaders.answer(answer.headers().map()).build();
-      if (answer.statusCode() / 100 == 3 && headers.contains("location")) {
-        throw Passage.refusedRedirect();
+    try (InputStream body = response.body()) {
+      Headers headers = ProxyHeaderFilter.responseHeaders(response.headers().map()).build();
+      if (response.statusCode() / 100 == 3 && headers.contains("location")) {
+        throw StreamCopier.redirectError();
       }
-      Passage.answer(request, answer.statusCode(), headers, body);
+      StreamCopier.copyResponse(request, response.statusCode(), headers, body);
     }
   }
 
-  private void upgrade(ApiRequest request, Target target) throws IOException, InterruptedException {
+  private void upgrade(ApiRequest request, WebhookEndpoint target)
+      throws IOException, InterruptedException {
     UpgradedConnection connection;
     try {
       connection = proxy.upgrade(target, outgoing(request, target), request.header("upgrade"));
     } catch (IOException | IllegalArgumentException e) {
-      throw unreached(e);
+      throw unreachable(e);
     }
     try (connection) {
-      Passage.join(request, connection);
+      StreamCopier.relayUpgrade(request, connection);
     }
   }
 
-  private static StatusException unreached(Exception cause) {
-    return Failures.unavailable("error trying to reach service: " + cause.getMessage());
+  private static StatusException unreachable(Exception cause) {
+    return ApiErrors.unavailable("error trying to reach service: " + cause.getMessage());
   }
 
-  private HttpRequest outgoing(ApiRequest request, Target target) throws IOException {
+  private HttpRequest outgoing(ApiRequest request, WebhookEndpoint target) throws IOException {
     HttpExchange exchange = request.exchange();
     String query = exchange.rawQuery();
     String path = exchange.rawPath() + (query.isEmpty() ? "" : "?" + query);
     HttpRequest.Builder outgoing = proxy.request(target, path, request.user());
-    PassedHeaders.request(request, outgoing::header);
+    ProxyHeaderFilter.copyRequestHeaders(request, outgoing::header);
     return outgoing
         .header("audit-id", request.id())
-        .method(request.method(), Passage.body(request))
+        .method(request.method(), StreamCopier.requestBody(request))
         .build();
   }
 }

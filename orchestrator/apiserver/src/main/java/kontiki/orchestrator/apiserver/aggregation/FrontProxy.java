@@ -12,9 +12,9 @@ import java.util.Locale;
 import java.util.Map;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.apiserver.authentication.User;
-import kontiki.orchestrator.apiserver.outbound.ServiceAddresses;
-import kontiki.orchestrator.apiserver.outbound.Target;
-import kontiki.orchestrator.apiserver.proxying.Passage;
+import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
+import kontiki.orchestrator.apiserver.outbound.WebhookEndpoint;
+import kontiki.orchestrator.apiserver.proxying.StreamCopier;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.ServerProof;
@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * server pass the user in request headers. Thread-safe.
  */
 public final class FrontProxy implements AutoCloseable {
-  private static final int SERVERS_MAX = 64;
+  private static final int MAX_CLIENTS = 64;
 
   private final @Nullable TlsIdentity identity;
-  private final ServiceAddresses services;
+  private final ServiceResolver services;
   private final Map<ServerProof, HttpsClient> clients =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -38,14 +38,14 @@ public final class FrontProxy implements AutoCloseable {
         @Override
         protected boolean removeEldestEntry(Map.Entry<ServerProof, HttpsClient> eldest) {
           // The evicted client is not closed. It shuts down once its in-flight requests finish.
-          return size() > SERVERS_MAX;
+          return size() > MAX_CLIENTS;
         }
       };
 
   /**
    * @param identity null if no proxy client certificate is configured
    */
-  public FrontProxy(@Nullable TlsIdentity identity, ServiceAddresses services) {
+  public FrontProxy(@Nullable TlsIdentity identity, ServiceResolver services) {
     this.identity = identity;
     this.services = services;
   }
@@ -54,7 +54,8 @@ public final class FrontProxy implements AutoCloseable {
    * Returns a request builder for a path on an aggregated server, with the user's identity headers
    * set.
    */
-  HttpRequest.Builder request(Target target, String pathAndQuery, User user) throws IOException {
+  HttpRequest.Builder request(WebhookEndpoint target, String pathAndQuery, User user)
+      throws IOException {
     String host = services.host(target.namespace(), target.service(), target.port());
     HttpRequest.Builder request =
         HttpRequest.newBuilder(
@@ -72,33 +73,34 @@ public final class FrontProxy implements AutoCloseable {
     return request;
   }
 
-  HttpResponse<InputStream> send(Target target, HttpRequest request)
+  HttpResponse<InputStream> send(WebhookEndpoint target, HttpRequest request)
       throws IOException, InterruptedException {
     return client(target).send(request);
   }
 
   /** Sends a protocol upgrade request. The caller must close the connection. */
-  UpgradedConnection upgrade(Target target, HttpRequest request, String protocol)
+  UpgradedConnection upgrade(WebhookEndpoint target, HttpRequest request, String protocol)
       throws IOException {
-    Headers headers = Passage.upgrade(request, protocol);
+    Headers headers = StreamCopier.upgradeHeaders(request, protocol);
     return client(target)
         .upgrade(new UpgradedConnection.Request(request.method(), request.uri(), headers));
   }
 
-  private HttpsClient client(Target target) throws IOException {
-    TlsIdentity own = identity;
-    if (own == null) {
+  private HttpsClient client(WebhookEndpoint target) throws IOException {
+    TlsIdentity clientIdentity = identity;
+    if (clientIdentity == null) {
       throw new IOException(
           "this API server has no client certificate for aggregated API servers: start it with"
               + " --proxy-client-cert-file, --proxy-client-key-file and"
               + " --requestheader-client-ca-file");
     }
-    ServerProof proof =
-        target.unproven()
+    ServerProof verification =
+        target.insecureSkipTlsVerify()
             ? ServerProof.waived(target.serverName())
-            : new ServerProof(target.serverName(), target.authorities());
+            : new ServerProof(target.serverName(), target.caPem());
     synchronized (clients) {
-      return clients.computeIfAbsent(proof, server -> HttpsClient.createTowards(own, server));
+      return clients.computeIfAbsent(
+          verification, server -> HttpsClient.createTowards(clientIdentity, server));
     }
   }
 

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 record AuditBody(String contentType, byte[] bytes) {
   static final AuditBody NONE = new AuditBody("", new byte[0]);
 
-  private static final String BLOT = "REDACTED";
+  private static final String REDACTED = "REDACTED";
 
   /** Returns whether the event is for a TokenRequest or a TokenReview. */
-  private static boolean isOfTokens(JsonObject event) {
+  private static boolean isTokenRequestOrReview(JsonObject event) {
     String resource = event.stringAt("objectRef", "resource");
     return "tokenreviews".equals(resource)
         || "token".equals(event.stringAt("objectRef", "subresource"));
@@ -31,8 +31,8 @@ record AuditBody(String contentType, byte[] bytes) {
     }
     Object body = read();
     if (body instanceof JsonObject object) {
-      if (isOfTokens(event)) {
-        blot(object);
+      if (isTokenRequestOrReview(event)) {
+        redact(object);
       }
       if (omitManagedFields) {
         dropManagedFields(object);
@@ -58,11 +58,11 @@ record AuditBody(String contentType, byte[] bytes) {
     }
   }
 
-  private static void blot(JsonObject object) {
+  private static void redact(JsonObject object) {
     for (String part : List.of("spec", "status")) {
       JsonObject inner = object.object(part);
       if (inner != null && inner.has("token")) {
-        inner.put("token", BLOT);
+        inner.put("token", REDACTED);
       }
     }
   }

@@ -3,7 +3,7 @@ package kontiki.orchestrator.apiserver.audit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import kontiki.orchestrator.apiserver.outbound.Kubeconfig;
+import kontiki.orchestrator.apiserver.outbound.WebhookKubeconfig;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +26,9 @@ public record AuditConfiguration(Path policy, @Nullable File log, @Nullable Webh
   /**
    * The webhook backend.
    *
-   * @param gathering how long to wait for more events before sending a batch
+   * @param batchMaxWait how long to wait for more events before sending a batch
    */
-  public record Webhook(Kubeconfig server, Duration gathering) {}
+  public record Webhook(WebhookKubeconfig server, Duration batchMaxWait) {}
 
   /** How the log backend handles slow or failed writes. */
   public enum Mode {

@@ -26,30 +26,30 @@ import org.slf4j.LoggerFactory;
  */
 public final class AuditLog implements AutoCloseable {
   /** The number of events buffered in batch mode, as in Kubernetes. */
-  static final int BATCH_MAX = 10_000;
+  static final int BUFFER_SIZE = 10_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
   /**
    * How long close waits for the final events of requests that have already sent their response.
    */
-  private static final long END_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long SHUTDOWN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final Path STANDARD_OUTPUT = Path.of("-");
-  private static final byte[] END = {};
+  private static final byte[] SHUTDOWN_MARKER = {};
 
   private final Mode mode;
-  private final boolean local;
+  private final boolean logEnabled;
   private final @Nullable AuditWebhook webhook;
   private final @Nullable RotatingFile file;
   private final ReentrantLock lock = new ReentrantLock();
-  private final BlockingQueue<byte[]> waiting = new ArrayBlockingQueue<>(BATCH_MAX);
+  private final BlockingQueue<byte[]> buffer = new ArrayBlockingQueue<>(BUFFER_SIZE);
   private final @Nullable Thread writer;
   private final LongAdder events = new LongAdder();
   private final LongAdder errors = new LongAdder();
   private volatile boolean failing;
   private final Condition idle = lock.newCondition();
-  private int unfinished;
+  private int inFlight;
 
   /**
    * @param log null if events only go to the webhook
@@ -60,14 +60,14 @@ public final class AuditLog implements AutoCloseable {
       AuditConfiguration.@Nullable File log, @Nullable AuditWebhook webhook, InstantSource clock)
       throws IOException {
     this.mode = log == null ? Mode.BLOCKING : log.mode();
-    this.local = log != null;
+    this.logEnabled = log != null;
     this.webhook = webhook;
     if (log == null || log.path().equals(STANDARD_OUTPUT)) {
       this.file = null;
     } else {
-      Path folder = log.path().toAbsolutePath().getParent();
-      if (folder != null) {
-        Files.createDirectories(folder);
+      Path directory = log.path().toAbsolutePath().getParent();
+      if (directory != null) {
+        Files.createDirectories(directory);
       }
       this.file =
           new RotatingFile(
@@ -85,27 +85,27 @@ public final class AuditLog implements AutoCloseable {
   }
 
   /** Registers a request that will write more events. */
-  void begin() {
+  void requestStarted() {
     lock.lock();
-    unfinished++;
+    inFlight++;
     lock.unlock();
   }
 
   /** Unregisters a request after its last event. */
-  void end() {
+  void requestFinished() {
     lock.lock();
-    unfinished--;
-    if (unfinished == 0) {
+    inFlight--;
+    if (inFlight == 0) {
       idle.signalAll();
     }
     lock.unlock();
   }
 
-  private void awaitEnds() throws InterruptedException {
+  private void awaitInFlight() throws InterruptedException {
     lock.lock();
     try {
-      long left = END_PATIENCE_NANOS;
-      while (unfinished > 0 && left > 0) {
+      long left = SHUTDOWN_TIMEOUT_NANOS;
+      while (inFlight > 0 && left > 0) {
         left = idle.awaitNanos(left);
       }
     } finally {
@@ -121,7 +121,7 @@ public final class AuditLog implements AutoCloseable {
     if (webhook != null) {
       webhook.offer(json);
     }
-    if (!local) {
+    if (!logEnabled) {
       events.increment();
       return true;
     }
@@ -130,10 +130,10 @@ public final class AuditLog implements AutoCloseable {
     if (mode != Mode.BATCH) {
       return append(line);
     }
-    if (waiting.offer(line)) {
+    if (buffer.offer(line)) {
       return true;
     }
-    lost("the disk is too slow: the buffer of " + BATCH_MAX + " events is full");
+    recordDropped("the disk is too slow: the buffer of " + BUFFER_SIZE + " events is full");
     return false;
   }
 
@@ -154,7 +154,7 @@ public final class AuditLog implements AutoCloseable {
       }
       return true;
     } catch (IOException e) {
-      lost(String.valueOf(e.getMessage()));
+      recordDropped(String.valueOf(e.getMessage()));
       return false;
     } finally {
       lock.unlock();
@@ -162,21 +162,23 @@ public final class AuditLog implements AutoCloseable {
   }
 
   /** Counts every dropped event, but logs only once until a write succeeds again. */
-  private void lost(String why) {
+  private void recordDropped(String cause) {
     errors.increment();
     if (!failing) {
       failing = true;
       LOG.error(
-          "dropping audit events cause=\"{}\" requests={}", why, isStrict() ? "refused" : "served");
+          "dropping audit events cause=\"{}\" requests={}",
+          cause,
+          isStrict() ? "refused" : "served");
     }
   }
 
   private void drain() {
     try {
-      byte[] line = waiting.take();
-      while (line != END) {
+      byte[] line = buffer.take();
+      while (line != SHUTDOWN_MARKER) {
         append(line);
-        line = waiting.take();
+        line = buffer.take();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -201,9 +203,9 @@ public final class AuditLog implements AutoCloseable {
   @Override
   public void close() {
     try {
-      awaitEnds();
+      awaitInFlight();
       if (writer != null) {
-        waiting.put(END);
+        buffer.put(SHUTDOWN_MARKER);
         writer.join();
       }
       if (file != null) {
@@ -215,7 +217,7 @@ public final class AuditLog implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {
-      lost(String.valueOf(e.getMessage()));
+      recordDropped(String.valueOf(e.getMessage()));
     }
   }
 }

@@ -8,7 +8,7 @@ import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.yaml.Yaml;
-import kontiki.orchestrator.apiserver.authorization.Attributes;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 
 /**
  * An {@code audit.k8s.io/v1 Policy}, which sets the audit level of each request. The first matching
@@ -46,49 +46,49 @@ public record AuditPolicy(List<Rule> rules) {
   }
 
   /** The audit settings that a rule assigns to matching requests. */
-  public record Verdict(Level level, Set<Stage> omitted, boolean omitManagedFields) {
-    static final Verdict NOTHING = new Verdict(Level.NONE, Set.of(), false);
+  public record AuditSettings(Level level, Set<Stage> omitted, boolean omitManagedFields) {
+    static final AuditSettings NONE = new AuditSettings(Level.NONE, Set.of(), false);
   }
 
   /** A set of resources in one API group. */
-  record Resources(String group, List<String> resources, List<String> names) {
-    static Resources of(JsonObject resources) {
-      return new Resources(
+  record GroupResources(String group, List<String> resources, List<String> names) {
+    static GroupResources of(JsonObject resources) {
+      return new GroupResources(
           resources.string("group", ""),
           resources.strings("resources"),
           resources.strings("resourceNames"));
     }
 
-    boolean matches(Attributes request) {
+    boolean matches(AuthorizationAttributes request) {
       return group.equals(request.group())
           && (names.isEmpty() || names.contains(request.name()))
           && (resources.isEmpty() || resources.stream().anyMatch(each -> matches(each, request)));
     }
 
-    private static boolean matches(String wanted, Attributes request) {
-      return wanted.equals("*")
-          || wanted.equals(request.combinedResource())
-          || wanted.equals(request.resource() + "/*")
-          || (!request.subresource().isEmpty() && wanted.equals("*/" + request.subresource()));
+    private static boolean matches(String pattern, AuthorizationAttributes request) {
+      return pattern.equals("*")
+          || pattern.equals(request.combinedResource())
+          || pattern.equals(request.resource() + "/*")
+          || (!request.subresource().isEmpty() && pattern.equals("*/" + request.subresource()));
     }
   }
 
   /** Empty lists match everything. */
   record Rule(
-      Verdict verdict,
+      AuditSettings settings,
       List<String> users,
       List<String> groups,
       List<String> verbs,
       List<String> namespaces,
-      List<Resources> resources,
+      List<GroupResources> resources,
       List<String> paths) {
 
-    boolean matches(Attributes request) {
-      boolean known =
+    boolean matches(AuthorizationAttributes request) {
+      boolean userAndVerbMatch =
           (users.isEmpty() || users.contains(request.user().name()))
               && (groups.isEmpty() || groups.stream().anyMatch(request.user().groups()::contains))
               && (verbs.isEmpty() || verbs.contains(request.verb()));
-      if (!known) {
+      if (!userAndVerbMatch) {
         return false;
       }
       if (!namespaces.isEmpty() || !resources.isEmpty()) {
@@ -108,13 +108,13 @@ public record AuditPolicy(List<Rule> rules) {
     }
   }
 
-  public Verdict verdict(Attributes request) {
+  public AuditSettings settings(AuthorizationAttributes request) {
     for (Rule rule : rules) {
       if (rule.matches(request)) {
-        return rule.verdict();
+        return rule.settings();
       }
     }
-    return Verdict.NOTHING;
+    return AuditSettings.NONE;
   }
 
   /**
@@ -125,7 +125,7 @@ public record AuditPolicy(List<Rule> rules) {
   public static AuditPolicy parse(byte[] text) {
     JsonObject policy;
     try {
-      policy = Yaml.parseObject(text, JsonLimits.REQUEST, AuditPolicy::refuseDuplicate);
+      policy = Yaml.parseObject(text, JsonLimits.REQUEST, AuditPolicy::rejectDuplicate);
     } catch (TreeSyntaxException e) {
       throw new IllegalArgumentException("invalid YAML: " + e.getMessage(), e);
     }
@@ -143,14 +143,14 @@ public record AuditPolicy(List<Rule> rules) {
     return new AuditPolicy(List.copyOf(rules));
   }
 
-  private static void refuseDuplicate(String field) {
+  private static void rejectDuplicate(String field) {
     throw new IllegalArgumentException(field + ": duplicate field");
   }
 
-  private static Rule rule(JsonObject policy, JsonObject rule, String at) {
+  private static Rule rule(JsonObject policy, JsonObject rule, String fieldPath) {
     Set<Stage> omitted = EnumSet.noneOf(Stage.class);
     omitted.addAll(stages(policy, "omitStages"));
-    omitted.addAll(stages(rule, at + ".omitStages"));
+    omitted.addAll(stages(rule, fieldPath + ".omitStages"));
     boolean omitFields =
         rule.has("omitManagedFields")
             ? rule.bool("omitManagedFields")
@@ -159,19 +159,20 @@ public record AuditPolicy(List<Rule> rules) {
     boolean ofResources = rule.has("resources") || rule.has("namespaces");
     if (ofResources && !paths.isEmpty()) {
       throw new IllegalArgumentException(
-          at + ".nonResourceURLs: rules cannot apply to both resources and non-resource URLs");
+          fieldPath
+              + ".nonResourceURLs: rules cannot apply to both resources and non-resource URLs");
     }
     return new Rule(
-        new Verdict(level(rule, at), omitted, omitFields),
+        new AuditSettings(level(rule, fieldPath), omitted, omitFields),
         rule.strings("users"),
         rule.strings("userGroups"),
         rule.strings("verbs"),
         rule.strings("namespaces"),
-        rule.objects("resources").stream().map(Resources::of).toList(),
+        rule.objects("resources").stream().map(GroupResources::of).toList(),
         paths);
   }
 
-  private static Level level(JsonObject rule, String at) {
+  private static Level level(JsonObject rule, String fieldPath) {
     String text = rule.string("level", "");
     for (Level level : Level.values()) {
       if (level.text.equals(text)) {
@@ -179,7 +180,7 @@ public record AuditPolicy(List<Rule> rules) {
       }
     }
     throw new IllegalArgumentException(
-        at + ".level: \"" + text + "\" is not None, Metadata, Request or RequestResponse");
+        fieldPath + ".level: \"" + text + "\" is not None, Metadata, Request or RequestResponse");
   }
 
   private static List<Stage> stages(JsonObject of, String field) {

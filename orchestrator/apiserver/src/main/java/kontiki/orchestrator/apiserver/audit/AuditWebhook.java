@@ -11,7 +11,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration.Webhook;
-import kontiki.orchestrator.apiserver.outbound.ReviewServer;
+import kontiki.orchestrator.apiserver.outbound.KubeconfigWebhookClient;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,48 +23,48 @@ import org.slf4j.LoggerFactory;
  */
 final class AuditWebhook implements AutoCloseable {
   /** The buffer size and batch size, as in Kubernetes. */
-  static final int WAITING_MAX = 10_000;
+  static final int BUFFER_SIZE = 10_000;
 
-  static final int BATCH_MAX = 400;
+  static final int MAX_BATCH_SIZE = 400;
 
   private static final Logger LOG = LoggerFactory.getLogger(AuditWebhook.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int ATTEMPTS = 5;
-  private static final long FIRST_PAUSE_MILLIS = 500;
-  private static final byte[] HEAD =
+  private static final long INITIAL_BACKOFF_MILLIS = 500;
+  private static final byte[] LIST_PREFIX =
       "{\"kind\":\"EventList\",\"apiVersion\":\"audit.k8s.io/v1\",\"metadata\":{},\"items\":["
           .getBytes(StandardCharsets.UTF_8);
-  private static final byte[] END = {};
+  private static final byte[] SHUTDOWN_MARKER = {};
 
-  private final ReviewServer server;
+  private final KubeconfigWebhookClient server;
   private final long waitNanos;
-  private final BlockingQueue<byte[]> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
+  private final BlockingQueue<byte[]> buffer = new ArrayBlockingQueue<>(BUFFER_SIZE);
   private final LongAdder errors = new LongAdder();
   private final Thread sender = Thread.ofVirtual().name("audit-webhook").unstarted(this::run);
-  private volatile boolean ending;
+  private volatile boolean closing;
 
   AuditWebhook(Webhook webhook) {
-    this.server = new ReviewServer(webhook.server());
-    this.waitNanos = webhook.gathering().toNanos();
+    this.server = new KubeconfigWebhookClient(webhook.server());
+    this.waitNanos = webhook.batchMaxWait().toNanos();
     sender.start();
   }
 
   /** Queues a JSON-encoded event. */
   void offer(byte[] event) {
-    if (!waiting.offer(event)) {
-      lost(1, "the webhook is too slow: the buffer of " + WAITING_MAX + " events is full");
+    if (!buffer.offer(event)) {
+      recordDropped(1, "the webhook is too slow: the buffer of " + BUFFER_SIZE + " events is full");
     }
   }
 
   private void run() {
     try {
-      byte[] first = waiting.take();
-      while (first != END) {
+      byte[] first = buffer.take();
+      while (first != SHUTDOWN_MARKER) {
         List<byte[]> batch = new ArrayList<>();
         batch.add(first);
         byte[] next = fill(batch);
         send(batch);
-        first = next == null ? waiting.take() : next;
+        first = next == null ? buffer.take() : next;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -77,9 +77,9 @@ final class AuditWebhook implements AutoCloseable {
    */
   private byte @Nullable [] fill(List<byte[]> batch) throws InterruptedException {
     long deadline = System.nanoTime() + waitNanos;
-    while (batch.size() < BATCH_MAX) {
-      byte[] next = waiting.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-      if (next == null || next == END) {
+    while (batch.size() < MAX_BATCH_SIZE) {
+      byte[] next = buffer.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      if (next == null || next == SHUTDOWN_MARKER) {
         return next;
       }
       batch.add(next);
@@ -89,25 +89,25 @@ final class AuditWebhook implements AutoCloseable {
 
   private void send(List<byte[]> batch) throws InterruptedException {
     byte[] list = list(batch);
-    long pause = FIRST_PAUSE_MILLIS;
+    long backoff = INITIAL_BACKOFF_MILLIS;
     for (int attempt = 1; ; attempt++) {
       try {
-        server.post(list, PATIENCE);
+        server.post(list, TIMEOUT);
         return;
       } catch (IOException e) {
-        if (attempt == ATTEMPTS || ending) {
-          lost(batch.size(), String.valueOf(e.getMessage()));
+        if (attempt == ATTEMPTS || closing) {
+          recordDropped(batch.size(), String.valueOf(e.getMessage()));
           return;
         }
       }
-      Thread.sleep(pause);
-      pause *= 2;
+      Thread.sleep(backoff);
+      backoff *= 2;
     }
   }
 
   private static byte[] list(List<byte[]> events) {
     ByteArrayOutputStream list = new ByteArrayOutputStream();
-    list.writeBytes(HEAD);
+    list.writeBytes(LIST_PREFIX);
     for (int i = 0; i < events.size(); i++) {
       if (i > 0) {
         list.write(',');
@@ -119,9 +119,9 @@ final class AuditWebhook implements AutoCloseable {
     return list.toByteArray();
   }
 
-  private void lost(int events, String why) {
+  private void recordDropped(int events, String cause) {
     errors.add(events);
-    LOG.error("failed to send audit events count={} cause=\"{}\"", events, why);
+    LOG.error("failed to send audit events count={} cause=\"{}\"", events, cause);
   }
 
   long errors() {
@@ -131,9 +131,9 @@ final class AuditWebhook implements AutoCloseable {
   /** Flushes the buffered events. */
   @Override
   public void close() {
-    ending = true;
+    closing = true;
     try {
-      waiting.put(END);
+      buffer.put(SHUTDOWN_MARKER);
       sender.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

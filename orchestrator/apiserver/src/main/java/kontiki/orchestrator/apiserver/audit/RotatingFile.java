@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * directory with a timestamp in their names. Only the owner can read the files. Not thread-safe.
  */
 final class RotatingFile implements AutoCloseable {
-  private static final DateTimeFormatter STAMP =
+  private static final DateTimeFormatter TIMESTAMP_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS").withZone(ZoneOffset.UTC);
 
   private final Path file;
@@ -107,11 +107,11 @@ final class RotatingFile implements AutoCloseable {
   private void rotate() throws IOException {
     close();
     Instant now = clock.instant();
-    Path old = file.resolveSibling(prefix() + STAMP.format(now) + suffix());
+    Path old = file.resolveSibling(prefix() + TIMESTAMP_FORMAT.format(now) + suffix());
     // Keep the name unique if the file is rotated twice within a millisecond.
     while (Files.exists(old)) {
       now = now.plusMillis(1);
-      old = file.resolveSibling(prefix() + STAMP.format(now) + suffix());
+      old = file.resolveSibling(prefix() + TIMESTAMP_FORMAT.format(now) + suffix());
     }
     Files.move(file, old);
     List<Backup> backups = backups();
@@ -119,14 +119,14 @@ final class RotatingFile implements AutoCloseable {
       boolean tooMany = limits.backups() > 0 && i >= limits.backups();
       boolean tooOld =
           limits.age().isPositive()
-              && backups.get(i).since().isBefore(clock.instant().minus(limits.age()));
+              && backups.get(i).rotatedAt().isBefore(clock.instant().minus(limits.age()));
       if (tooMany || tooOld) {
         Files.delete(backups.get(i).file());
       }
     }
   }
 
-  private record Backup(Path file, Instant since) {}
+  private record Backup(Path file, Instant rotatedAt) {}
 
   /** Returns the rotated files, newest first. */
   private List<Backup> backups() throws IOException {
@@ -138,18 +138,19 @@ final class RotatingFile implements AutoCloseable {
         if (name.startsWith(prefix())
             && name.endsWith(suffix())
             && stampEnd > prefix().length()
-            && stamp(name.substring(prefix().length(), stampEnd)) instanceof Instant since) {
-          found.add(new Backup(each, since));
+            && parseTimestamp(name.substring(prefix().length(), stampEnd))
+                instanceof Instant rotatedAt) {
+          found.add(new Backup(each, rotatedAt));
         }
       }
     }
-    found.sort(Comparator.comparing(Backup::since).reversed());
+    found.sort(Comparator.comparing(Backup::rotatedAt).reversed());
     return found;
   }
 
-  private static @Nullable Instant stamp(String text) {
+  private static @Nullable Instant parseTimestamp(String text) {
     try {
-      return STAMP.parse(text, Instant::from);
+      return TIMESTAMP_FORMAT.parse(text, Instant::from);
     } catch (DateTimeParseException e) {
       // Not one of the rotated files.
       return null;

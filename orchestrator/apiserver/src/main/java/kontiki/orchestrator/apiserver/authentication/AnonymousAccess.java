@@ -8,8 +8,8 @@ import java.util.List;
  * @param paths the only paths that accept them; empty for all paths
  */
 public record AnonymousAccess(boolean enabled, List<String> paths) {
-  public static final AnonymousAccess EVERYWHERE = new AnonymousAccess(true, List.of());
-  public static final AnonymousAccess NOWHERE = new AnonymousAccess(false, List.of());
+  public static final AnonymousAccess ENABLED = new AnonymousAccess(true, List.of());
+  public static final AnonymousAccess DISABLED = new AnonymousAccess(false, List.of());
 
   public AnonymousAccess {
     paths = List.copyOf(paths);

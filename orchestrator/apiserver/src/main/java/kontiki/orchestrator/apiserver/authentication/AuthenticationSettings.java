@@ -3,8 +3,8 @@ package kontiki.orchestrator.apiserver.authentication;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import kontiki.orchestrator.apiserver.outbound.Kubeconfig;
-import kontiki.orchestrator.apiserver.reload.Reloadable;
+import kontiki.orchestrator.apiserver.outbound.WebhookKubeconfig;
+import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,35 +18,35 @@ import org.jspecify.annotations.Nullable;
  */
 public record AuthenticationSettings(
     AnonymousAccess anonymous,
-    @Nullable FixedTokens tokens,
+    @Nullable TokenFileAuthenticator tokens,
     boolean bootstrapTokens,
     @Nullable Proxy proxy,
-    Reloadable<List<Issuer>> issuers,
+    ReloadableConfig<List<Issuer>> issuers,
     @Nullable TokenWebhook webhook) {
   /** The settings when no flags are given. */
   public static final AuthenticationSettings DEFAULT =
       new AuthenticationSettings(
-          AnonymousAccess.EVERYWHERE, null, false, null, Reloadable.fixed(List.of()), null);
+          AnonymousAccess.ENABLED, null, false, null, ReloadableConfig.fixed(List.of()), null);
 
   /**
    * An authenticating proxy.
    *
-   * @param authority the CA file for proxy client certificates only
+   * @param ca the CA file for proxy client certificates only
    */
-  public record Proxy(Path authority, ProxyAuthenticator.Trust trust) {}
+  public record Proxy(Path ca, RequestHeaderAuthenticator.Config trust) {}
 
   /**
    * A token authentication webhook.
    *
    * @param version the TokenReview version that it accepts
-   * @param cached how long to cache its responses
+   * @param cacheTtl how long to cache its responses
    */
-  public record TokenWebhook(Kubeconfig server, String version, Duration cached) {}
+  public record TokenWebhook(WebhookKubeconfig server, String version, Duration cacheTtl) {}
 
   /**
    * An OIDC issuer and the CA that verifies it.
    *
-   * @param authority the PEM CA of its serving certificate; null to use the JDK's trust store
+   * @param ca the PEM CA of its serving certificate; null to use the JDK's trust store
    */
-  public record Issuer(OidcIssuer issuer, @Nullable String authority) {}
+  public record Issuer(OidcIssuer issuer, @Nullable String ca) {}
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.pki.ca.CertificateSubject;
 import kontiki.pki.ca.PkiException;
@@ -20,43 +20,43 @@ import kontiki.pki.ca.PkiException;
  */
 public final class CertificateAuthenticator {
   /** The cache is cleared when it reaches this many chains. */
-  private static final int KNOWN_MAX = 10_000;
+  private static final int MAX_CACHE_SIZE = 10_000;
 
-  private final Supplier<List<X509Certificate>> clientAuthorities;
-  private final Supplier<List<X509Certificate>> nodeAuthorities;
+  private final Supplier<List<X509Certificate>> clientCas;
+  private final Supplier<List<X509Certificate>> nodeCas;
 
   /** Cached because verifying a signature costs more than the rest of most requests. */
-  private final Map<List<X509Certificate>, Known> known = new ConcurrentHashMap<>();
+  private final Map<List<X509Certificate>, CacheEntry> cache = new ConcurrentHashMap<>();
 
   /** The user of a chain, valid while the CAs are unchanged. */
-  private record Known(User user, List<X509Certificate> clients, List<X509Certificate> nodes) {}
+  private record CacheEntry(
+      User user, List<X509Certificate> clients, List<X509Certificate> nodes) {}
 
   /**
-   * @param clientAuthorities CAs that may sign for any user
-   * @param nodeAuthorities CAs that may sign only for nodes
+   * @param clientCas CAs that may sign for any user
+   * @param nodeCas CAs that may sign only for nodes
    */
   public CertificateAuthenticator(
-      Supplier<List<X509Certificate>> clientAuthorities,
-      Supplier<List<X509Certificate>> nodeAuthorities) {
-    this.clientAuthorities = clientAuthorities;
-    this.nodeAuthorities = nodeAuthorities;
+      Supplier<List<X509Certificate>> clientCas, Supplier<List<X509Certificate>> nodeCas) {
+    this.clientCas = clientCas;
+    this.nodeCas = nodeCas;
   }
 
   /**
    * @param chain the chain, leaf first, already verified against the union of all CAs
    */
   public User authenticate(List<X509Certificate> chain) {
-    List<X509Certificate> clients = clientAuthorities.get();
-    List<X509Certificate> nodes = nodeAuthorities.get();
-    Known before = known.get(chain);
-    if (before != null && before.clients().equals(clients) && before.nodes().equals(nodes)) {
-      return before.user();
+    List<X509Certificate> clients = clientCas.get();
+    List<X509Certificate> nodes = nodeCas.get();
+    CacheEntry cached = cache.get(chain);
+    if (cached != null && cached.clients().equals(clients) && cached.nodes().equals(nodes)) {
+      return cached.user();
     }
     User user = authenticate(chain, clients, nodes).authenticated();
-    if (known.size() >= KNOWN_MAX) {
-      known.clear();
+    if (cache.size() >= MAX_CACHE_SIZE) {
+      cache.clear();
     }
-    known.put(chain, new Known(user, clients, nodes));
+    cache.put(chain, new CacheEntry(user, clients, nodes));
     return user;
   }
 
@@ -68,7 +68,7 @@ public final class CertificateAuthenticator {
       return user;
     }
     if (!isSignedBy(last, nodes)) {
-      throw Failures.unauthorized();
+      throw ApiErrors.unauthorized();
     }
     if (user.nodeName().isEmpty()) {
       throw new StatusException(
@@ -82,14 +82,14 @@ public final class CertificateAuthenticator {
     return new User(user.name(), "", List.of(User.NODES_GROUP), Map.of());
   }
 
-  static boolean isSignedBy(X509Certificate certificate, List<X509Certificate> authorities) {
-    for (X509Certificate authority : authorities) {
-      if (certificate.equals(authority)) {
+  static boolean isSignedBy(X509Certificate certificate, List<X509Certificate> cas) {
+    for (X509Certificate ca : cas) {
+      if (certificate.equals(ca)) {
         return true;
       }
-      if (certificate.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
+      if (certificate.getIssuerX500Principal().equals(ca.getSubjectX500Principal())) {
         try {
-          certificate.verify(authority.getPublicKey());
+          certificate.verify(ca.getPublicKey());
           return true;
         } catch (GeneralSecurityException e) {
           // Another CA with the same subject may have signed it.
@@ -104,7 +104,7 @@ public final class CertificateAuthenticator {
     try {
       CertificateSubject subject = CertificateSubject.of(certificate);
       if (subject.user().isEmpty()) {
-        throw Failures.unauthorized();
+        throw ApiErrors.unauthorized();
       }
       return new User(subject.user(), "", subject.organizations(), Map.of());
     } catch (PkiException ambiguous) {

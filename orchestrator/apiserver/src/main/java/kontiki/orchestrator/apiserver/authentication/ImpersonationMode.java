@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.value.Names;
-import kontiki.orchestrator.apiserver.authorization.Attributes;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 
 /**
  * The constrained impersonation modes (KEP-5284), in the order in which they are tried. Each needs
@@ -20,36 +20,37 @@ enum ImpersonationMode {
   USER_INFO("user-info");
 
   static final String GROUP = "authentication.k8s.io";
-  private static final String KEYS = "authentication.kubernetes.io/associated-node-keys";
+  private static final String NODE_KEYS_EXTRA = "authentication.kubernetes.io/associated-node-keys";
 
-  private final String word;
+  private final String modeName;
 
-  ImpersonationMode(String word) {
-    this.word = word;
+  ImpersonationMode(String modeName) {
+    this.modeName = modeName;
   }
 
   String verb() {
-    return "impersonate:" + word;
+    return "impersonate:" + modeName;
   }
 
-  boolean appliesTo(User caller, User wanted) {
-    boolean nameOnly = wanted.equals(User.of(wanted.name()));
+  boolean appliesTo(User caller, User target) {
+    boolean nameOnly = target.equals(User.of(target.name()));
     return switch (this) {
       case ASSOCIATED_NODE ->
-          ARBITRARY_NODE.appliesTo(caller, wanted)
-              && isAccount(caller)
-              && List.of(node(wanted)).equals(caller.extra().get(ServiceAccountTokens.NODE_NAME));
+          ARBITRARY_NODE.appliesTo(caller, target)
+              && isServiceAccount(caller)
+              && List.of(node(target))
+                  .equals(caller.extra().get(ServiceAccountTokenIssuer.NODE_NAME));
       case ARBITRARY_NODE ->
           nameOnly
-              && wanted.name().startsWith(User.NODE_PREFIX)
-              && Names.dnsSubdomain(node(wanted)).isEmpty();
-      case SERVICE_ACCOUNT -> nameOnly && isAccount(wanted);
+              && target.name().startsWith(User.NODE_PREFIX)
+              && Names.dnsSubdomain(node(target)).isEmpty();
+      case SERVICE_ACCOUNT -> nameOnly && isServiceAccount(target);
       case USER_INFO ->
-          !wanted.name().startsWith(User.NODE_PREFIX)
-              && !wanted.name().startsWith(User.SERVICE_ACCOUNT_PREFIX)
-              && !wanted.groups().contains(User.MASTERS_GROUP)
-              && !wanted.groups().contains("")
-              && wanted.extra().entrySet().stream().allMatch(ImpersonationMode::isSound);
+          !target.name().startsWith(User.NODE_PREFIX)
+              && !target.name().startsWith(User.SERVICE_ACCOUNT_PREFIX)
+              && !target.groups().contains(User.MASTERS_GROUP)
+              && !target.groups().contains("")
+              && target.extra().entrySet().stream().allMatch(ImpersonationMode::isValidExtra);
     };
   }
 
@@ -57,12 +58,12 @@ enum ImpersonationMode {
     return user.name().substring(User.NODE_PREFIX.length());
   }
 
-  private static boolean isAccount(User user) {
-    return ImpersonationRights.Account.of(user).isPresent();
+  private static boolean isServiceAccount(User user) {
+    return ImpersonationPermissions.ServiceAccountName.parse(user).isPresent();
   }
 
   /** Returns whether the key is a lower-case, domain-prefixed path and no value is empty. */
-  private static boolean isSound(Map.Entry<String, List<String>> extra) {
+  private static boolean isValidExtra(Map.Entry<String, List<String>> extra) {
     String[] parts = extra.getKey().split("/", 2);
     return parts.length == 2
         && Names.dnsSubdomain(parts[0]).isEmpty()
@@ -71,37 +72,38 @@ enum ImpersonationMode {
   }
 
   /** Returns all permissions that the caller needs in this mode. */
-  List<Attributes> rights(Attributes request, User wanted) {
-    User caller = this == ASSOCIATED_NODE ? onAnyNode(request.user()) : request.user();
-    ImpersonationRights of = new ImpersonationRights(caller, verb(), GROUP);
-    List<Attributes> rights = new ArrayList<>();
-    rights.add(request.with(caller, "impersonate-on:" + word + ":" + request.verb()));
-    rights.addAll(
+  List<AuthorizationAttributes> requiredPermissions(AuthorizationAttributes request, User target) {
+    User caller = this == ASSOCIATED_NODE ? withExtraKeysOnly(request.user()) : request.user();
+    ImpersonationPermissions permissions = new ImpersonationPermissions(caller, verb(), GROUP);
+    List<AuthorizationAttributes> requiredPermissions = new ArrayList<>();
+    requiredPermissions.add(
+        request.with(caller, "impersonate-on:" + modeName + ":" + request.verb()));
+    requiredPermissions.addAll(
         switch (this) {
-          case ASSOCIATED_NODE -> List.of(of.node("*"));
-          case ARBITRARY_NODE -> List.of(of.node(node(wanted)));
-          case SERVICE_ACCOUNT, USER_INFO -> of.user(wanted);
+          case ASSOCIATED_NODE -> List.of(permissions.node("*"));
+          case ARBITRARY_NODE -> List.of(permissions.node(node(target)));
+          case SERVICE_ACCOUNT, USER_INFO -> permissions.user(target);
         });
-    return rights;
+    return requiredPermissions;
   }
 
   /**
    * Exposes only the keys of the extras, so that authorizers decide the same for all pods of a
    * service account.
    */
-  private static User onAnyNode(User caller) {
+  private static User withExtraKeysOnly(User caller) {
     return new User(
         caller.name(),
         caller.uid(),
         caller.groups(),
-        Map.of(KEYS, List.copyOf(caller.extra().keySet())));
+        Map.of(NODE_KEYS_EXTRA, List.copyOf(caller.extra().keySet())));
   }
 
   /** Adds the group that this mode implies. */
-  User completed(User wanted) {
+  User withImplicitGroups(User target) {
     return switch (this) {
-      case ASSOCIATED_NODE, ARBITRARY_NODE -> User.of(wanted.name(), User.NODES_GROUP);
-      case SERVICE_ACCOUNT, USER_INFO -> wanted;
+      case ASSOCIATED_NODE, ARBITRARY_NODE -> User.of(target.name(), User.NODES_GROUP);
+      case SERVICE_ACCOUNT, USER_INFO -> target;
     };
   }
 }

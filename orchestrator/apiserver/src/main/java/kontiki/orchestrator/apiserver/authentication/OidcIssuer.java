@@ -4,7 +4,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import kontiki.orchestrator.apiserver.authentication.ClaimSource.Claim;
+import kontiki.orchestrator.apiserver.authentication.ClaimMapping.Claim;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param algorithms the allowed signing algorithms
  */
 public record OidcIssuer(
-    URI url, URI discovery, List<String> audiences, Set<String> algorithms, TokenRules rules) {
-  private static final String CONFIGURATION = "/.well-known/openid-configuration";
+    URI url, URI discovery, List<String> audiences, Set<String> algorithms, OidcClaimRules rules) {
+  private static final String DISCOVERY_PATH = "/.well-known/openid-configuration";
 
   /**
    * @throws IllegalArgumentException if a URL is not https or there is no audience
@@ -36,8 +36,8 @@ public record OidcIssuer(
   }
 
   /** Returns the default URL of an issuer's discovery document. */
-  public static URI discoveryOf(URI url) {
-    return URI.create(url.toString().replaceAll("/+$", "") + CONFIGURATION);
+  public static URI defaultDiscoveryUrl(URI url) {
+    return URI.create(url.toString().replaceAll("/+$", "") + DISCOVERY_PATH);
   }
 
   /**
@@ -53,8 +53,9 @@ public record OidcIssuer(
       @Nullable Claim groups,
       Map<String, String> required,
       Set<String> algorithms) {
-    TokenRules.Mappings mappings = new TokenRules.Mappings(username, groups, null, Map.of());
-    TokenRules rules = new TokenRules(required, List.of(), mappings, List.of());
-    return new OidcIssuer(url, discoveryOf(url), audiences, algorithms, rules);
+    OidcClaimRules.Mappings mappings =
+        new OidcClaimRules.Mappings(username, groups, null, Map.of());
+    OidcClaimRules rules = new OidcClaimRules(required, List.of(), mappings, List.of());
+    return new OidcIssuer(url, defaultDiscoveryUrl(url), audiences, algorithms, rules);
   }
 }

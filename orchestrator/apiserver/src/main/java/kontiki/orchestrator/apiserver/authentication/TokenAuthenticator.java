@@ -10,14 +10,14 @@ public interface TokenAuthenticator {
    *
    * @param audiences the requested audiences that the token is valid for
    */
-  record Bearer(User user, List<String> audiences) {}
+  record Result(User user, List<String> audiences) {}
 
   /**
    * @param audiences the token must be valid for at least one; empty means the API server's own
    *     audience
    * @return empty if the token is invalid
    */
-  Optional<Bearer> authenticate(String token, List<String> audiences);
+  Optional<Result> authenticate(String token, List<String> audiences);
 
   /** Returns an authenticator that accepts a token if any of the given ones does. */
   static TokenAuthenticator union(List<TokenAuthenticator> all) {
@@ -26,7 +26,7 @@ public interface TokenAuthenticator {
   }
 
   /** Returns the result of the first authenticator that accepts the token. */
-  static Optional<Bearer> first(
+  static Optional<Result> first(
       List<? extends TokenAuthenticator> all, String token, List<String> audiences) {
     return all.stream().flatMap(each -> each.authenticate(token, audiences).stream()).findFirst();
   }

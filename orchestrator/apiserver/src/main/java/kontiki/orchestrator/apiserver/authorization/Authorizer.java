@@ -10,7 +10,7 @@ import kontiki.orchestrator.apiserver.authentication.User;
  */
 @FunctionalInterface
 public interface Authorizer {
-  Decision decide(Attributes attributes);
+  AuthorizationDecision decide(AuthorizationAttributes attributes);
 
   /** The first authorizer with an opinion decides. */
   static Authorizer union(List<Authorizer> authorizers) {
@@ -18,15 +18,15 @@ public interface Authorizer {
     return attributes -> {
       List<String> reasons = new ArrayList<>();
       for (Authorizer authorizer : all) {
-        Decision decision = authorizer.decide(attributes);
-        if (!(decision instanceof Decision.NoOpinion)) {
+        AuthorizationDecision decision = authorizer.decide(attributes);
+        if (!(decision instanceof AuthorizationDecision.NoOpinion)) {
           return decision;
         }
         if (!decision.reason().isEmpty()) {
           reasons.add(decision.reason());
         }
       }
-      return new Decision.NoOpinion(String.join(", ", reasons));
+      return new AuthorizationDecision.NoOpinion(String.join(", ", reasons));
     };
   }
 
@@ -34,12 +34,12 @@ public interface Authorizer {
   static Authorizer masters() {
     return attributes ->
         attributes.user().groups().contains(User.MASTERS_GROUP)
-            ? new Decision.Allow("")
-            : new Decision.NoOpinion("");
+            ? new AuthorizationDecision.Allow("")
+            : new AuthorizationDecision.NoOpinion("");
   }
 
   /** Allows all requests. */
   static Authorizer alwaysAllow() {
-    return attributes -> new Decision.Allow("");
+    return attributes -> new AuthorizationDecision.Allow("");
   }
 }

@@ -20,7 +20,7 @@ public final class BootstrapPolicy {
   private static final String CONTROLLERS_USER = "user:system:kube-controller-manager";
 
   private final Map<String, JsonObject> objects = new LinkedHashMap<>();
-  private final Map<String, List<Rule>> rulesByRole = new LinkedHashMap<>();
+  private final Map<String, List<RbacRule>> rulesByRole = new LinkedHashMap<>();
   private final Map<String, List<String>> aggregates = new LinkedHashMap<>();
 
   private BootstrapPolicy() {}
@@ -35,14 +35,14 @@ public final class BootstrapPolicy {
       if (line.startsWith("  ")) {
         policy.rules(current).add(rule(line.strip()));
       } else {
-        current = policy.statement(line.split(" "));
+        current = policy.parseStatement(line.split(" "));
       }
     }
     policy.aggregate();
     policy.rulesByRole.forEach((key, rules) ->
         policy
             .object(key)
-            .put("rules", JsonArray.copyOf(rules.stream().map(Rule::toObject).toList())));
+            .put("rules", JsonArray.copyOf(rules.stream().map(RbacRule::toObject).toList())));
     return policy;
   }
 
@@ -52,7 +52,7 @@ public final class BootstrapPolicy {
   }
 
   /** Returns the rules of one of the default cluster roles. */
-  public List<Rule> clusterRole(String name) {
+  public List<RbacRule> clusterRole(String name) {
     return List.copyOf(rules("ClusterRole//" + name));
   }
 
@@ -64,8 +64,8 @@ public final class BootstrapPolicy {
     return object;
   }
 
-  private List<Rule> rules(String key) {
-    List<Rule> rules = rulesByRole.get(key);
+  private List<RbacRule> rules(String key) {
+    List<RbacRule> rules = rulesByRole.get(key);
     if (rules == null) {
       throw new IllegalStateException("bootstrap-policy.txt: a rule outside of a role: " + key);
     }
@@ -83,7 +83,7 @@ public final class BootstrapPolicy {
     }
   }
 
-  private String statement(String[] words) {
+  private String parseStatement(String[] words) {
     return switch (words[0]) {
       case "role" -> clusterRole(words);
       case "controller" -> {
@@ -117,7 +117,7 @@ public final class BootstrapPolicy {
 
   private String role(String kind, String namespace, String name) {
     String key = kind + "/" + namespace + "/" + name;
-    objects.put(key, head(kind, namespace, name));
+    objects.put(key, newObject(kind, namespace, name));
     rulesByRole.put(key, new ArrayList<>());
     return key;
   }
@@ -129,7 +129,7 @@ public final class BootstrapPolicy {
     for (String subject : subjects) {
       all.append(subject(subject));
     }
-    JsonObject binding = head(kind, namespace, name);
+    JsonObject binding = newObject(kind, namespace, name);
     binding.put(
         "roleRef",
         JsonObject.of(
@@ -160,7 +160,7 @@ public final class BootstrapPolicy {
     };
   }
 
-  private static JsonObject head(String kind, String namespace, String name) {
+  private static JsonObject newObject(String kind, String namespace, String name) {
     JsonObject metadata = JsonObject.of("name", name);
     if (!namespace.isEmpty()) {
       metadata.put("namespace", namespace);
@@ -171,12 +171,12 @@ public final class BootstrapPolicy {
     return JsonObject.of("apiVersion", GROUP + "/v1", "kind", kind, "metadata", metadata);
   }
 
-  private static Rule rule(String line) {
+  private static RbacRule rule(String line) {
     String[] parts = line.split(" : ");
     List<String> verbs = List.of(parts[0].strip().split(" "));
     if (parts.length == 2) {
       List<String> paths = List.of(parts[1].strip().split(" "));
-      return new Rule(verbs, List.of(), List.of(), List.of(), paths);
+      return new RbacRule(verbs, List.of(), List.of(), List.of(), paths);
     }
     List<String> groups = new ArrayList<>();
     for (String group : parts[1].strip().split(" ")) {
@@ -184,7 +184,7 @@ public final class BootstrapPolicy {
     }
     List<String> resources = List.of(parts[2].strip().split(" "));
     List<String> names = parts.length > 3 ? List.of(parts[3].strip().split(" ")) : List.of();
-    return new Rule(verbs, groups, resources, names, List.of());
+    return new RbacRule(verbs, groups, resources, names, List.of());
   }
 
   /**
@@ -199,8 +199,10 @@ public final class BootstrapPolicy {
       }
       object(key).put("aggregationRule", JsonObject.of("clusterRoleSelectors", selectors));
       rulesByRole.forEach((other, rules) -> {
-        JsonObject carried = object(other).objectAt("metadata", "labels");
-        if (!other.equals(key) && carried != null && labels.stream().anyMatch(carried::has)) {
+        JsonObject otherLabels = object(other).objectAt("metadata", "labels");
+        if (!other.equals(key)
+            && otherLabels != null
+            && labels.stream().anyMatch(otherLabels::has)) {
           rules(key).addAll(rules);
         }
       });

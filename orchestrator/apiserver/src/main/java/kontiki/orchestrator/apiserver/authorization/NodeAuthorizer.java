@@ -11,139 +11,149 @@ import kontiki.orchestrator.apiserver.authentication.User;
  * caches.
  */
 public final class NodeAuthorizer implements Authorizer {
-  private static final List<String> READS = List.of("get", "list", "watch");
+  private static final List<String> READ_VERBS = List.of("get", "list", "watch");
 
-  private final NodeRelations relations;
-  private final List<Rule> nodeRules;
+  private final NodeObjectGraph graph;
+  private final List<RbacRule> nodeRules;
 
   /**
    * @param nodeRules the permissions of every node
    */
-  public NodeAuthorizer(NodeRelations relations, List<Rule> nodeRules) {
-    this.relations = relations;
+  public NodeAuthorizer(NodeObjectGraph graph, List<RbacRule> nodeRules) {
+    this.graph = graph;
     this.nodeRules = List.copyOf(nodeRules);
   }
 
   @Override
-  public Decision decide(Attributes request) {
+  public AuthorizationDecision decide(AuthorizationAttributes request) {
     String node = request.user().nodeName();
     if (node.isEmpty()) {
-      return new Decision.NoOpinion("");
+      return new AuthorizationDecision.NoOpinion("");
     }
     if (!request.resourceRequest()) {
-      return byRules(request);
+      return authorizeByRules(request);
     }
     return switch (request.group() + "/" + request.combinedResource()) {
-      case "/nodes" -> ownNode(node, request);
-      case "/pods" -> ownPods(node, request);
-      case "/secrets", "/configmaps" -> needed(node, request, READS);
+      case "/nodes" -> authorizeNode(node, request);
+      case "/pods" -> authorizePod(node, request);
+      case "/secrets", "/configmaps" -> authorizeReferenced(node, request, READ_VERBS);
       case "/persistentvolumeclaims", "/serviceaccounts", "resource.k8s.io/resourceclaims" ->
-          needed(node, request, List.of("get"));
-      case "/persistentvolumeclaims/status" -> needed(node, request, List.of("update", "patch"));
-      case "/serviceaccounts/token" -> needed(node, request, List.of("create"));
+          authorizeReferenced(node, request, List.of("get"));
+      case "/persistentvolumeclaims/status" ->
+          authorizeReferenced(node, request, List.of("update", "patch"));
+      case "/serviceaccounts/token" -> authorizeReferenced(node, request, List.of("create"));
       case "/persistentvolumes" ->
-          readOne(node, request, relations.needsVolume(node, request.name()));
+          authorizeGet(node, request, graph.usesVolume(node, request.name()));
       case "storage.k8s.io/volumeattachments" ->
-          readOne(node, request, relations.hasAttachment(node, request.name()));
-      case "resource.k8s.io/resourceslices" -> ownSlices(node, request);
-      case "coordination.k8s.io/leases" -> ownLease(node, request);
-      case "storage.k8s.io/csinodes" -> ownObject(node, request);
-      default -> byRules(request);
+          authorizeGet(node, request, graph.hasAttachment(node, request.name()));
+      case "resource.k8s.io/resourceslices" -> authorizeResourceSlice(node, request);
+      case "coordination.k8s.io/leases" -> authorizeLease(node, request);
+      case "storage.k8s.io/csinodes" -> authorizeOwnObject(node, request);
+      default -> authorizeByRules(request);
     };
   }
 
-  private static Decision ownNode(String node, Attributes request) {
+  private static AuthorizationDecision authorizeNode(String node, AuthorizationAttributes request) {
     return switch (request.verb()) {
-      case "create", "update", "patch" -> new Decision.Allow("");
+      case "create", "update", "patch" -> new AuthorizationDecision.Allow("");
       case "get", "list", "watch" ->
           request.name().equals(node)
-              ? new Decision.Allow("")
-              : no(node, request, "can only read its own node");
-      default -> no(node, request, "cannot use this verb");
+              ? new AuthorizationDecision.Allow("")
+              : noOpinion(node, request, "can only read its own node");
+      default -> noOpinion(node, request, "cannot use this verb");
     };
   }
 
-  private Decision ownPods(String node, Attributes request) {
+  private AuthorizationDecision authorizePod(String node, AuthorizationAttributes request) {
     return switch (request.verb()) {
-      case "create", "delete" -> new Decision.Allow("");
-      case "list", "watch" -> ofNode(node, request);
+      case "create", "delete" -> new AuthorizationDecision.Allow("");
+      case "list", "watch" -> requireNodeNameSelector(node, request);
       case "get" ->
-          relations.hasPod(node, request.namespace(), request.name())
-              ? new Decision.Allow("")
+          graph.hasPod(node, request.namespace(), request.name())
+              ? new AuthorizationDecision.Allow("")
               : noRelation(node, request);
-      default -> no(node, request, "cannot use this verb");
+      default -> noOpinion(node, request, "cannot use this verb");
     };
   }
 
   /** For a create, admission checks the node name. */
-  private Decision ownSlices(String node, Attributes request) {
+  private AuthorizationDecision authorizeResourceSlice(
+      String node, AuthorizationAttributes request) {
     return switch (request.verb()) {
-      case "create" -> new Decision.Allow("");
-      case "list", "watch", "deletecollection" -> ofNode(node, request);
+      case "create" -> new AuthorizationDecision.Allow("");
+      case "list", "watch", "deletecollection" -> requireNodeNameSelector(node, request);
       case "get", "update", "patch", "delete" ->
-          relations.hasSlice(node, request.name())
-              ? new Decision.Allow("")
+          graph.hasSlice(node, request.name())
+              ? new AuthorizationDecision.Allow("")
               : noRelation(node, request);
-      default -> no(node, request, "cannot use this verb");
+      default -> noOpinion(node, request, "cannot use this verb");
     };
   }
 
-  private static Decision ofNode(String node, Attributes request) {
+  private static AuthorizationDecision requireNodeNameSelector(
+      String node, AuthorizationAttributes request) {
     return request.fields().contains(new FieldSelector.Term("spec.nodeName", true, node))
-        ? new Decision.Allow("")
-        : no(node, request, "can only list and watch with the field selector spec.nodeName");
+        ? new AuthorizationDecision.Allow("")
+        : noOpinion(node, request, "can only list and watch with the field selector spec.nodeName");
   }
 
-  private Decision byRules(Attributes request) {
+  private AuthorizationDecision authorizeByRules(AuthorizationAttributes request) {
     return nodeRules.stream().anyMatch(rule -> rule.allows(request))
-        ? new Decision.Allow("")
-        : new Decision.NoOpinion("");
+        ? new AuthorizationDecision.Allow("")
+        : new AuthorizationDecision.NoOpinion("");
   }
 
   /** Allows access to an object that a pod on the node references. */
-  private Decision needed(String node, Attributes request, List<String> verbs) {
+  private AuthorizationDecision authorizeReferenced(
+      String node, AuthorizationAttributes request, List<String> verbs) {
     if (!verbs.contains(request.verb())
         || request.name().isEmpty()
         || request.namespace().isEmpty()) {
-      return no(node, request, "can only " + String.join(", ", verbs) + " by name");
+      return noOpinion(node, request, "can only " + String.join(", ", verbs) + " by name");
     }
-    return relations.needs(node, request.resource(), request.namespace(), request.name())
-        ? new Decision.Allow("")
+    return graph.isReferenced(node, request.resource(), request.namespace(), request.name())
+        ? new AuthorizationDecision.Allow("")
         : noRelation(node, request);
   }
 
-  private static Decision readOne(String node, Attributes request, boolean related) {
+  private static AuthorizationDecision authorizeGet(
+      String node, AuthorizationAttributes request, boolean related) {
     if (!request.verb().equals("get") || request.name().isEmpty()) {
-      return no(node, request, "can only get individual resources of this type");
+      return noOpinion(node, request, "can only get individual resources of this type");
     }
-    return related ? new Decision.Allow("") : noRelation(node, request);
+    return related ? new AuthorizationDecision.Allow("") : noRelation(node, request);
   }
 
-  private static Decision ownLease(String node, Attributes request) {
+  private static AuthorizationDecision authorizeLease(
+      String node, AuthorizationAttributes request) {
     if (!request.namespace().equals("kube-node-lease")) {
-      return no(node, request, "can only access leases in the namespace kube-node-lease");
+      return noOpinion(node, request, "can only access leases in the namespace kube-node-lease");
     }
-    return ownObject(node, request);
+    return authorizeOwnObject(node, request);
   }
 
-  private static Decision ownObject(String node, Attributes request) {
+  private static AuthorizationDecision authorizeOwnObject(
+      String node, AuthorizationAttributes request) {
     return switch (request.verb()) {
-      case "create" -> new Decision.Allow("");
+      case "create" -> new AuthorizationDecision.Allow("");
       case "get", "update", "patch", "delete" ->
           request.name().equals(node)
-              ? new Decision.Allow("")
-              : no(node, request, "can only access the object with the same name as the node");
-      default -> no(node, request, "cannot use this verb");
+              ? new AuthorizationDecision.Allow("")
+              : noOpinion(
+                  node, request, "can only access the object with the same name as the node");
+      default -> noOpinion(node, request, "cannot use this verb");
     };
   }
 
-  private static Decision noRelation(String node, Attributes request) {
-    return new Decision.NoOpinion(
+  private static AuthorizationDecision noRelation(String node, AuthorizationAttributes request) {
+    return new AuthorizationDecision.NoOpinion(
         "no relationship found between node '" + node + "' and this object: " + request.resource());
   }
 
-  private static Decision no(String node, Attributes request, String why) {
-    return new Decision.NoOpinion("node '" + node + "' " + why + ": " + request.resource());
+  private static AuthorizationDecision noOpinion(
+      String node, AuthorizationAttributes request, String reason) {
+    return new AuthorizationDecision.NoOpinion(
+        "node '" + node + "' " + reason + ": " + request.resource());
   }
 
   /**

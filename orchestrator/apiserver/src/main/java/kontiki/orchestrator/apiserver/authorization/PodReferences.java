@@ -37,7 +37,7 @@ public final class PodReferences {
   }
 
   /** Returns the names of the PVCs that the pod's volumes use. */
-  public static List<String> claims(JsonObject pod) {
+  public static List<String> pvcNames(JsonObject pod) {
     List<String> names = new ArrayList<>();
     refersTo(
         pod,
@@ -94,47 +94,49 @@ public final class PodReferences {
       return false;
     }
     return switch (resource) {
-      case "secrets" -> secret(spec, name);
-      case "configmaps" -> configMap(spec, name);
-      case "persistentvolumeclaims" -> claim(pod, spec, name);
-      case "serviceaccounts" -> is(spec.string("serviceAccountName"), name);
-      case "resourceclaims" -> devices(pod, spec, name);
+      case "secrets" -> referencesSecret(spec, name);
+      case "configmaps" -> referencesConfigMap(spec, name);
+      case "persistentvolumeclaims" -> referencesPvc(pod, spec, name);
+      case "serviceaccounts" -> matches(spec.string("serviceAccountName"), name);
+      case "resourceclaims" -> referencesResourceClaim(pod, spec, name);
       default -> false;
     };
   }
 
-  private static boolean secret(JsonObject spec, Predicate<String> name) {
+  private static boolean referencesSecret(JsonObject spec, Predicate<String> name) {
     for (JsonObject each : spec.objects("imagePullSecrets")) {
-      if (is(each.string("name"), name)) {
+      if (matches(each.string("name"), name)) {
         return true;
       }
     }
     for (JsonObject volume : spec.objects("volumes")) {
-      if (is(volume.stringAt("secret", "secretName"), name)
-          || projected(volume, "secret", name)
-          || volumePlugin(volume, name)) {
+      if (matches(volume.stringAt("secret", "secretName"), name)
+          || inProjectedVolume(volume, "secret", name)
+          || inVolumePlugin(volume, name)) {
         return true;
       }
     }
-    return environment(spec, "secretRef", "secretKeyRef", name);
+    return inEnvironment(spec, "secretRef", "secretKeyRef", name);
   }
 
-  private static boolean configMap(JsonObject spec, Predicate<String> name) {
+  private static boolean referencesConfigMap(JsonObject spec, Predicate<String> name) {
     for (JsonObject volume : spec.objects("volumes")) {
-      if (is(volume.stringAt("configMap", "name"), name) || projected(volume, "configMap", name)) {
+      if (matches(volume.stringAt("configMap", "name"), name)
+          || inProjectedVolume(volume, "configMap", name)) {
         return true;
       }
     }
-    return environment(spec, "configMapRef", "configMapKeyRef", name);
+    return inEnvironment(spec, "configMapRef", "configMapKeyRef", name);
   }
 
-  private static boolean claim(JsonObject pod, JsonObject spec, Predicate<String> name) {
+  private static boolean referencesPvc(JsonObject pod, JsonObject spec, Predicate<String> name) {
     for (JsonObject volume : spec.objects("volumes")) {
       String ephemeral =
           volume.has("ephemeral")
               ? pod.stringAt("metadata", "name") + "-" + volume.string("name", "")
               : null;
-      if (is(volume.stringAt("persistentVolumeClaim", "claimName"), name) || is(ephemeral, name)) {
+      if (matches(volume.stringAt("persistentVolumeClaim", "claimName"), name)
+          || matches(ephemeral, name)) {
         return true;
       }
     }
@@ -142,45 +144,46 @@ public final class PodReferences {
   }
 
   /** Checks the ResourceClaims that the pod names and those generated for it. */
-  private static boolean devices(JsonObject pod, JsonObject spec, Predicate<String> name) {
+  private static boolean referencesResourceClaim(
+      JsonObject pod, JsonObject spec, Predicate<String> name) {
     JsonObject status = pod.ensureObject("status");
     return Stream.concat(
             spec.objects("resourceClaims").stream(),
             status.objects("resourceClaimStatuses").stream())
-        .anyMatch(claim -> is(claim.string("resourceClaimName"), name));
+        .anyMatch(claim -> matches(claim.string("resourceClaimName"), name));
   }
 
   /** Volume plugins reference secrets in secretRef or nodePublishSecretRef. */
-  private static boolean volumePlugin(JsonObject volume, Predicate<String> name) {
+  private static boolean inVolumePlugin(JsonObject volume, Predicate<String> name) {
     for (String plugin : volume.keys()) {
       JsonObject source = volume.object(plugin);
       if (source != null
-          && (is(source.stringAt("secretRef", "name"), name)
-              || is(source.stringAt("nodePublishSecretRef", "name"), name))) {
+          && (matches(source.stringAt("secretRef", "name"), name)
+              || matches(source.stringAt("nodePublishSecretRef", "name"), name))) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean projected(JsonObject volume, String kind, Predicate<String> name) {
+  private static boolean inProjectedVolume(JsonObject volume, String kind, Predicate<String> name) {
     JsonObject projected = volume.object("projected");
     return projected != null
         && projected.objects("sources").stream()
-            .anyMatch(source -> is(source.stringAt(kind, "name"), name));
+            .anyMatch(source -> matches(source.stringAt(kind, "name"), name));
   }
 
-  private static boolean environment(
+  private static boolean inEnvironment(
       JsonObject spec, String fromKey, String valueKey, Predicate<String> name) {
     for (String list : CONTAINERS) {
       for (JsonObject container : spec.objects(list)) {
         for (JsonObject from : container.objects("envFrom")) {
-          if (is(from.stringAt(fromKey, "name"), name)) {
+          if (matches(from.stringAt(fromKey, "name"), name)) {
             return true;
           }
         }
         for (JsonObject variable : container.objects("env")) {
-          if (is(variable.stringAt("valueFrom", valueKey, "name"), name)) {
+          if (matches(variable.stringAt("valueFrom", valueKey, "name"), name)) {
             return true;
           }
         }
@@ -189,7 +192,7 @@ public final class PodReferences {
     return false;
   }
 
-  private static boolean is(@Nullable String found, Predicate<String> wanted) {
-    return found != null && wanted.test(found);
+  private static boolean matches(@Nullable String found, Predicate<String> predicate) {
+    return found != null && predicate.test(found);
   }
 }

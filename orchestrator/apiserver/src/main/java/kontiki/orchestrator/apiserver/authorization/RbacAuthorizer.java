@@ -35,7 +35,8 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
   }
 
   /** A binding's subjects and the rules of its role. */
-  private record Binding(String name, String role, List<JsonObject> subjects, List<Rule> rules) {}
+  private record Binding(
+      String name, String role, List<JsonObject> subjects, List<RbacRule> rules) {}
 
   /**
    * @param changes the caches' total change count when the index was built
@@ -44,42 +45,43 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
       long changes, List<Binding> clusterBindings, Map<String, List<Binding>> namespaceBindings) {}
 
   @Override
-  public Decision decide(Attributes request) {
-    Index now = current();
-    for (Binding binding : now.clusterBindings()) {
+  public AuthorizationDecision decide(AuthorizationAttributes request) {
+    Index snapshot = current();
+    for (Binding binding : snapshot.clusterBindings()) {
       if (appliesTo(binding, "", request.user()) && allows(binding, request)) {
         return allowed("ClusterRoleBinding", binding);
       }
     }
     if (!request.namespace().isEmpty()) {
-      for (Binding binding : now.namespaceBindings().getOrDefault(request.namespace(), List.of())) {
+      for (Binding binding :
+          snapshot.namespaceBindings().getOrDefault(request.namespace(), List.of())) {
         if (appliesTo(binding, request.namespace(), request.user()) && allows(binding, request)) {
           return allowed("RoleBinding", binding);
         }
       }
     }
-    return new Decision.NoOpinion(NO_MATCH);
+    return new AuthorizationDecision.NoOpinion(NO_MATCH);
   }
 
-  private static boolean allows(Binding binding, Attributes request) {
+  private static boolean allows(Binding binding, AuthorizationAttributes request) {
     return binding.rules().stream().anyMatch(rule -> rule.allows(request));
   }
 
-  private static Decision allowed(String kind, Binding binding) {
-    return new Decision.Allow(
+  private static AuthorizationDecision allowed(String kind, Binding binding) {
+    return new AuthorizationDecision.Allow(
         "RBAC: allowed by " + kind + " \"" + binding.name() + "\" of " + binding.role());
   }
 
   @Override
-  public List<Rule> rulesFor(User user, String namespace) {
-    Index now = current();
-    List<Rule> rules = new ArrayList<>();
-    for (Binding binding : now.clusterBindings()) {
+  public List<RbacRule> rulesFor(User user, String namespace) {
+    Index snapshot = current();
+    List<RbacRule> rules = new ArrayList<>();
+    for (Binding binding : snapshot.clusterBindings()) {
       if (appliesTo(binding, "", user)) {
         rules.addAll(binding.rules());
       }
     }
-    for (Binding binding : now.namespaceBindings().getOrDefault(namespace, List.of())) {
+    for (Binding binding : snapshot.namespaceBindings().getOrDefault(namespace, List.of())) {
       if (appliesTo(binding, namespace, user)) {
         rules.addAll(binding.rules());
       }
@@ -88,8 +90,8 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
   }
 
   private static boolean appliesTo(Binding binding, String namespace, User user) {
-    Predicate<JsonObject> same = subject -> isSubject(subject, namespace, user);
-    return binding.subjects().stream().anyMatch(same);
+    Predicate<JsonObject> matchesUser = subject -> isSubject(subject, namespace, user);
+    return binding.subjects().stream().anyMatch(matchesUser);
   }
 
   private static boolean isSubject(JsonObject subject, String namespace, User user) {
@@ -98,8 +100,9 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
       case "User" -> user.name().equals(name);
       case "Group" -> user.groups().contains(name);
       case "ServiceAccount" -> {
-        String of = subject.string("namespace", namespace);
-        yield !of.isEmpty() && user.name().equals(User.SERVICE_ACCOUNT_PREFIX + of + ":" + name);
+        String subjectNamespace = subject.string("namespace", namespace);
+        yield !subjectNamespace.isEmpty()
+            && user.name().equals(User.SERVICE_ACCOUNT_PREFIX + subjectNamespace + ":" + name);
       }
       default -> false;
     };
@@ -111,17 +114,17 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
             + roleBindings.changes()
             + clusterRoles.changes()
             + clusterRoleBindings.changes();
-    Index known = index;
-    if (known.changes() == changes) {
-      return known;
+    Index cached = index;
+    if (cached.changes() == changes) {
+      return cached;
     }
-    Index made = build(changes);
-    index = made;
-    return made;
+    Index rebuilt = build(changes);
+    index = rebuilt;
+    return rebuilt;
   }
 
   private Index build(long changes) {
-    Map<String, List<Rule>> rules = new HashMap<>();
+    Map<String, List<RbacRule>> rules = new HashMap<>();
     for (CachedObject each : clusterRoles.snapshot("").objects()) {
       rules.put(roleKey("ClusterRole", "", each.name()), rulesOf(each));
     }
@@ -141,11 +144,11 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
     return new Index(changes, cluster, byNamespace);
   }
 
-  private static List<Rule> rulesOf(CachedObject role) {
-    return role.tree().objects("rules").stream().map(Rule::of).toList();
+  private static List<RbacRule> rulesOf(CachedObject role) {
+    return role.tree().objects("rules").stream().map(RbacRule::of).toList();
   }
 
-  private static Binding binding(CachedObject object, Map<String, List<Rule>> rules) {
+  private static Binding binding(CachedObject object, Map<String, List<RbacRule>> rules) {
     JsonObject tree = object.tree();
     JsonObject reference = tree.ensureObject("roleRef");
     String kind = reference.string("kind", "");

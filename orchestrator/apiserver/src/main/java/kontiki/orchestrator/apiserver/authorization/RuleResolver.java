@@ -9,5 +9,5 @@ public interface RuleResolver {
    * Returns all of a user's rules in a namespace. An empty namespace returns only the cluster-wide
    * rules.
    */
-  List<Rule> rulesFor(User user, String namespace);
+  List<RbacRule> rulesFor(User user, String namespace);
 }

@@ -32,21 +32,22 @@ public final class CachedObject {
   /** Interned because pods of one owner share their labels, and pods on one node share its name. */
   private static final Lately<JsonObject> LABELS = new Lately<>();
 
-  private static final Lately<String> TEXTS = new Lately<>();
+  private static final Lately<String> STRINGS = new Lately<>();
 
   private final String key;
   private final long revision;
   private final byte[] json;
   private final int bodyOffset;
   private final String apiVersion;
-  private final FieldIndex index;
-  private volatile @Nullable Selected selected;
+  private final SelectorFieldExtractor index;
+  private volatile @Nullable SelectorAttributes selectorAttributes;
   private volatile @Nullable SoftReference<byte[]> protobuf;
 
   /** The labels and fields that selectors match. */
-  private record Selected(JsonObject labels, Map<String, String> fields) {}
+  private record SelectorAttributes(JsonObject labels, Map<String, String> fields) {}
 
-  private CachedObject(String key, long revision, byte[] json, int bodyOffset, FieldIndex index) {
+  private CachedObject(
+      String key, long revision, byte[] json, int bodyOffset, SelectorFieldExtractor index) {
     this.key = key;
     this.revision = revision;
     this.json = json;
@@ -56,12 +57,13 @@ public final class CachedObject {
     this.apiVersion =
         version < API_VERSION.length
             ? ""
-            : new String(json, version, end(json, version) - version, StandardCharsets.UTF_8);
+            : new String(
+                json, version, closingQuote(json, version) - version, StandardCharsets.UTF_8);
   }
 
   /** Creates an object from its stored form. */
-  public static CachedObject of(Storage.Entry entry, FieldIndex index) {
-    byte[] stored = index.shown(entry.value());
+  public static CachedObject of(Storage.Entry entry, SelectorFieldExtractor index) {
+    byte[] stored = index.toServedForm(entry.value());
     int metadata = find(stored, METADATA, 0, stored.length);
     if (metadata < 0) {
       throw new IllegalStateException(
@@ -76,15 +78,16 @@ public final class CachedObject {
   /** Returns the stored form: the same bytes without the resource version. */
   public Storage.Entry stored() {
     int from = bodyOffset + METADATA.length;
-    int to = end(json, from + VERSION.length) + 2; // skip the closing quote and the comma
+    int to = closingQuote(json, from + VERSION.length) + 2; // skip the closing quote and the comma
     return new Storage.Entry(key, splice(json, from, to, new byte[0]), revision);
   }
 
   /** Returns the object's last state with the revision of its deletion. */
   public CachedObject deletedAt(long deletionRevision) {
     int from = bodyOffset + METADATA.length + VERSION.length;
-    byte[] now = splice(json, from, end(json, from), ascii(Long.toString(deletionRevision)));
-    return new CachedObject(key, deletionRevision, now, bodyOffset, index);
+    byte[] updated =
+        splice(json, from, closingQuote(json, from), ascii(Long.toString(deletionRevision)));
+    return new CachedObject(key, deletionRevision, updated, bodyOffset, index);
   }
 
   public String key() {
@@ -101,7 +104,7 @@ public final class CachedObject {
    * resource, optional namespace and name.
    */
   public String namespace() {
-    int group = key.indexOf('/', StoreFeed.ROOT.length());
+    int group = key.indexOf('/', WatchCacheUpdater.ROOT.length());
     int resource = key.indexOf('/', group + 1);
     int name = key.lastIndexOf('/');
     return resource == name ? "" : key.substring(resource + 1, name);
@@ -128,25 +131,25 @@ public final class CachedObject {
   }
 
   public JsonObject labels() {
-    return selected().labels();
+    return selectorAttributes().labels();
   }
 
   /** Returns the selectable fields and their values. */
   public Map<String, String> fields() {
-    return selected().fields();
+    return selectorAttributes().fields();
   }
 
-  private Selected selected() {
-    Selected known = selected;
-    if (known == null) {
+  private SelectorAttributes selectorAttributes() {
+    SelectorAttributes cached = selectorAttributes;
+    if (cached == null) {
       JsonObject tree = tree();
       JsonObject labels = tree.ensureObject("metadata").ensureObject("labels");
       Map<String, String> fields = new HashMap<>(index.fieldsOf(tree));
-      fields.replaceAll((name, value) -> TEXTS.one(value));
-      known = new Selected(LABELS.one(labels.deepCopy()), Map.copyOf(fields));
-      selected = known;
+      fields.replaceAll((name, value) -> STRINGS.one(value));
+      cached = new SelectorAttributes(LABELS.one(labels.deepCopy()), Map.copyOf(fields));
+      selectorAttributes = cached;
     }
-    return known;
+    return cached;
   }
 
   /**
@@ -154,8 +157,8 @@ public final class CachedObject {
    * and released under memory pressure. Only built-in kinds have one.
    */
   public byte[] protobuf() {
-    SoftReference<byte[]> known = protobuf;
-    byte[] message = known == null ? null : known.get();
+    SoftReference<byte[]> cached = protobuf;
+    byte[] message = cached == null ? null : cached.get();
     if (message == null) {
       JsonObject tree = tree();
       StructType type = BuiltinSchemas.forKind(apiVersion, tree.string("kind", ""));
@@ -175,11 +178,11 @@ public final class CachedObject {
 
   /** Returns a copy with the bytes from {@code from} to {@code to} replaced. */
   private static byte[] splice(byte[] old, int from, int to, byte[] insert) {
-    byte[] whole = new byte[old.length - (to - from) + insert.length];
-    System.arraycopy(old, 0, whole, 0, from);
-    System.arraycopy(insert, 0, whole, from, insert.length);
-    System.arraycopy(old, to, whole, from + insert.length, old.length - to);
-    return whole;
+    byte[] result = new byte[old.length - (to - from) + insert.length];
+    System.arraycopy(old, 0, result, 0, from);
+    System.arraycopy(insert, 0, result, from, insert.length);
+    System.arraycopy(old, to, result, from + insert.length, old.length - to);
+    return result;
   }
 
   /** Returns the index of the text within the range, or -1 if it is not found. */
@@ -193,7 +196,7 @@ public final class CachedObject {
   }
 
   /** Returns the end of a JSON string that contains no escapes. */
-  private static int end(byte[] json, int from) {
+  private static int closingQuote(byte[] json, int from) {
     int end = from;
     while (json[end] != '"') {
       end++;

@@ -20,25 +20,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchCache {
   /** The maximum number of events buffered while a newly added cache waits for its initial list. */
-  static final int EARLY_MAX = 10_000;
+  static final int MAX_EARLY_EVENTS = 10_000;
 
   private final String prefix;
-  private final FieldIndex index;
+  private final SelectorFieldExtractor index;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final TreeMap<String, CachedObject> objects = new TreeMap<>();
-  private History history = new History(0);
+  private EventRingBuffer history = new EventRingBuffer(0);
   private long revision;
   private long epoch;
-  private boolean filled;
+  private boolean synced;
   private boolean closed;
-  private final List<Storage.Event> early = new ArrayList<>();
+  private final List<Storage.Event> earlyEvents = new ArrayList<>();
   private final AtomicLong changes = new AtomicLong();
 
   /**
    * @param prefix the resource's key prefix in the datastore, ending in '/'
    */
-  public WatchCache(String prefix, FieldIndex index) {
+  public WatchCache(String prefix, SelectorFieldExtractor index) {
     this.prefix = prefix;
     this.index = index;
   }
@@ -50,7 +50,7 @@ public final class WatchCache {
     return prefix;
   }
 
-  public FieldIndex index() {
+  public SelectorFieldExtractor index() {
     return index;
   }
 
@@ -62,11 +62,11 @@ public final class WatchCache {
       for (CachedObject each : state) {
         objects.put(each.key(), each);
       }
-      history = new History(atRevision);
+      history = new EventRingBuffer(atRevision);
       revision = atRevision;
       epoch++;
       changes.incrementAndGet();
-      filled = true;
+      synced = true;
       changed.signalAll();
     } finally {
       lock.unlock();
@@ -79,17 +79,17 @@ public final class WatchCache {
    *
    * @return false if the event buffer overflowed and a new list is needed
    */
-  boolean begin(List<CachedObject> state, long atRevision) {
+  boolean initialize(List<CachedObject> state, long atRevision) {
     lock.lock();
     try {
-      List<Storage.Event> since = List.copyOf(early);
-      early.clear();
-      if (since.size() > EARLY_MAX) {
+      List<Storage.Event> since = List.copyOf(earlyEvents);
+      earlyEvents.clear();
+      if (since.size() > MAX_EARLY_EVENTS) {
         return false;
       }
-      long known = revision;
+      long previousRevision = revision;
       reset(state, atRevision);
-      apply(since, known);
+      apply(since, previousRevision);
       return true;
     } finally {
       lock.unlock();
@@ -121,9 +121,9 @@ public final class WatchCache {
     }
     lock.lock();
     try {
-      if (!filled) {
-        if (early.size() <= EARLY_MAX) {
-          early.addAll(events);
+      if (!synced) {
+        if (earlyEvents.size() <= MAX_EARLY_EVENTS) {
+          earlyEvents.addAll(events);
         }
         revision = Math.max(revision, upToRevision);
         return;
@@ -137,13 +137,16 @@ public final class WatchCache {
         if (event.isDeletion()) {
           CachedObject last = objects.remove(event.key());
           if (last != null) {
-            history.add(new Change(Change.Type.DELETED, last.deletedAt(event.revision()), last));
+            history.add(
+                new WatchCacheEvent(
+                    WatchCacheEvent.Type.DELETED, last.deletedAt(event.revision()), last));
           }
         } else {
-          CachedObject now = parsed.get(nextParsed++);
-          CachedObject last = objects.put(event.key(), now);
-          Change.Type type = last == null ? Change.Type.ADDED : Change.Type.MODIFIED;
-          history.add(new Change(type, now, last));
+          CachedObject current = parsed.get(nextParsed++);
+          CachedObject last = objects.put(event.key(), current);
+          WatchCacheEvent.Type type =
+              last == null ? WatchCacheEvent.Type.ADDED : WatchCacheEvent.Type.MODIFIED;
+          history.add(new WatchCacheEvent(type, current, last));
         }
       }
       changes.addAndGet(events.size());
@@ -182,10 +185,10 @@ public final class WatchCache {
     }
   }
 
-  public boolean isFilled() {
+  public boolean hasSynced() {
     lock.lock();
     try {
-      return filled;
+      return synced;
     } finally {
       lock.unlock();
     }
@@ -203,14 +206,14 @@ public final class WatchCache {
   /**
    * Returns the objects in one namespace or in all.
    *
-   * @param below a namespace followed by '/', or empty for all
+   * @param keySuffix a namespace followed by '/', or empty for all
    */
-  public Snapshot snapshot(String below) {
-    String from = prefix + below;
+  public Snapshot snapshot(String keySuffix) {
+    String from = prefix + keySuffix;
     lock.lock();
     try {
       var part =
-          below.isEmpty()
+          keySuffix.isEmpty()
               ? objects.values()
               : objects
                   .subMap(from, true, from.substring(0, from.length() - 1) + '0', false)
@@ -222,10 +225,10 @@ public final class WatchCache {
   }
 
   /**
-   * @param below the key without the resource's prefix: {@code name} or {@code namespace/name}
+   * @param keySuffix the key without the resource's prefix: {@code name} or {@code namespace/name}
    */
-  public @Nullable CachedObject named(String below) {
-    return get(prefix + below);
+  public @Nullable CachedObject getByName(String keySuffix) {
+    return get(prefix + keySuffix);
   }
 
   /** Returns the cached object for a key, or null. */
@@ -242,13 +245,13 @@ public final class WatchCache {
    * Returns the key that is a number of positions after the given key, or an empty string if there
    * are too few.
    */
-  public String keyAfter(String key, int places) {
+  public String keyAfter(String key, int count) {
     lock.lock();
     try {
       Iterator<String> keys = objects.tailMap(key, false).keySet().iterator();
-      for (int place = 1; keys.hasNext(); place++) {
+      for (int position = 1; keys.hasNext(); position++) {
         String next = keys.next();
-        if (place == places) {
+        if (position == count) {
           return next;
         }
       }
@@ -285,41 +288,41 @@ public final class WatchCache {
   }
 
   /** The result of polling a cursor. */
-  public sealed interface Delivery {
+  public sealed interface PollResult {
     /**
      * Changes in revision order; empty if the poll timed out.
      *
      * @param revision all changes up to this revision have been delivered
      */
-    record Changes(List<Change> changes, long revision) implements Delivery {}
+    record Changes(List<WatchCacheEvent> changes, long revision) implements PollResult {}
 
     /** The cursor has fallen behind the history, so its watcher must relist. */
-    record LeftBehind(long oldestRevision) implements Delivery {}
+    record Expired(long oldestRevision) implements PollResult {}
   }
 
   /** A watcher's position in the history. Used by one thread. */
   public final class Cursor {
     /** The maximum number of changes per poll. */
-    public static final int BATCH = 256;
+    public static final int MAX_BATCH_SIZE = 256;
 
-    private final long ofEpoch;
+    private final long createdEpoch;
     private final long startRevision;
     private long next;
 
-    private Cursor(long ofEpoch, long next, long startRevision) {
-      this.ofEpoch = ofEpoch;
+    private Cursor(long createdEpoch, long next, long startRevision) {
+      this.createdEpoch = createdEpoch;
       this.next = next;
       this.startRevision = startRevision;
     }
 
     /** Waits for changes until the timeout. */
-    public Delivery poll(long timeoutMillis) throws InterruptedException {
+    public PollResult poll(long timeoutMillis) throws InterruptedException {
       long left = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
       lock.lockInterruptibly();
       try {
         while (true) {
-          if (ofEpoch != epoch || next < history.first()) {
-            return new Delivery.LeftBehind(history.completeAfter());
+          if (createdEpoch != epoch || next < history.first()) {
+            return new PollResult.Expired(history.completeAfter());
           }
           // The cache may have been behind the client when the cursor was created.
           while (next < history.next() && history.at(next).revision() <= startRevision) {
@@ -329,7 +332,7 @@ public final class WatchCache {
             return take();
           }
           if (left <= 0) {
-            return new Delivery.Changes(List.of(), Math.max(revision, startRevision));
+            return new PollResult.Changes(List.of(), Math.max(revision, startRevision));
           }
           left = changed.awaitNanos(left);
         }
@@ -338,14 +341,14 @@ public final class WatchCache {
       }
     }
 
-    private Delivery take() {
-      int count = (int) Math.min(BATCH, history.next() - next);
-      List<Change> changes = new ArrayList<>(count);
+    private PollResult take() {
+      int count = (int) Math.min(MAX_BATCH_SIZE, history.next() - next);
+      List<WatchCacheEvent> changes = new ArrayList<>(count);
       for (int i = 0; i < count; i++) {
         changes.add(history.at(next + i));
       }
       next += count;
-      return new Delivery.Changes(
+      return new PollResult.Changes(
           changes, next == history.next() ? revision : changes.get(count - 1).revision());
     }
   }

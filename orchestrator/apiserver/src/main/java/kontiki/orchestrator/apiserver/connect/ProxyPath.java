@@ -4,15 +4,15 @@ package kontiki.orchestrator.apiserver.connect;
  * The decoded path of a proxy request.
  *
  * @param prefix the path up to and including {@code proxy}, without a trailing slash
- * @param rest the path on the backend: empty, or starting with a slash
+ * @param backendPath the path on the backend: empty, or starting with a slash
  */
-record ProxyPath(String prefix, String rest) {
+record ProxyPath(String prefix, String backendPath) {
   /**
-   * @param parts the number of segments in the prefix
+   * @param segments the number of segments in the prefix
    */
-  static ProxyPath of(String path, int parts) {
+  static ProxyPath of(String path, int segments) {
     int at = 0;
-    for (int part = 0; part < parts; part++) {
+    for (int segment = 0; segment < segments; segment++) {
       while (at < path.length() && path.charAt(at) == '/') {
         at++;
       }

@@ -14,11 +14,11 @@ import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.apiserver.http.ApiRequest;
-import kontiki.orchestrator.apiserver.http.Subresources;
-import kontiki.orchestrator.apiserver.proxying.Passage;
-import kontiki.orchestrator.apiserver.proxying.PassedHeaders;
-import kontiki.orchestrator.apiserver.registry.Call;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.http.SubresourceHandlers;
+import kontiki.orchestrator.apiserver.proxying.ProxyHeaderFilter;
+import kontiki.orchestrator.apiserver.proxying.StreamCopier;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.UpgradedConnection;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * to a backend in the cluster. The backend's links to itself are rewritten to go through the proxy,
  * and redirects that leave the proxy are rejected. The user's identity is not forwarded.
  */
-final class ProxyRoute implements Subresources.Handler {
+final class ProxyRoute implements SubresourceHandlers.Handler {
   /** Larger pages are forwarded without rewriting their links. */
   private static final int PAGE_MAX_BYTES = 4 << 20;
 
@@ -40,148 +40,152 @@ final class ProxyRoute implements Subresources.Handler {
    * The backend's CORS headers are dropped, because browsers treat the page as coming from the API
    * server.
    */
-  private static final String CROSS_ORIGIN = "access-control-allow-";
+  private static final String CORS_HEADER_PREFIX = "access-control-allow-";
 
   /** Resolves the backend of a proxy request. */
-  interface Finder {
-    Destination find(Call call) throws InterruptedException;
+  interface TargetResolver {
+    ProxyTarget find(ResourceCall call) throws InterruptedException;
   }
 
-  private final Finder finder;
-  private final ConnectGate gate;
+  private final TargetResolver resolver;
+  private final ConnectAdmission admission;
 
-  ProxyRoute(Finder finder, ConnectGate gate) {
-    this.finder = finder;
-    this.gate = gate;
+  ProxyRoute(TargetResolver resolver, ConnectAdmission admission) {
+    this.resolver = resolver;
+    this.admission = admission;
   }
 
   @Override
-  public void serve(ApiRequest request, Call call, @Nullable Subresource part)
+  public void serve(ApiRequest request, ResourceCall call, @Nullable Subresource subresource)
       throws IOException, InterruptedException {
-    if (part == null || !METHODS.contains(request.method())) {
-      throw Failures.methodNotAllowed();
+    if (subresource == null || !METHODS.contains(request.method())) {
+      throw ApiErrors.methodNotAllowed();
     }
     if (request.info().verb().equals("watch")) {
-      throw Failures.noSuchPath();
+      throw ApiErrors.noSuchPath();
     }
     ProxyPath path = ProxyPath.of(request.info().path(), call.type().namespaced() ? 7 : 5);
-    JsonObject options = JsonObject.of("kind", part.kind(), "apiVersion", "v1");
-    if (path.rest().length() > 1) {
-      options.put("path", path.rest().substring(1));
+    JsonObject options = JsonObject.of("kind", subresource.kind(), "apiVersion", "v1");
+    if (path.backendPath().length() > 1) {
+      options.put("path", path.backendPath().substring(1));
     }
-    gate.admit(request, call, options);
-    Destination server = finder.find(call);
+    admission.admit(request, call, options);
+    ProxyTarget backend = resolver.find(call);
     String query = request.exchange().rawQuery();
-    URI address = server.at(path.rest().isEmpty() ? "/" : path.rest(), query);
-    if (Passage.isUpgrade(request)) {
-      upgrade(request, server, address);
+    URI address = backend.uri(path.backendPath().isEmpty() ? "/" : path.backendPath(), query);
+    if (StreamCopier.isUpgrade(request)) {
+      upgrade(request, backend, address);
       return;
     }
-    boolean reads = request.method().equals("GET") || request.method().equals("HEAD");
-    if (path.rest().isEmpty() && reads) {
+    boolean isRead = request.method().equals("GET") || request.method().equals("HEAD");
+    if (path.backendPath().isEmpty() && isRead) {
       // Without the trailing slash, relative links on the root page would leave the proxy.
       String location = path.prefix() + "/" + (query.isEmpty() ? "" : "?" + query);
       request.respond(301, Headers.of("location", location), new byte[0]);
       return;
     }
-    pass(request, server, address, path);
+    forward(request, backend, address, path);
   }
 
-  private void pass(ApiRequest request, Destination server, URI address, ProxyPath path)
+  private void forward(ApiRequest request, ProxyTarget backend, URI address, ProxyPath path)
       throws IOException, InterruptedException {
     HttpRequest.Builder outgoing = HttpRequest.newBuilder(address);
-    PassedHeaders.request(
+    ProxyHeaderFilter.copyRequestHeaders(
         request,
         (name, value) -> {
           if (!name.equals("x-forwarded-uri")) {
             outgoing.header(name, value);
           }
         });
-    outgoing.header("x-forwarded-for", client(request));
+    outgoing.header("x-forwarded-for", clientIp(request));
     outgoing.header("x-forwarded-uri", path.prefix() + address.getRawPath());
-    outgoing.method(request.method(), Passage.body(request));
-    HttpResponse<InputStream> answer;
+    outgoing.method(request.method(), StreamCopier.requestBody(request));
+    HttpResponse<InputStream> response;
     try {
-      answer = server.via().send(outgoing.build());
+      response = backend.client().send(outgoing.build());
     } catch (IOException e) {
-      throw unreached(e);
+      throw unreachable(e);
     }
-    Links links =
-        new Links(path.prefix(), request.exchange().authority(), address.getRawAuthority());
-    try (InputStream body = answer.body()) {
-      answer(request, answer, body, links);
+    ProxyUrlRewriter rewriter =
+        new ProxyUrlRewriter(
+            path.prefix(), request.exchange().authority(), address.getRawAuthority());
+    try (InputStream body = response.body()) {
+      writeResponse(request, response, body, rewriter);
     }
   }
 
-  private static void upgrade(ApiRequest request, Destination server, URI address)
+  private static void upgrade(ApiRequest request, ProxyTarget backend, URI address)
       throws IOException, InterruptedException {
     Headers.Builder headers = Headers.builder().add("connection", "Upgrade");
-    PassedHeaders.request(request, headers::add);
-    headers.add("upgrade", request.header("upgrade")).add("x-forwarded-for", client(request));
+    ProxyHeaderFilter.copyRequestHeaders(request, headers::add);
+    headers.add("upgrade", request.header("upgrade")).add("x-forwarded-for", clientIp(request));
     UpgradedConnection connection;
     try {
       connection =
-          server
-              .via()
+          backend
+              .client()
               .upgrade(new UpgradedConnection.Request(request.method(), address, headers.build()));
     } catch (IOException e) {
-      throw unreached(e);
+      throw unreachable(e);
     }
     try (connection) {
-      Passage.join(request, connection);
+      StreamCopier.relayUpgrade(request, connection);
     }
   }
 
-  private static String client(ApiRequest request) {
+  private static String clientIp(ApiRequest request) {
     return IpAddresses.text(request.exchange().remoteAddress().getAddress());
   }
 
-  private static StatusException unreached(IOException cause) {
+  private static StatusException unreachable(IOException cause) {
     String reason = cause.getMessage() == null ? "connection refused" : cause.getMessage();
-    return Failures.unavailable("error trying to reach service: " + reason);
+    return ApiErrors.unavailable("error trying to reach service: " + reason);
   }
 
-  private static void answer(
-      ApiRequest request, HttpResponse<InputStream> answer, InputStream body, Links links)
+  private static void writeResponse(
+      ApiRequest request,
+      HttpResponse<InputStream> response,
+      InputStream body,
+      ProxyUrlRewriter rewriter)
       throws IOException {
-    String type = answer.headers().firstValue("content-type").orElse("").split(";")[0].strip();
-    String encoding = answer.headers().firstValue("content-encoding").orElse("");
-    boolean redirects = answer.headers().firstValue("location").isPresent();
-    boolean changes =
+    String type = response.headers().firstValue("content-type").orElse("").split(";")[0].strip();
+    String encoding = response.headers().firstValue("content-encoding").orElse("");
+    boolean redirects = response.headers().firstValue("location").isPresent();
+    boolean rewritesBody =
         type.equalsIgnoreCase("text/html")
             && !redirects
             && !request.method().equals("HEAD")
             && (encoding.isEmpty() || encoding.equals("gzip"));
     Headers.Builder headers = Headers.builder();
-    PassedHeaders.answer(answer.headers().map())
+    ProxyHeaderFilter.responseHeaders(response.headers().map())
         .build()
         .forEach((name, value) -> {
-          boolean ofTheBytes = name.equals("content-length") || name.equals("content-encoding");
+          boolean describesBody = name.equals("content-length") || name.equals("content-encoding");
           if (name.equals("location")) {
-            String location = links.fromOutside(value);
-            if (answer.statusCode() / 100 == 3
-                && !links.staysInside(request.exchange().rawPath(), location)) {
-              throw Passage.refusedRedirect();
+            String location = rewriter.rewrite(value);
+            if (response.statusCode() / 100 == 3
+                && !rewriter.staysWithinProxy(request.exchange().rawPath(), location)) {
+              throw StreamCopier.redirectError();
             }
             headers.add(name, location);
-          } else if (!name.startsWith(CROSS_ORIGIN) && !(changes && ofTheBytes)) {
+          } else if (!name.startsWith(CORS_HEADER_PREFIX) && !(rewritesBody && describesBody)) {
             headers.add(name, value);
           }
         });
     InputStream content;
     try {
-      content = changes ? page(body, encoding, links) : body;
+      content = rewritesBody ? rewritePage(body, encoding, rewriter) : body;
     } catch (IOException e) {
-      throw Failures.badGateway("failed to read the backend's page: " + e.getMessage());
+      throw ApiErrors.badGateway("failed to read the backend's page: " + e.getMessage());
     }
-    Passage.answer(request, answer.statusCode(), headers.build(), content);
+    StreamCopier.copyResponse(request, response.statusCode(), headers.build(), content);
   }
 
   /**
    * Rewrites a page's links and preserves all other bytes, regardless of the character encoding.
    */
-  private static InputStream page(InputStream body, String encoding, Links links)
-      throws IOException {
+  private static InputStream rewritePage(
+      InputStream body, String encoding, ProxyUrlRewriter rewriter) throws IOException {
     InputStream plain = encoding.isEmpty() ? body : new GZIPInputStream(body);
     byte[] start = plain.readNBytes(PAGE_MAX_BYTES + 1);
     if (start.length > PAGE_MAX_BYTES) {
@@ -189,6 +193,6 @@ final class ProxyRoute implements Subresources.Handler {
     }
     String page = new String(start, StandardCharsets.ISO_8859_1);
     return new ByteArrayInputStream(
-        PageLinks.changed(page, links::fromOutside).getBytes(StandardCharsets.ISO_8859_1));
+        HtmlLinkRewriter.rewrite(page, rewriter::rewrite).getBytes(StandardCharsets.ISO_8859_1));
   }
 }

@@ -3,8 +3,8 @@ package kontiki.orchestrator.apiserver.connect;
 import java.util.Arrays;
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.http.Query;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.http.QueryParameters;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 
 /**
  * Converts the options of {@code exec}, {@code attach} and {@code portforward} from the client's
@@ -18,7 +18,7 @@ final class StreamOptions {
   /**
    * @param kind PodExecOptions, PodAttachOptions or PodPortForwardOptions
    */
-  static JsonObject read(String kind, Query query) {
+  static JsonObject fromQuery(String kind, QueryParameters query) {
     JsonObject options = JsonObject.of("kind", kind, "apiVersion", "v1");
     if (kind.equals("PodPortForwardOptions")) {
       List<Long> ports =
@@ -45,19 +45,19 @@ final class StreamOptions {
 
   private static long port(String text) {
     if (!text.matches("\\d{1,9}")) {
-      throw Failures.badRequest("ports: \"" + text + "\" is not a port");
+      throw ApiErrors.badRequest("ports: \"" + text + "\" is not a port");
     }
     return Long.parseLong(text);
   }
 
-  static String write(JsonObject options) {
-    QueryText query = new QueryText();
+  static String toKubeletQuery(JsonObject options) {
+    QueryStringBuilder query = new QueryStringBuilder();
     for (String stream : STREAMS) {
       if (options.bool(stream)) {
-        query.add(name(stream), "1");
+        query.add(kubeletParameter(stream), "1");
       }
     }
-    options.strings("command").forEach(word -> query.add("command", word));
+    options.strings("command").forEach(argument -> query.add("command", argument));
     if (options.get("ports") instanceof List<?> ports) {
       query.add("port", String.join(",", ports.stream().map(String::valueOf).toList()));
     }
@@ -65,7 +65,7 @@ final class StreamOptions {
   }
 
   /** Returns the kubelet's legacy parameter name for a stream. */
-  private static String name(String stream) {
+  private static String kubeletParameter(String stream) {
     return switch (stream) {
       case "stdin" -> "input";
       case "stdout" -> "output";

@@ -10,9 +10,9 @@ import kontiki.orchestrator.api.custom.VersionConverter;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.outbound.Callouts;
-import kontiki.orchestrator.apiserver.outbound.Target;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.outbound.WebhookClient;
+import kontiki.orchestrator.apiserver.outbound.WebhookEndpoint;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
@@ -22,21 +22,21 @@ import kontiki.orchestrator.apiserver.status.StatusException;
  *
  * @param reviewVersion the ConversionReview version that the webhook accepts
  */
-record ConversionWebhook(Target target, String reviewVersion, Callouts callouts)
+record ConversionWebhook(WebhookEndpoint target, String reviewVersion, WebhookClient client)
     implements VersionConverter {
   private static final String REVIEW = "apiextensions.k8s.io/";
-  private static final List<String> IDENTITY = List.of("name", "namespace", "uid");
-  private static final List<String> CHANGEABLE = List.of("labels", "annotations");
+  private static final List<String> IDENTITY_FIELDS = List.of("name", "namespace", "uid");
+  private static final List<String> MUTABLE_METADATA = List.of("labels", "annotations");
 
   /** Sized for converting a whole list. */
-  private static final Callouts.Limits LIMITS =
-      new Callouts.Limits(Duration.ofSeconds(30), 256L << 20);
+  private static final WebhookClient.Limits LIMITS =
+      new WebhookClient.Limits(Duration.ofSeconds(30), 256L << 20);
 
   /** The webhook's response is invalid. */
-  private static final class UnusableAnswerException extends Exception {
+  private static final class InvalidResponseException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    UnusableAnswerException(String message) {
+    InvalidResponseException(String message) {
       super(message);
     }
   }
@@ -44,14 +44,14 @@ record ConversionWebhook(Target target, String reviewVersion, Callouts callouts)
   /**
    * @param webhook the webhook field of a CRD's {@code spec.conversion}
    */
-  static ConversionWebhook of(JsonObject webhook, Callouts callouts) {
+  static ConversionWebhook of(JsonObject webhook, WebhookClient client) {
     String version =
         webhook.strings("conversionReviewVersions").stream()
             .filter(each -> each.equals("v1") || each.equals("v1beta1"))
             .findFirst()
             .orElse("v1");
     return new ConversionWebhook(
-        Target.of(webhook.ensureObject("clientConfig")), version, callouts);
+        WebhookEndpoint.of(webhook.ensureObject("clientConfig")), version, client);
   }
 
   @Override
@@ -63,7 +63,7 @@ record ConversionWebhook(Target target, String reviewVersion, Callouts callouts)
         JsonObject.of(
             "kind", "ConversionReview", "apiVersion", REVIEW + reviewVersion, "request", request);
     try {
-      List<JsonObject> converted = read(callouts.post(target, review, LIMITS), uid);
+      List<JsonObject> converted = read(client.post(target, review, LIMITS), uid);
       if (converted.size() != objects.size()) {
         throw failure(
             objects.getFirst(),
@@ -71,31 +71,31 @@ record ConversionWebhook(Target target, String reviewVersion, Callouts callouts)
       }
       List<JsonObject> checked = new ArrayList<>(objects.size());
       for (int i = 0; i < objects.size(); i++) {
-        checked.add(checked(objects.get(i), converted.get(i), apiVersion, i));
+        checked.add(validateConverted(objects.get(i), converted.get(i), apiVersion, i));
       }
       return checked;
-    } catch (IOException | UnusableAnswerException e) {
+    } catch (IOException | InvalidResponseException e) {
       throw failure(objects.getFirst(), "failed: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw Failures.unavailable("the API server is shutting down");
+      throw ApiErrors.unavailable("the API server is shutting down");
     }
   }
 
-  private List<JsonObject> read(JsonObject answer, String uid) throws UnusableAnswerException {
-    JsonObject response = answer.object("response");
+  private List<JsonObject> read(JsonObject review, String uid) throws InvalidResponseException {
+    JsonObject response = review.object("response");
     if (response == null) {
-      throw new UnusableAnswerException("no response provided");
+      throw new InvalidResponseException("no response provided");
     }
     if (reviewVersion.equals("v1") && !response.string("uid", "").equals(uid)) {
-      throw new UnusableAnswerException(
+      throw new InvalidResponseException(
           "expected response.uid=\"" + uid + "\", got " + Json.writeText(response.get("uid")));
     }
     JsonObject result = response.ensureObject("result");
     String status = result.string("status", "");
     if (!status.equals("Success")) {
       String message = result.string("message", "");
-      throw new UnusableAnswerException(
+      throw new InvalidResponseException(
           message.isEmpty()
               ? "response.result.status was '" + status + "', not 'Success'"
               : message);
@@ -104,7 +104,7 @@ record ConversionWebhook(Target target, String reviewVersion, Callouts callouts)
     return converted == null ? List.of() : converted.objects();
   }
 
-  private static JsonObject checked(
+  private static JsonObject validateConverted(
       JsonObject object, JsonObject converted, String apiVersion, int index) {
     String problem = problem(object, converted, apiVersion);
     if (!problem.isEmpty()) {
@@ -112,7 +112,7 @@ record ConversionWebhook(Target target, String reviewVersion, Callouts callouts)
     }
     JsonObject metadata = object.ensureObject("metadata").deepCopy();
     JsonObject changed = converted.ensureObject("metadata");
-    for (String key : CHANGEABLE) {
+    for (String key : MUTABLE_METADATA) {
       metadata.remove(key);
       if (changed.object(key) != null) {
         metadata.put(key, changed.get(key));
@@ -136,22 +136,22 @@ record ConversionWebhook(Target target, String reviewVersion, Callouts callouts)
           + converted.string("kind", "")
           + ")";
     }
-    for (String key : IDENTITY) {
+    for (String key : IDENTITY_FIELDS) {
       String before = object.ensureObject("metadata").string(key, "");
       String after = converted.ensureObject("metadata").string(key, "");
       if (!before.equals(after)) {
-        String shown = key.equals("uid") ? "UID" : key;
-        return "must have the same " + shown + ": " + before + " != " + after;
+        String label = key.equals("uid") ? "UID" : key;
+        return "must have the same " + label + ": " + before + " != " + after;
       }
     }
     return "";
   }
 
   /** Returns a 500 error without a reason, as Kubernetes does. */
-  private static StatusException failure(JsonObject object, String what) {
+  private static StatusException failure(JsonObject object, String detail) {
     GroupVersion version = GroupVersion.parse(object.string("apiVersion", ""));
     String kind = version.apiVersion() + ", Kind=" + object.string("kind", "");
     return new StatusException(
-        500, "", "conversion webhook for " + kind + " " + what, new JsonObject());
+        500, "", "conversion webhook for " + kind + " " + detail, new JsonObject());
   }
 }

@@ -23,11 +23,11 @@ final class AesCipher implements ValueCipher {
     GCM("AES/GCM/NoPadding", 12);
 
     private final String transformation;
-    private final int vectorBytes;
+    private final int ivBytes;
 
-    Mode(String transformation, int vectorBytes) {
+    Mode(String transformation, int ivBytes) {
       this.transformation = transformation;
-      this.vectorBytes = vectorBytes;
+      this.ivBytes = ivBytes;
     }
   }
 
@@ -41,33 +41,33 @@ final class AesCipher implements ValueCipher {
   }
 
   @Override
-  public byte[] encrypt(byte[] value, byte[] place) throws GeneralSecurityException {
-    byte[] vector = new byte[mode.vectorBytes];
-    random.nextBytes(vector);
-    Cipher cipher = cipher(Cipher.ENCRYPT_MODE, vector, place);
-    byte[] encrypted = Arrays.copyOf(vector, vector.length + cipher.getOutputSize(value.length));
-    cipher.doFinal(value, 0, value.length, encrypted, vector.length);
+  public byte[] encrypt(byte[] value, byte[] storageKey) throws GeneralSecurityException {
+    byte[] iv = new byte[mode.ivBytes];
+    random.nextBytes(iv);
+    Cipher cipher = cipher(Cipher.ENCRYPT_MODE, iv, storageKey);
+    byte[] encrypted = Arrays.copyOf(iv, iv.length + cipher.getOutputSize(value.length));
+    cipher.doFinal(value, 0, value.length, encrypted, iv.length);
     return encrypted;
   }
 
   @Override
-  public byte[] decrypt(byte[] encrypted, byte[] place) throws GeneralSecurityException {
-    if (encrypted.length <= mode.vectorBytes) {
+  public byte[] decrypt(byte[] encrypted, byte[] storageKey) throws GeneralSecurityException {
+    if (encrypted.length <= mode.ivBytes) {
       throw new GeneralSecurityException("the ciphertext is too short");
     }
-    byte[] vector = Arrays.copyOf(encrypted, mode.vectorBytes);
-    return cipher(Cipher.DECRYPT_MODE, vector, place)
-        .doFinal(encrypted, vector.length, encrypted.length - vector.length);
+    byte[] iv = Arrays.copyOf(encrypted, mode.ivBytes);
+    return cipher(Cipher.DECRYPT_MODE, iv, storageKey)
+        .doFinal(encrypted, iv.length, encrypted.length - iv.length);
   }
 
-  private Cipher cipher(int direction, byte[] vector, byte[] place)
+  private Cipher cipher(int direction, byte[] iv, byte[] storageKey)
       throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance(mode.transformation);
     AlgorithmParameterSpec parameters =
-        mode == Mode.GCM ? new GCMParameterSpec(TAG_BITS, vector) : new IvParameterSpec(vector);
+        mode == Mode.GCM ? new GCMParameterSpec(TAG_BITS, iv) : new IvParameterSpec(iv);
     cipher.init(direction, key, parameters);
     if (mode == Mode.GCM) {
-      cipher.updateAAD(place);
+      cipher.updateAAD(storageKey);
     }
     return cipher;
   }

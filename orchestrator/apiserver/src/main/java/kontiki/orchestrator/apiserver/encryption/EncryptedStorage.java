@@ -3,7 +3,7 @@ package kontiki.orchestrator.apiserver.encryption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import kontiki.orchestrator.apiserver.reload.InUse;
+import kontiki.orchestrator.apiserver.reload.ReloadableReference;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EncryptedStorage implements Storage {
   private final Storage storage;
-  private final InUse<Encryption> encryption;
+  private final ReloadableReference<ResourceKeyrings> encryption;
 
   /** Takes ownership of {@code storage}, which is closed when this instance is closed. */
   public EncryptedStorage(Storage storage, EncryptionSettings settings) {
     this.storage = storage;
-    this.encryption = new InUse<>(new Encryption(settings));
+    this.encryption = new ReloadableReference<>(new ResourceKeyrings(settings));
   }
 
   /** Switches to a new configuration. Must not be called concurrently. */
   public void use(EncryptionSettings settings) {
-    encryption.replace(new Encryption(settings));
+    encryption.replace(new ResourceKeyrings(settings));
   }
 
   /** Returns why values cannot currently be encrypted or decrypted, or null if they can. */
@@ -33,50 +33,50 @@ public final class EncryptedStorage implements Storage {
     return encryption.get().problem();
   }
 
-  private byte[] encrypted(String key, byte[] value) {
-    return encryption.get().of(key).encrypt(key, value);
+  private byte[] encrypt(String key, byte[] value) {
+    return encryption.get().keyringFor(key).encrypt(key, value);
   }
 
-  private byte[] decrypted(String key, byte[] value) {
-    return encryption.get().of(key).decrypt(key, value);
+  private byte[] decrypt(String key, byte[] value) {
+    return encryption.get().keyringFor(key).decrypt(key, value);
   }
 
-  private @Nullable Entry decrypted(@Nullable Entry entry) {
+  private @Nullable Entry decrypt(@Nullable Entry entry) {
     return entry == null
         ? null
-        : new Entry(entry.key(), decrypted(entry.key(), entry.value()), entry.revision());
+        : new Entry(entry.key(), decrypt(entry.key(), entry.value()), entry.revision());
   }
 
-  private WriteResult decrypted(WriteResult result) {
+  private WriteResult decrypt(WriteResult result) {
     return result instanceof WriteResult.Conflict conflict
-        ? new WriteResult.Conflict(decrypted(conflict.current()))
+        ? new WriteResult.Conflict(decrypt(conflict.current()))
         : result;
   }
 
   @Override
   public WriteResult create(String key, byte[] value, int ttlSeconds) {
-    return decrypted(storage.create(key, encrypted(key, value), ttlSeconds));
+    return decrypt(storage.create(key, encrypt(key, value), ttlSeconds));
   }
 
   @Override
   public WriteResult replace(String key, byte[] value, long expectedRevision, int ttlSeconds) {
-    return decrypted(storage.replace(key, encrypted(key, value), expectedRevision, ttlSeconds));
+    return decrypt(storage.replace(key, encrypt(key, value), expectedRevision, ttlSeconds));
   }
 
   @Override
   public WriteResult delete(String key, long expectedRevision) {
-    return decrypted(storage.delete(key, expectedRevision));
+    return decrypt(storage.delete(key, expectedRevision));
   }
 
   @Override
-  public Lookup get(String key) {
-    Lookup found = storage.get(key);
-    return new Lookup(decrypted(found.entry()), found.storeRevision());
+  public GetResult get(String key) {
+    GetResult found = storage.get(key);
+    return new GetResult(decrypt(found.entry()), found.storeRevision());
   }
 
   @Override
   public boolean isCurrent(String key) {
-    Keyring keyring = encryption.get().of(key);
+    Keyring keyring = encryption.get().keyringFor(key);
     if (keyring == Keyring.PLAIN) {
       return true;
     }
@@ -87,13 +87,13 @@ public final class EncryptedStorage implements Storage {
   @Override
   public Page list(String prefix, String startAfter, String last, int limit, long revision) {
     Page page = storage.list(prefix, startAfter, last, limit, revision);
-    List<Entry> entries = page.entries().stream().map(this::decrypted).toList();
+    List<Entry> entries = page.entries().stream().map(this::decrypt).toList();
     return new Page(entries, page.revision(), page.remaining());
   }
 
   @Override
   public long scan(String prefix, Consumer<Entry> each) {
-    return storage.scan(prefix, entry -> each.accept(decrypted(entry)));
+    return storage.scan(prefix, entry -> each.accept(decrypt(entry)));
   }
 
   @Override
@@ -103,7 +103,7 @@ public final class EncryptedStorage implements Storage {
 
   @Override
   public Watch watch(String prefix, long afterRevision, Listener listener) {
-    return storage.watch(prefix, afterRevision, new Decrypting(listener));
+    return storage.watch(prefix, afterRevision, new DecryptingListener(listener));
   }
 
   @Override
@@ -118,17 +118,17 @@ public final class EncryptedStorage implements Storage {
   }
 
   /** Decrypts watch events, and fails the watch at the first value that cannot be decrypted. */
-  private final class Decrypting implements Listener {
+  private final class DecryptingListener implements Listener {
     private final Listener listener;
-    private boolean over;
+    private boolean failed;
 
-    Decrypting(Listener listener) {
+    DecryptingListener(Listener listener) {
       this.listener = listener;
     }
 
     @Override
     public void changed(List<Event> events, long revision) {
-      if (over) {
+      if (failed) {
         return;
       }
       List<Event> decrypted = new ArrayList<>(events.size());
@@ -138,10 +138,10 @@ public final class EncryptedStorage implements Storage {
           decrypted.add(
               value == null
                   ? event
-                  : new Event(event.key(), decrypted(event.key(), value), event.revision()));
+                  : new Event(event.key(), decrypt(event.key(), value), event.revision()));
         }
       } catch (StorageException e) {
-        over = true;
+        failed = true;
         listener.ended(new WatchEnd.Failed(e));
         return;
       }
@@ -150,7 +150,7 @@ public final class EncryptedStorage implements Storage {
 
     @Override
     public void ended(WatchEnd end) {
-      if (!over) {
+      if (!failed) {
         listener.ended(end);
       }
     }

@@ -77,5 +77,5 @@ public record EncryptionSettings(List<Rule> rules) {
    * @param socket the plugin's Unix socket
    * @param timeout for each call
    */
-  public record KeyService(String name, Path socket, Duration timeout) implements Provider {}
+  public record KmsProvider(String name, Path socket, Duration timeout) implements Provider {}
 }

@@ -16,12 +16,12 @@ import org.slf4j.LoggerFactory;
  */
 final class Keyring {
   /** Stores values unencrypted. */
-  static final Keyring PLAIN = new Keyring(List.of(new Named("", null)));
+  static final Keyring PLAIN = new Keyring(List.of(new PrefixedCipher("", null)));
 
   /** The start of every encrypted value. No unencrypted object starts with it. */
-  private static final byte[] ENCRYPTED = "k8s:enc:".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] ENCRYPTED_PREFIX = "k8s:enc:".getBytes(StandardCharsets.UTF_8);
 
-  private static final int NAME_PARTS = 5;
+  private static final int PREFIX_PARTS = 5;
 
   /** Segments of a storage key up to its resource: empty, registry, group, resource. */
   private static final int RESOURCE_PARTS = 4;
@@ -31,18 +31,18 @@ final class Keyring {
   /**
    * @param cipher null for the identity provider
    */
-  record Named(byte[] prefix, @Nullable ValueCipher cipher) {
-    Named(String prefix, @Nullable ValueCipher cipher) {
+  record PrefixedCipher(byte[] prefix, @Nullable ValueCipher cipher) {
+    PrefixedCipher(String prefix, @Nullable ValueCipher cipher) {
       this(prefix.getBytes(StandardCharsets.UTF_8), cipher);
     }
   }
 
-  private final List<Named> ciphers;
+  private final List<PrefixedCipher> ciphers;
 
   /**
    * @param ciphers the first is used to encrypt; all are tried to decrypt
    */
-  Keyring(List<Named> ciphers) {
+  Keyring(List<PrefixedCipher> ciphers) {
     this.ciphers = ciphers;
   }
 
@@ -54,17 +54,17 @@ final class Keyring {
    * @throws StorageException if the value cannot currently be encrypted
    */
   byte[] encrypt(String key, byte[] value) {
-    Named first = ciphers.getFirst();
+    PrefixedCipher first = ciphers.getFirst();
     if (first.cipher() == null) {
       return value;
     }
     try {
-      byte[] encrypted = first.cipher().encrypt(value, place(key));
+      byte[] encrypted = first.cipher().encrypt(value, associatedData(key));
       byte[] stored = Arrays.copyOf(first.prefix(), first.prefix().length + encrypted.length);
       System.arraycopy(encrypted, 0, stored, first.prefix().length, encrypted.length);
       return stored;
     } catch (GeneralSecurityException e) {
-      throw failure(key, "cannot be encrypted: " + why(e), e);
+      throw failure(key, "cannot be encrypted: " + describe(e), e);
     }
   }
 
@@ -72,7 +72,7 @@ final class Keyring {
    * @throws StorageException if no key can decrypt the value
    */
   byte[] decrypt(String key, byte[] stored) {
-    if (!startsWith(stored, ENCRYPTED)) {
+    if (!startsWith(stored, ENCRYPTED_PREFIX)) {
       if (ciphers.stream().anyMatch(each -> each.cipher() == null)) {
         return stored;
       }
@@ -82,10 +82,10 @@ final class Keyring {
           null);
     }
     GeneralSecurityException failure = null;
-    for (Named each : ciphers) {
+    for (PrefixedCipher each : ciphers) {
       if (each.cipher() != null && startsWith(stored, each.prefix())) {
         try {
-          return each.cipher().decrypt(without(each.prefix(), stored), place(key));
+          return each.cipher().decrypt(stripPrefix(each.prefix(), stored), associatedData(key));
         } catch (GeneralSecurityException e) {
           // Another provider may have a key with the same name.
           failure = e;
@@ -96,8 +96,8 @@ final class Keyring {
         key,
         "cannot be decrypted: "
             + (failure == null
-                ? "the encryption configuration has no key for \"" + nameOf(stored) + "\""
-                : why(failure)),
+                ? "the encryption configuration has no key for \"" + prefixOf(stored) + "\""
+                : describe(failure)),
         failure);
   }
 
@@ -106,32 +106,32 @@ final class Keyring {
    * /readyz.
    */
   private static StorageException failure(
-      String key, String what, @Nullable GeneralSecurityException cause) {
-    LOG.warn("encryption error key={} reason=\"the value {}\"", key, what);
+      String key, String reason, @Nullable GeneralSecurityException cause) {
+    LOG.warn("encryption error key={} reason=\"the value {}\"", key, reason);
     String resource = key.split("/", RESOURCE_PARTS + 1)[RESOURCE_PARTS - 1];
-    return new StorageException("a value of " + resource + " " + what, cause);
+    return new StorageException("a value of " + resource + " " + reason, cause);
   }
 
   /** Returns whether a stored value is encrypted the way {@link #encrypt} would encrypt it now. */
   boolean isCurrent(String key, byte[] stored) {
-    Named first = ciphers.getFirst();
+    PrefixedCipher first = ciphers.getFirst();
     if (first.cipher() == null) {
-      return !startsWith(stored, ENCRYPTED);
+      return !startsWith(stored, ENCRYPTED_PREFIX);
     }
     if (!startsWith(stored, first.prefix())) {
       return false;
     }
-    byte[] encrypted = without(first.prefix(), stored);
+    byte[] encrypted = stripPrefix(first.prefix(), stored);
     try {
       // An earlier key may have had the same name.
-      first.cipher().decrypt(encrypted, place(key));
+      first.cipher().decrypt(encrypted, associatedData(key));
       return first.cipher().isCurrent(encrypted);
     } catch (GeneralSecurityException e) {
       return false;
     }
   }
 
-  private static byte[] place(String key) {
+  private static byte[] associatedData(String key) {
     return key.getBytes(StandardCharsets.UTF_8);
   }
 
@@ -140,14 +140,14 @@ final class Keyring {
         && Arrays.equals(value, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  private static byte[] without(byte[] prefix, byte[] stored) {
+  private static byte[] stripPrefix(byte[] prefix, byte[] stored) {
     return Arrays.copyOfRange(stored, prefix.length, stored.length);
   }
 
   /** Returns only the prefix of a stored value, such as {@code k8s:enc:aescbc:v1:NAME:}. */
-  private static String nameOf(byte[] stored) {
+  private static String prefixOf(byte[] stored) {
     int end = 0;
-    for (int colons = 0; end < stored.length && colons < NAME_PARTS; end++) {
+    for (int colons = 0; end < stored.length && colons < PREFIX_PARTS; end++) {
       if (stored[end] == ':') {
         colons++;
       }
@@ -155,7 +155,7 @@ final class Keyring {
     return new String(stored, 0, end, StandardCharsets.UTF_8);
   }
 
-  private static String why(GeneralSecurityException e) {
+  private static String describe(GeneralSecurityException e) {
     return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
   }
 }

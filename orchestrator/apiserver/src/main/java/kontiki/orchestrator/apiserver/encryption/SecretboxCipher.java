@@ -27,7 +27,7 @@ final class SecretboxCipher implements ValueCipher {
   }
 
   @Override
-  public byte[] encrypt(byte[] value, byte[] place) {
+  public byte[] encrypt(byte[] value, byte[] storageKey) {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
     return encryptWith(nonce, value);
@@ -44,15 +44,15 @@ final class SecretboxCipher implements ValueCipher {
   }
 
   @Override
-  public byte[] decrypt(byte[] encrypted, byte[] place) throws GeneralSecurityException {
+  public byte[] decrypt(byte[] encrypted, byte[] storageKey) throws GeneralSecurityException {
     if (encrypted.length < OVERHEAD) {
       throw new GeneralSecurityException("the ciphertext is too short");
     }
     XSalsa20Engine stream = stream(encrypted);
-    byte[] wanted = tag(tagKey(stream), encrypted);
-    byte[] found = new byte[TAG_BYTES];
-    System.arraycopy(encrypted, NONCE_BYTES, found, 0, TAG_BYTES);
-    if (!MessageDigest.isEqual(wanted, found)) {
+    byte[] expected = tag(tagKey(stream), encrypted);
+    byte[] actual = new byte[TAG_BYTES];
+    System.arraycopy(encrypted, NONCE_BYTES, actual, 0, TAG_BYTES);
+    if (!MessageDigest.isEqual(expected, actual)) {
       throw new GeneralSecurityException("wrong key or corrupt data");
     }
     byte[] value = new byte[encrypted.length - OVERHEAD];
@@ -74,11 +74,11 @@ final class SecretboxCipher implements ValueCipher {
   }
 
   private static byte[] tag(byte[] tagKey, byte[] encrypted) {
-    Poly1305 code = new Poly1305();
-    code.init(new KeyParameter(tagKey));
-    code.update(encrypted, OVERHEAD, encrypted.length - OVERHEAD);
+    Poly1305 mac = new Poly1305();
+    mac.init(new KeyParameter(tagKey));
+    mac.update(encrypted, OVERHEAD, encrypted.length - OVERHEAD);
     byte[] tag = new byte[TAG_BYTES];
-    code.doFinal(tag, 0);
+    mac.doFinal(tag, 0);
     return tag;
   }
 }

@@ -6,16 +6,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authorization.Attributes;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
-import kontiki.orchestrator.apiserver.fairness.FlowConfiguration.Lane;
-import kontiki.orchestrator.apiserver.fairness.FlowConfiguration.Level;
-import kontiki.orchestrator.apiserver.fairness.PriorityLevel.Claim;
+import kontiki.orchestrator.apiserver.fairness.FlowControlConfig.Level;
+import kontiki.orchestrator.apiserver.fairness.FlowControlConfig.Route;
 import kontiki.orchestrator.apiserver.fairness.PriorityLevel.Outcome;
-import kontiki.orchestrator.apiserver.fairness.SeatShares.Demand;
-import kontiki.orchestrator.apiserver.fairness.Watches.Work;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.fairness.PriorityLevel.SeatRequest;
+import kontiki.orchestrator.apiserver.fairness.SeatAllocator.Demand;
+import kontiki.orchestrator.apiserver.fairness.WatchTracker.WorkEstimate;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
@@ -28,7 +28,7 @@ import kontiki.orchestrator.apiserver.status.StatusException;
  */
 public final class FlowControl {
   /** The maximum time a request waits in a queue, as in Kubernetes. */
-  static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
+  static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /** The interval between seat demand samples. */
   static final long SAMPLE_MILLIS = 200;
@@ -37,27 +37,27 @@ public final class FlowControl {
   static final int SAMPLES_PER_PERIOD = 50;
 
   /** The largest fraction of a level's nominal seats that one request may occupy. */
-  private static final double WIDEST = 0.15;
+  private static final double MAX_SEAT_FRACTION = 0.15;
 
   private static final long RETRY_AFTER_SECONDS = 1;
 
   private final int seats;
   private final WatchCache schemas;
   private final WatchCache levels;
-  private final FlowPolicy policy;
-  private final ReentrantLock building = new ReentrantLock();
-  private volatile Current current = new Current(-1, FlowConfiguration.NONE);
+  private final FlowControlDefaults policy;
+  private final ReentrantLock rebuildLock = new ReentrantLock();
+  private volatile CachedConfig current = new CachedConfig(-1, FlowControlConfig.NONE);
   private int samples;
 
   /**
    * @param changes the number of changes the caches had seen when it was built
    */
-  private record Current(long changes, FlowConfiguration configuration) {}
+  private record CachedConfig(long changes, FlowControlConfig configuration) {}
 
   /**
    * @param seats the total for all priority levels
    */
-  public FlowControl(int seats, WatchCache schemas, WatchCache levels, FlowPolicy policy) {
+  public FlowControl(int seats, WatchCache schemas, WatchCache levels, FlowControlDefaults policy) {
     this.seats = seats;
     this.schemas = schemas;
     this.levels = levels;
@@ -66,21 +66,21 @@ public final class FlowControl {
 
   /** A request classified by flow schema and priority level. */
   public static final class Flow {
-    private final Lane lane;
-    private final Attributes request;
+    private final Route route;
+    private final AuthorizationAttributes request;
 
-    private Flow(Lane lane, Attributes request) {
-      this.lane = lane;
+    private Flow(Route route, AuthorizationAttributes request) {
+      this.route = route;
       this.request = request;
     }
 
     /** Returns the flow schema's UID, or an empty string if it is not stored. */
     public String schemaUid() {
-      return lane.schema().uid();
+      return route.schema().uid();
     }
 
     public String levelUid() {
-      return lane.level().settings().uid();
+      return route.level().settings().uid();
     }
 
     /**
@@ -89,52 +89,53 @@ public final class FlowControl {
      * @param work the estimated work; 1 seat for most requests
      * @throws StatusException 429 if the request cannot be queued or the wait times out
      */
-    public Permit enter(Work work) throws InterruptedException {
-      Level level = lane.level();
-      int widest = Math.max(1, (int) Math.ceil(level.bounds().nominal() * WIDEST));
-      Claim claim = level.line().claim(Math.clamp(work.seats(), 1, widest));
-      FlowCounters counters = lane.counters();
-      if (!claim.tryStart()) {
-        await(claim, counters);
+    public Permit acquire(WorkEstimate work) throws InterruptedException {
+      Level level = route.level();
+      int maxSeats = Math.max(1, (int) Math.ceil(level.bounds().nominal() * MAX_SEAT_FRACTION));
+      SeatRequest seatRequest = level.limiter().newRequest(Math.clamp(work.seats(), 1, maxSeats));
+      FlowSchemaCounters counters = route.counters();
+      if (!seatRequest.tryStart()) {
+        await(seatRequest, counters);
       }
       counters.dispatched.increment();
-      return new Permit(claim, counters, work.lingerNanos());
+      return new Permit(seatRequest, counters, work.lingerNanos());
     }
 
-    private void await(Claim claim, FlowCounters counters) throws InterruptedException {
-      long since = System.nanoTime();
+    private void await(SeatRequest seatRequest, FlowSchemaCounters counters)
+        throws InterruptedException {
+      long startNanos = System.nanoTime();
       Outcome outcome;
       counters.inQueue.increment();
       try {
-        outcome = claim.await(lane.schema().flow(request), WAIT_NANOS);
+        outcome = seatRequest.await(route.schema().flowHash(request), MAX_WAIT_NANOS);
       } finally {
         counters.inQueue.decrement();
       }
       if (outcome != Outcome.STARTED) {
-        counters.refused(outcome);
-        throw Failures.tooManyRequests(
+        counters.recordRejection(outcome);
+        throw ApiErrors.tooManyRequests(
             "too many requests, please try again later", RETRY_AFTER_SECONDS);
       }
-      counters.waited(System.nanoTime() - since);
+      counters.recordWait(System.nanoTime() - startNanos);
     }
   }
 
   /** The seats held by a request. Closing releases them and is idempotent. */
   public static final class Permit implements AutoCloseable {
     /** The permit for requests that flow control does not limit. */
-    public static final Permit FREE =
-        new Permit(new PriorityLevel(null).claim(0), new FlowCounters(), 0);
+    public static final Permit UNLIMITED =
+        new Permit(new PriorityLevel(null).newRequest(0), new FlowSchemaCounters(), 0);
 
-    private final Claim claim;
-    private final FlowCounters counters;
+    private final SeatRequest seatRequest;
+    private final FlowSchemaCounters counters;
     private final long lingerNanos;
     private boolean closed;
 
     /**
      * @param lingerNanos how long the seats stay occupied after the request finishes
      */
-    private Permit(Claim claim, FlowCounters counters, long lingerNanos) {
-      this.claim = claim;
+    private Permit(SeatRequest seatRequest, FlowSchemaCounters counters, long lingerNanos) {
+      this.seatRequest = seatRequest;
       this.counters = counters;
       this.lingerNanos = lingerNanos;
     }
@@ -143,47 +144,47 @@ public final class FlowControl {
     public void close() {
       if (!closed) {
         closed = true;
-        counters.ended.increment();
+        counters.finished.increment();
         if (lingerNanos == 0) {
-          claim.close();
+          seatRequest.close();
         } else {
           CompletableFuture.delayedExecutor(lingerNanos, TimeUnit.NANOSECONDS)
-              .execute(claim::close);
+              .execute(seatRequest::close);
         }
       }
     }
   }
 
-  public Flow flowOf(Attributes request) {
-    return new Flow(configuration().laneOf(request), request);
+  public Flow flowOf(AuthorizationAttributes request) {
+    return new Flow(configuration().classify(request), request);
   }
 
-  FlowConfiguration configuration() {
-    Current now = current;
+  FlowControlConfig configuration() {
+    CachedConfig cached = current;
     long changes = schemas.changes() + levels.changes();
     // One thread rebuilds while the others keep using the previous configuration.
-    boolean first = now.configuration().lanes().isEmpty();
-    if (now.changes() == changes || (!first && !building.tryLock())) {
-      return now.configuration();
+    boolean first = cached.configuration().routes().isEmpty();
+    if (cached.changes() == changes || (!first && !rebuildLock.tryLock())) {
+      return cached.configuration();
     }
     if (first) {
-      building.lock();
+      rebuildLock.lock();
     }
     try {
       if (current.changes() != changes) {
         current =
-            new Current(
+            new CachedConfig(
                 changes,
                 current
                     .configuration()
                     .next(
                         seats,
-                        FlowConfiguration.complete(objects(schemas), policy.schemas()),
-                        FlowConfiguration.complete(objects(levels), policy.levels())));
+                        FlowControlConfig.withDefaults(objects(schemas), policy.schemas()),
+                        FlowControlConfig.withDefaults(objects(levels), policy.levels())));
       }
       return current.configuration();
     } finally {
-      building.unlock();
+      rebuildLock.unlock();
     }
   }
 
@@ -196,7 +197,7 @@ public final class FlowControl {
    */
   void tick() {
     List<Level> all = configuration().levels();
-    all.forEach(level -> level.demand().sample(level.line().demand()));
+    all.forEach(level -> level.demand().sample(level.limiter().demand()));
     samples++;
     if (samples < SAMPLES_PER_PERIOD) {
       return;
@@ -204,18 +205,18 @@ public final class FlowControl {
     samples = 0;
     List<Demand> demands = new ArrayList<>();
     for (Level level : all) {
-      demands.add(level.demand().next(level.bounds()));
+      demands.add(level.demand().finishPeriod(level.bounds()));
     }
-    List<Integer> divided = SeatShares.divide(seats, demands);
-    for (int i = 0; i < divided.size(); i++) {
+    List<Integer> limits = SeatAllocator.divide(seats, demands);
+    for (int i = 0; i < limits.size(); i++) {
       if (!all.get(i).settings().exempt()) {
-        all.get(i).line().limit(divided.get(i));
+        all.get(i).limiter().limit(limits.get(i));
       }
     }
   }
 
   /** Returns the metrics in Prometheus text format. */
   public String metrics() {
-    return FlowMetrics.text(configuration());
+    return FlowControlMetrics.text(configuration());
   }
 }

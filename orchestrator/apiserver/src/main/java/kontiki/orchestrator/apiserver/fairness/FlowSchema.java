@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.fairness;
 
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authorization.Attributes;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 
 /**
  * A parsed FlowSchema: assigns requests to a priority level and divides them into flows.
@@ -17,8 +17,8 @@ record FlowSchema(
     String level,
     int precedence,
     String distinguisher,
-    List<FlowRule> rules) {
-  private static final int PRECEDENCE = 1_000;
+    List<FlowSchemaRule> rules) {
+  private static final int DEFAULT_PRECEDENCE = 1_000;
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
 
@@ -29,13 +29,13 @@ record FlowSchema(
         metadata.string("name", ""),
         metadata.string("uid", ""),
         spec.ensureObject("priorityLevelConfiguration").string("name", ""),
-        Math.toIntExact(spec.integer("matchingPrecedence", PRECEDENCE)),
+        Math.toIntExact(spec.integer("matchingPrecedence", DEFAULT_PRECEDENCE)),
         spec.ensureObject("distinguisherMethod").string("type", ""),
-        spec.objects("rules").stream().map(FlowRule::of).toList());
+        spec.objects("rules").stream().map(FlowSchemaRule::of).toList());
   }
 
-  boolean matches(Attributes request) {
-    for (FlowRule rule : rules) {
+  boolean matches(AuthorizationAttributes request) {
+    for (FlowSchemaRule rule : rules) {
       if (rule.matches(request)) {
         return true;
       }
@@ -44,7 +44,7 @@ record FlowSchema(
   }
 
   /** Returns a well-mixed 64-bit hash of the request's flow. */
-  long flow(Attributes request) {
+  long flowHash(AuthorizationAttributes request) {
     long hash = mix(mix(FNV_OFFSET, name), "/");
     hash =
         switch (distinguisher) {

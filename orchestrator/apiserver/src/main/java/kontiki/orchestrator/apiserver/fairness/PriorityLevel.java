@@ -4,8 +4,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import kontiki.orchestrator.apiserver.fairness.FairQueues.Shape;
-import kontiki.orchestrator.apiserver.fairness.FairQueues.Ticket;
+import kontiki.orchestrator.apiserver.fairness.FairQueueSet.QueuingConfig;
+import kontiki.orchestrator.apiserver.fairness.FairQueueSet.Ticket;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. No I/O or callback runs under the lock.
  */
 final class PriorityLevel {
-  private static final int WAITING = Integer.SIZE;
+  private static final int WAITING_SHIFT = Integer.SIZE;
 
-  private final @Nullable FairQueues<CountDownLatch> queues;
+  private final @Nullable FairQueueSet<CountDownLatch> queues;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** Waiting seats in the upper 32 bits, occupied seats in the lower 32 bits. */
@@ -25,8 +25,8 @@ final class PriorityLevel {
 
   private volatile int limit = 1;
 
-  PriorityLevel(@Nullable Shape shape) {
-    this.queues = shape == null ? null : new FairQueues<>(shape);
+  PriorityLevel(@Nullable QueuingConfig config) {
+    this.queues = config == null ? null : new FairQueueSet<>(config);
   }
 
   /** The result of a request for seats. */
@@ -45,27 +45,27 @@ final class PriorityLevel {
   }
 
   /** A request for seats. Confined to the request's thread. */
-  final class Claim {
-    private final int wanted;
+  final class SeatRequest {
+    private final int width;
     private @Nullable Ticket<CountDownLatch> ticket;
 
-    private Claim(int wanted) {
-      this.wanted = wanted;
+    private SeatRequest(int width) {
+      this.width = width;
     }
 
     /** Releases the seats. Call once, and only after {@link Outcome#STARTED}. */
     void close() {
-      boolean waitedFor = waiting(seats.addAndGet(-wanted)) > 0;
-      if (waitedFor || ticket != null) {
-        settle(ticket);
+      boolean hasWaiters = waiting(seats.addAndGet(-width)) > 0;
+      if (hasWaiters || ticket != null) {
+        finishAndDispatch(ticket);
       }
     }
 
     /** Acquires the seats if that is possible without waiting. */
     boolean tryStart() {
       long now = seats.get();
-      while (waiting(now) == 0 && FairQueues.fits(wanted, inUse(now), limit)) {
-        if (seats.compareAndSet(now, now + wanted)) {
+      while (waiting(now) == 0 && FairQueueSet.fits(width, inUse(now), limit)) {
+        if (seats.compareAndSet(now, now + width)) {
           return true;
         }
         now = seats.get();
@@ -74,32 +74,33 @@ final class PriorityLevel {
     }
 
     /** Queues the request and waits until it is dispatched or times out. */
-    Outcome await(long flow, long timeoutNanos) throws InterruptedException {
-      FairQueues<CountDownLatch> line = queues;
-      if (line == null) {
+    Outcome await(long flowHash, long timeoutNanos) throws InterruptedException {
+      FairQueueSet<CountDownLatch> queueSet = queues;
+      if (queueSet == null) {
         return Outcome.NO_SEAT;
       }
-      Ticket<CountDownLatch> place = line(line, flow, wanted);
-      if (place == null) {
+      Ticket<CountDownLatch> queued = enqueue(queueSet, flowHash, width);
+      if (queued == null) {
         return Outcome.QUEUE_FULL;
       }
       boolean started;
       try {
-        started = place.waiter.await(timeoutNanos, TimeUnit.NANOSECONDS) || !leave(line, place);
+        started =
+            queued.waiter.await(timeoutNanos, TimeUnit.NANOSECONDS) || !cancel(queueSet, queued);
       } catch (InterruptedException e) {
-        if (!leave(line, place)) {
-          ticket = place;
+        if (!cancel(queueSet, queued)) {
+          ticket = queued;
           close();
         }
         throw e;
       }
-      ticket = started ? place : null;
+      ticket = started ? queued : null;
       return started ? Outcome.STARTED : Outcome.TIME_OUT;
     }
   }
 
-  Claim claim(int wanted) {
-    return new Claim(wanted);
+  SeatRequest newRequest(int width) {
+    return new SeatRequest(width);
   }
 
   private static int inUse(long seats) {
@@ -107,7 +108,7 @@ final class PriorityLevel {
   }
 
   private static int waiting(long seats) {
-    return (int) (seats >>> WAITING);
+    return (int) (seats >>> WAITING_SHIFT);
   }
 
   /** Returns the number of seats currently occupied or waited for. */
@@ -124,23 +125,23 @@ final class PriorityLevel {
     return limit;
   }
 
-  void limit(int seatsAtOnce) {
-    limit = Math.max(1, seatsAtOnce);
+  void limit(int newLimit) {
+    limit = Math.max(1, newLimit);
     if (waiting(seats.get()) > 0) {
-      settle(null);
+      finishAndDispatch(null);
     }
   }
 
   /** Enqueues a request. Returns null if the queue is full. */
-  private @Nullable Ticket<CountDownLatch> line(
-      FairQueues<CountDownLatch> line, long flow, int wanted) {
+  private @Nullable Ticket<CountDownLatch> enqueue(
+      FairQueueSet<CountDownLatch> queueSet, long flowHash, int width) {
     lock.lock();
     try {
-      Ticket<CountDownLatch> ticket = line.arrive(flow, wanted, new CountDownLatch(1));
+      Ticket<CountDownLatch> ticket = queueSet.enqueue(flowHash, width, new CountDownLatch(1));
       if (ticket != null) {
         // From now on no request can bypass the queues.
-        seats.addAndGet((long) wanted << WAITING);
-        startNext(line);
+        seats.addAndGet((long) width << WAITING_SHIFT);
+        dispatch(queueSet);
       }
       return ticket;
     } finally {
@@ -149,14 +150,14 @@ final class PriorityLevel {
   }
 
   /** Removes a request from its queue. Returns false if it has already been dispatched. */
-  private boolean leave(FairQueues<CountDownLatch> line, Ticket<CountDownLatch> ticket) {
+  private boolean cancel(FairQueueSet<CountDownLatch> queueSet, Ticket<CountDownLatch> ticket) {
     lock.lock();
     try {
-      if (!line.leave(ticket)) {
+      if (!queueSet.cancel(ticket)) {
         return false;
       }
-      seats.addAndGet(-((long) ticket.seats << WAITING));
-      startNext(line);
+      seats.addAndGet(-((long) ticket.seats << WAITING_SHIFT));
+      dispatch(queueSet);
       return true;
     } finally {
       lock.unlock();
@@ -164,29 +165,29 @@ final class PriorityLevel {
   }
 
   /** Dispatches queued requests after seats have become free. */
-  private void settle(@Nullable Ticket<CountDownLatch> ended) {
-    FairQueues<CountDownLatch> line = queues;
-    if (line == null) {
+  private void finishAndDispatch(@Nullable Ticket<CountDownLatch> finished) {
+    FairQueueSet<CountDownLatch> queueSet = queues;
+    if (queueSet == null) {
       return;
     }
     lock.lock();
     try {
-      if (ended != null) {
-        line.finish(ended, System.nanoTime());
+      if (finished != null) {
+        queueSet.finish(finished, System.nanoTime());
       }
-      startNext(line);
+      dispatch(queueSet);
     } finally {
       lock.unlock();
     }
   }
 
-  private void startNext(FairQueues<CountDownLatch> line) {
+  private void dispatch(FairQueueSet<CountDownLatch> queueSet) {
     long now = System.nanoTime();
-    Ticket<CountDownLatch> next = line.poll(inUse(), limit, now);
+    Ticket<CountDownLatch> next = queueSet.poll(inUse(), limit, now);
     while (next != null) {
-      seats.addAndGet(next.seats - ((long) next.seats << WAITING));
+      seats.addAndGet(next.seats - ((long) next.seats << WAITING_SHIFT));
       next.waiter.countDown();
-      next = line.poll(inUse(), limit, now);
+      next = queueSet.poll(inUse(), limit, now);
     }
   }
 }

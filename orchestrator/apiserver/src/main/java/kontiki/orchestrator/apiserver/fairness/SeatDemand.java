@@ -1,7 +1,7 @@
 package kontiki.orchestrator.apiserver.fairness;
 
-import kontiki.orchestrator.apiserver.fairness.SeatShares.Bounds;
-import kontiki.orchestrator.apiserver.fairness.SeatShares.Demand;
+import kontiki.orchestrator.apiserver.fairness.SeatAllocator.Bounds;
+import kontiki.orchestrator.apiserver.fairness.SeatAllocator.Demand;
 
 /**
  * The smoothed seat demand of a priority level. It rises immediately and decays slowly, so that
@@ -12,13 +12,13 @@ final class SeatDemand {
    * The weight of the previous demand in each period: a half-life of five minutes, as in
    * Kubernetes.
    */
-  private static final double MEMORY = 0.977;
+  private static final double SMOOTHING_COEFFICIENT = 0.977;
 
   private int samples;
   private double sum;
   private double squares;
   private double highest;
-  private volatile double usual;
+  private volatile double smoothed;
 
   void sample(int seats) {
     samples++;
@@ -28,12 +28,14 @@ final class SeatDemand {
   }
 
   /** Returns the demand of the current period and starts a new one. */
-  Demand next(Bounds bounds) {
+  Demand finishPeriod(Bounds bounds) {
     double average = samples == 0 ? 0 : sum / samples;
     double variance = samples == 0 ? 0 : Math.max(0, squares / samples - average * average);
     double envelope = average + Math.sqrt(variance);
-    usual = Math.max(envelope, MEMORY * usual + (1 - MEMORY) * envelope);
-    Demand demand = new Demand(bounds, highest, usual);
+    smoothed =
+        Math.max(
+            envelope, SMOOTHING_COEFFICIENT * smoothed + (1 - SMOOTHING_COEFFICIENT) * envelope);
+    Demand demand = new Demand(bounds, highest, smoothed);
     samples = 0;
     sum = 0;
     squares = 0;
@@ -41,7 +43,7 @@ final class SeatDemand {
     return demand;
   }
 
-  double usual() {
-    return usual;
+  double smoothed() {
+    return smoothed;
   }
 }

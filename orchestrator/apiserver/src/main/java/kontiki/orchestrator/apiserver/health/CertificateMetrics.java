@@ -24,20 +24,22 @@ public final class CertificateMetrics {
    * During CA rotation two certificates share a name; the earlier expiry is used.
    */
   public String text() {
-    Map<String, Long> ends = new LinkedHashMap<>();
+    Map<String, Long> expiries = new LinkedHashMap<>();
     for (CachedObject node : nodes.snapshot("").objects()) {
-      String said = node.tree().stringAt("metadata", "annotations", CertificateEnds.ANNOTATION);
-      if (said != null) {
-        for (CertificateEnds.End one : CertificateEnds.parse(said).all()) {
+      String annotation =
+          node.tree().stringAt("metadata", "annotations", CertificateEnds.ANNOTATION);
+      if (annotation != null) {
+        for (CertificateEnds.End certificate : CertificateEnds.parse(annotation).all()) {
           String series =
               "%s{machine=\"%s\",set=\"%s\",name=\"%s\"}"
-                  .formatted(NAME, node.name(), one.set().directory(), one.name());
-          ends.merge(series, one.until().getEpochSecond(), Math::min);
+                  .formatted(NAME, node.name(), certificate.set().directory(), certificate.name());
+          expiries.merge(series, certificate.until().getEpochSecond(), Math::min);
         }
       }
     }
     StringBuilder text = new StringBuilder();
-    ends.forEach((series, end) -> text.append(series).append(' ').append(end).append('\n'));
-    return ends.isEmpty() ? "" : "# TYPE " + NAME + " gauge\n" + text;
+    expiries.forEach(
+        (series, expiry) -> text.append(series).append(' ').append(expiry).append('\n'));
+    return expiries.isEmpty() ? "" : "# TYPE " + NAME + " gauge\n" + text;
   }
 }

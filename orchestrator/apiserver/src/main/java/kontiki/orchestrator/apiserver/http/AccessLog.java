@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 public final class AccessLog {
   private static final Logger LOG = LoggerFactory.getLogger("kontiki.access");
 
-  private static final int SWITCHING = 101;
+  private static final int SWITCHING_PROTOCOLS = 101;
 
   private final RequestMetrics metrics;
 
@@ -22,35 +22,36 @@ public final class AccessLog {
 
   void received(ApiRequest request) {
     if (LOG.isTraceEnabled()) {
-      LOG.trace("request={} received path={}", request.id(), value(request.info().path()));
+      LOG.trace("request={} received path={}", request.id(), quoteIfNeeded(request.info().path()));
     }
   }
 
   /** Counts a dispatched and authorized request as in flight until the result is closed. */
-  RequestMetrics.Work begin(ApiRequest request) {
+  RequestMetrics.InFlightRequest begin(ApiRequest request) {
     return metrics.begin(request);
   }
 
   void done(ApiRequest request, long nanos) {
     RequestInfo info = request.info();
-    metrics.ended(request, nanos);
-    boolean notable = info.isMutating() || request.status() >= 400 || request.status() == SWITCHING;
+    metrics.recordCompletion(request, nanos);
+    boolean notable =
+        info.isMutating() || request.status() >= 400 || request.status() == SWITCHING_PROTOCOLS;
     if (notable ? LOG.isInfoEnabled() : LOG.isDebugEnabled()) {
       String line =
           "request="
               + request.id()
               + " user="
-              + value(request.user().name())
+              + quoteIfNeeded(request.user().name())
               + " verb="
-              + value(info.verb())
+              + quoteIfNeeded(info.verb())
               + " path="
-              + value(info.path())
+              + quoteIfNeeded(info.path())
               + " code="
               + request.status()
               + " ms="
               + TimeUnit.NANOSECONDS.toMillis(nanos)
               + " agent="
-              + value(firstWord(request.header("user-agent")));
+              + quoteIfNeeded(firstWord(request.header("user-agent")));
       if (notable) {
         LOG.info(line);
       } else {
@@ -60,7 +61,7 @@ public final class AccessLog {
   }
 
   /** Quotes client-supplied text that could otherwise be read as extra fields or lines. */
-  static String value(String text) {
+  static String quoteIfNeeded(String text) {
     return text.chars().allMatch(c -> c > ' ' && c < 0x7f && c != '"' && c != '[')
         ? text
         : Json.writeText(text);

@@ -9,67 +9,72 @@ import kontiki.orchestrator.api.selector.FieldSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.User;
-import kontiki.orchestrator.apiserver.authorization.Attributes;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
-import kontiki.orchestrator.apiserver.authorization.Decision;
-import kontiki.orchestrator.apiserver.authorization.Rule;
+import kontiki.orchestrator.apiserver.authorization.RbacRule;
 import kontiki.orchestrator.apiserver.authorization.RuleResolver;
-import kontiki.orchestrator.apiserver.registry.Call;
-import kontiki.orchestrator.apiserver.registry.Gate;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.registry.AdmissionAdapter;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the access reviews of authorization.k8s.io/v1. */
 final class AccessReviewRoutes {
-  private final Gate gate;
-  private final Answers answers;
+  private final AdmissionAdapter admission;
+  private final ResponseWriter responses;
   private final Authorizer authorizer;
   private final RuleResolver rules;
 
-  AccessReviewRoutes(Gate gate, Answers answers, Authorizer authorizer, RuleResolver rules) {
-    this.gate = gate;
-    this.answers = answers;
+  AccessReviewRoutes(
+      AdmissionAdapter admission,
+      ResponseWriter responses,
+      Authorizer authorizer,
+      RuleResolver rules) {
+    this.admission = admission;
+    this.responses = responses;
     this.authorizer = authorizer;
     this.rules = rules;
   }
 
-  private JsonObject review(ApiRequest request, Call call) {
-    JsonObject given = Bodies.object(request).object();
-    Bodies.checkKind(call, call.type().apiVersion(), call.type().kind(), given);
-    JsonObject review = gate.admit(call, given);
-    gate.validate(call, review);
+  private JsonObject readReview(ApiRequest request, ResourceCall call) {
+    JsonObject given = RequestDecoder.readObject(request).readObject();
+    RequestDecoder.checkKind(call, call.type().apiVersion(), call.type().kind(), given);
+    JsonObject review = admission.admit(call, given);
+    admission.validate(call, review);
     review.put("kind", call.type().kind());
     review.put("apiVersion", call.type().apiVersion());
     review.ensureObject("metadata");
     return review;
   }
 
-  void self(ApiRequest request, Call call, @Nullable Subresource part) {
-    JsonObject review = review(request, call);
-    answer(request, review, request.user(), "");
+  void selfSubjectReview(ApiRequest request, ResourceCall call, @Nullable Subresource subresource) {
+    JsonObject review = readReview(request, call);
+    respond(request, review, request.user(), "");
   }
 
-  void subject(ApiRequest request, Call call, @Nullable Subresource part) {
-    JsonObject review = review(request, call);
-    answer(request, review, user(review.ensureObject("spec")), "");
+  void subjectReview(ApiRequest request, ResourceCall call, @Nullable Subresource subresource) {
+    JsonObject review = readReview(request, call);
+    respond(request, review, user(review.ensureObject("spec")), "");
   }
 
-  void localSubject(ApiRequest request, Call call, @Nullable Subresource part) {
-    JsonObject review = review(request, call);
-    String asked = review.stringAt("spec", "resourceAttributes", "namespace");
-    if (!call.namespace().equals(asked)) {
-      throw Failures.badRequest(
+  void localSubjectReview(
+      ApiRequest request, ResourceCall call, @Nullable Subresource subresource) {
+    JsonObject review = readReview(request, call);
+    String requestedNamespace = review.stringAt("spec", "resourceAttributes", "namespace");
+    if (!call.namespace().equals(requestedNamespace)) {
+      throw ApiErrors.badRequest(
           "spec.resourceAttributes.namespace must be the namespace of the request: "
               + call.namespace());
     }
-    answer(request, review, user(review.ensureObject("spec")), call.namespace());
+    respond(request, review, user(review.ensureObject("spec")), call.namespace());
   }
 
   private static User user(JsonObject spec) {
     String name = spec.string("user", "");
     List<String> groups = spec.strings("groups");
     if (name.isEmpty() && groups.isEmpty()) {
-      throw Failures.badRequest("spec.user: at least one of user or group must be specified");
+      throw ApiErrors.badRequest("spec.user: at least one of user or group must be specified");
     }
     Map<String, List<String>> extra = new TreeMap<>();
     JsonObject given = spec.object("extra");
@@ -79,35 +84,36 @@ final class AccessReviewRoutes {
     return new User(name, spec.string("uid", ""), groups, extra);
   }
 
-  private void answer(ApiRequest request, JsonObject review, User user, String namespace) {
+  private void respond(ApiRequest request, JsonObject review, User user, String namespace) {
     JsonObject spec = review.ensureObject("spec");
     JsonObject resource = spec.object("resourceAttributes");
     JsonObject path = spec.object("nonResourceAttributes");
     if ((resource == null) == (path == null)) {
-      throw Failures.badRequest(
+      throw ApiErrors.badRequest(
           "spec: exactly one of nonResourceAttributes or resourceAttributes must be specified");
     }
-    Attributes attributes =
+    AuthorizationAttributes attributes =
         resource != null
             ? resource(user, resource, namespace)
-            : Attributes.ofPath(
+            : AuthorizationAttributes.ofPath(
                 user,
                 path == null ? "" : path.string("verb", ""),
                 path == null ? "" : path.string("path", ""));
-    Decision decision = authorizer.decide(attributes);
-    JsonObject status = JsonObject.of("allowed", decision instanceof Decision.Allow);
-    if (decision instanceof Decision.Deny) {
+    AuthorizationDecision decision = authorizer.decide(attributes);
+    JsonObject status = JsonObject.of("allowed", decision instanceof AuthorizationDecision.Allow);
+    if (decision instanceof AuthorizationDecision.Deny) {
       status.put("denied", true);
     }
     if (!decision.reason().isEmpty()) {
       status.put("reason", decision.reason());
     }
     review.put("status", status);
-    answers.other(request, 201, review);
+    responses.sendOtherKind(request, 201, review);
   }
 
-  private static Attributes resource(User user, JsonObject resource, String namespace) {
-    return new Attributes(
+  private static AuthorizationAttributes resource(
+      User user, JsonObject resource, String namespace) {
+    return new AuthorizationAttributes(
         user,
         resource.string("verb", ""),
         true,
@@ -142,26 +148,26 @@ final class AccessReviewRoutes {
         .toList();
   }
 
-  void selfRules(ApiRequest request, Call call, @Nullable Subresource part) {
-    JsonObject review = review(request, call);
+  void selfRulesReview(ApiRequest request, ResourceCall call, @Nullable Subresource subresource) {
+    JsonObject review = readReview(request, call);
     String namespace = review.ensureObject("spec").string("namespace", "");
     if (namespace.isEmpty()) {
-      throw Failures.badRequest("no namespace on request");
+      throw ApiErrors.badRequest("no namespace on request");
     }
-    List<Rule> all = new ArrayList<>(rules.rulesFor(request.user(), namespace));
+    List<RbacRule> all = new ArrayList<>(rules.rulesFor(request.user(), namespace));
     if (request.user().groups().contains(User.MASTERS_GROUP)) {
       List<String> any = List.of("*");
-      all.add(new Rule(any, any, any, List.of(), List.of()));
-      all.add(new Rule(any, List.of(), List.of(), List.of(), any));
+      all.add(new RbacRule(any, any, any, List.of(), List.of()));
+      all.add(new RbacRule(any, List.of(), List.of(), List.of(), any));
     }
     JsonArray resources = new JsonArray();
     JsonArray paths = new JsonArray();
-    for (Rule rule : all) {
+    for (RbacRule rule : all) {
       (rule.paths().isEmpty() ? resources : paths).append(rule.toObject());
     }
     review.put(
         "status",
         JsonObject.of("resourceRules", resources, "nonResourceRules", paths, "incomplete", false));
-    answers.other(request, 201, review);
+    responses.sendOtherKind(request, 201, review);
   }
 }

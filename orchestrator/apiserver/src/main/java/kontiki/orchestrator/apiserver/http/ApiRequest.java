@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.apiserver.audit.AuditTrail;
+import kontiki.orchestrator.apiserver.audit.AuditContext;
 import kontiki.orchestrator.apiserver.authentication.User;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.pki.transport.Duplex;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
@@ -31,22 +31,27 @@ public final class ApiRequest {
    * Matches up to 99,999 bytes, so that a client cannot force a large allocation just by declaring
    * a length.
    */
-  private static final Pattern SMALL = Pattern.compile("\\d{1,5}");
+  private static final Pattern SMALL_LENGTH = Pattern.compile("\\d{1,5}");
 
   private final HttpExchange exchange;
   private final String id;
   private final RequestInfo info;
-  private final Query query;
-  private final AuditTrail trail;
+  private final QueryParameters query;
+  private final AuditContext auditTrail;
   private final List<String> warnings = new ArrayList<>();
   private User user = User.anonymous();
   private int status;
   private String flowSchemaUid = "";
   private String priorityLevelUid = "";
-  private Runnable settled = () -> {};
+  private Runnable initializedCallback = () -> {};
 
-  ApiRequest(HttpExchange exchange, String id, RequestInfo info, Query query, AuditTrail trail) {
-    this.trail = trail;
+  ApiRequest(
+      HttpExchange exchange,
+      String id,
+      RequestInfo info,
+      QueryParameters query,
+      AuditContext auditTrail) {
+    this.auditTrail = auditTrail;
     this.exchange = exchange;
     this.id = id;
     this.info = info;
@@ -66,13 +71,13 @@ public final class ApiRequest {
     return info;
   }
 
-  public Query query() {
+  public QueryParameters query() {
     return query;
   }
 
   /** Returns the request's audit record. */
-  AuditTrail trail() {
-    return trail;
+  AuditContext auditTrail() {
+    return auditTrail;
   }
 
   public String method() {
@@ -83,25 +88,25 @@ public final class ApiRequest {
     return user;
   }
 
-  void identify(User found) {
-    user = found;
+  void setUser(User authenticated) {
+    user = authenticated;
   }
 
   /** Sets the UIDs of the request's flow schema and priority level. */
-  void belongsTo(String flowSchema, String priorityLevel) {
+  void setFlowControlUids(String flowSchema, String priorityLevel) {
     flowSchemaUid = flowSchema;
     priorityLevelUid = priorityLevel;
   }
 
-  void onSettled(Runnable action) {
-    settled = action;
+  void onInitialized(Runnable action) {
+    initializedCallback = action;
   }
 
   /**
    * Signals that a long-running request has sent its initial data and now only waits for events.
    */
-  void settled() {
-    settled.run();
+  void markInitialized() {
+    initializedCallback.run();
   }
 
   /** Returns the warnings to send in Warning headers. */
@@ -124,12 +129,12 @@ public final class ApiRequest {
     try (InputStream in = exchange.wholeBody()) {
       byte[] body = readAll(in);
       if (body.length > BODY_LIMIT_BYTES) {
-        throw Failures.tooLarge(BODY_LIMIT_BYTES);
+        throw ApiErrors.tooLarge(BODY_LIMIT_BYTES);
       }
-      trail.requestBody(header("content-type"), body);
+      auditTrail.requestBody(header("content-type"), body);
       return body;
     } catch (SlowSenderException e) {
-      throw Failures.timeout();
+      throw ApiErrors.timeout();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -138,12 +143,12 @@ public final class ApiRequest {
   /** Reads a small body of declared length into an exactly sized buffer. */
   private byte[] readAll(InputStream in) throws IOException {
     String length = header("content-length");
-    if (!SMALL.matcher(length).matches()) {
+    if (!SMALL_LENGTH.matcher(length).matches()) {
       return in.readNBytes(BODY_LIMIT_BYTES + 1);
     }
     byte[] body = new byte[Integer.parseInt(length)];
     if (in.readNBytes(body, 0, body.length) < body.length || in.read() >= 0) {
-      throw Failures.badRequest("the body length does not match the Content-Length header");
+      throw ApiErrors.badRequest("the body length does not match the Content-Length header");
     }
     return body;
   }
@@ -154,39 +159,39 @@ public final class ApiRequest {
   }
 
   public void respond(int code, Headers headers, byte[] content) {
-    started(code);
-    answered(headers.first("content-type").orElse(""), content);
-    exchange.respond(code, complete(headers), content);
+    recordStatus(code);
+    auditResponseBody(headers.first("content-type").orElse(""), content);
+    exchange.respond(code, withStandardHeaders(headers), content);
   }
 
   /** Starts a streamed response. */
   public ResponseBody stream(int code, Headers headers) {
-    started(code);
-    return exchange.stream(code, complete(headers));
+    recordStatus(code);
+    return exchange.stream(code, withStandardHeaders(headers));
   }
 
   /** Responds with 101 and upgrades the connection; see {@link HttpExchange#upgrade}. */
   public Duplex upgrade(Headers headers) throws IOException {
     Duplex pipe = exchange.upgrade(headers.with("audit-id", id));
-    started(101);
+    recordStatus(101);
     return pipe;
   }
 
-  private void started(int code) {
+  private void recordStatus(int code) {
     status = code;
     if (info.isLongRunning()) {
-      trail.responseStarted(code);
+      auditTrail.responseStarted(code);
     }
   }
 
   /** Records the uncompressed response body for the audit log. */
-  void answered(String contentType, byte[] content) {
+  void auditResponseBody(String contentType, byte[] content) {
     if (info.resourceRequest()) {
-      trail.responseBody(contentType, content);
+      auditTrail.responseBody(contentType, content);
     }
   }
 
-  private Headers complete(Headers headers) {
+  private Headers withStandardHeaders(Headers headers) {
     Headers.Builder all = Headers.builder();
     headers.forEach(all::add);
     all.add("audit-id", id);
@@ -197,7 +202,7 @@ public final class ApiRequest {
       all.add("x-kubernetes-pf-flowschema-uid", flowSchemaUid);
       all.add("x-kubernetes-pf-prioritylevel-uid", priorityLevelUid);
     }
-    for (String warning : limited(warnings)) {
+    for (String warning : truncateWarnings(warnings)) {
       all.add("warning", "299 - \"" + escape(warning) + "\"");
     }
     return all.build();
@@ -207,21 +212,21 @@ public final class ApiRequest {
    * Limits warnings as Kubernetes does: clients reject a response with too many headers even though
    * the request succeeded.
    */
-  private static List<String> limited(Collection<String> warnings) {
+  private static List<String> truncateWarnings(Collection<String> warnings) {
     boolean fit = warnings.stream().mapToLong(String::length).sum() <= MAX_WARNING_CHARACTERS;
-    List<String> kept = new ArrayList<>();
+    List<String> result = new ArrayList<>();
     int characters = 0;
     for (String warning : warnings) {
       if (characters >= MAX_WARNING_CHARACTERS) {
         break;
       }
-      kept.add(
+      result.add(
           fit
               ? warning
               : warning.substring(0, Math.min(warning.length(), TRUNCATED_WARNING_CHARACTERS)));
-      characters += kept.getLast().length();
+      characters += result.getLast().length();
     }
-    return kept;
+    return result;
   }
 
   private static String escape(String text) {

@@ -5,54 +5,55 @@ import java.util.List;
 import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
-import kontiki.orchestrator.apiserver.registry.Call;
 import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code pods/binding}, which the scheduler uses to assign a pod to a node. */
-final class BindingRoute implements Subresources.Handler {
+final class BindingRoute implements SubresourceHandlers.Handler {
   private final ResourceRegistry registry;
-  private final Answers answers;
+  private final ResponseWriter responses;
   private final InstantSource clock;
 
-  BindingRoute(ResourceRegistry registry, Answers answers, InstantSource clock) {
+  BindingRoute(ResourceRegistry registry, ResponseWriter responses, InstantSource clock) {
     this.registry = registry;
-    this.answers = answers;
+    this.responses = responses;
     this.clock = clock;
   }
 
   @Override
-  public void serve(ApiRequest request, Call call, @Nullable Subresource part) {
+  public void serve(ApiRequest request, ResourceCall call, @Nullable Subresource subresource) {
     if (!request.info().verb().equals("create")) {
-      throw Failures.methodNotAllowed();
+      throw ApiErrors.methodNotAllowed();
     }
-    JsonObject given = Bodies.object(request).object();
-    Bodies.checkKind(call, "v1", "Binding", given);
-    Call asked = part == null ? call.named(ObjectMeta.name(given)) : call;
-    JsonObject binding = registry.gate().admit(asked, given);
-    Call pod = part == null ? ofPod(asked) : asked;
+    JsonObject given = RequestDecoder.readObject(request).readObject();
+    RequestDecoder.checkKind(call, "v1", "Binding", given);
+    ResourceCall bindingCall = subresource == null ? call.named(ObjectMeta.name(given)) : call;
+    JsonObject binding = registry.admissionAdapter().admit(bindingCall, given);
+    ResourceCall pod = subresource == null ? toPodCall(bindingCall) : bindingCall;
     JsonObject target = binding.ensureObject("target");
     String kind = target.string("kind", "");
     if (!kind.isEmpty() && !kind.equals("Node")) {
-      throw Failures.badRequest(
+      throw ApiErrors.badRequest(
           "target.kind: Unsupported value: \"" + kind + "\": supported values: \"Node\"");
     }
     String node = target.string("name", "");
     if (node.isEmpty()) {
-      throw Failures.badRequest("target.name: Required value");
+      throw ApiErrors.badRequest("target.name: Required value");
     }
-    registry.gate().validate(asked, binding);
+    registry.admissionAdapter().validate(bindingCall, binding);
     JsonObject bound =
         registry
             .writer()
-            .change(pod.ofSubresource("binding").admitted(), null, old -> bind(old, binding, node));
+            .guaranteedUpdate(
+                pod.ofSubresource("binding").asAdmitted(), null, old -> bind(old, binding, node));
     if (bound == null) {
       throw pod.resource().notFound(pod.name());
     }
-    answers.other(
+    responses.sendOtherKind(
         request,
         201,
         JsonObject.of(
@@ -64,9 +65,9 @@ final class BindingRoute implements Subresources.Handler {
   }
 
   /** Converts a call to the {@code bindings} resource into a call to {@code pods/binding}. */
-  private Call ofPod(Call binding) {
+  private ResourceCall toPodCall(ResourceCall binding) {
     StoredResource pods = registry.resource("pods");
-    return new Call(
+    return new ResourceCall(
         binding.user(),
         pods,
         pods.type(),
@@ -79,29 +80,29 @@ final class BindingRoute implements Subresources.Handler {
 
   private JsonObject bind(JsonObject pod, JsonObject binding, String node) {
     JsonObject spec = pod.ensureObject("spec");
-    String present = spec.string("nodeName", "");
+    String currentNode = spec.string("nodeName", "");
     String name = ObjectMeta.name(pod);
     String uid = ObjectMeta.uid(binding);
     if (!uid.isEmpty() && !uid.equals(ObjectMeta.uid(pod))) {
-      throw Failures.conflict(
+      throw ApiErrors.conflict(
           "", "pods/binding", name, "the UID in the binding does not match the pod's UID");
     }
     if (ObjectMeta.isBeingDeleted(pod)) {
-      throw Failures.conflict(
+      throw ApiErrors.conflict(
           "",
           "pods/binding",
           name,
           "pod " + name + " is being deleted, cannot be assigned to a host");
     }
-    if (!present.isEmpty()) {
-      throw Failures.conflict(
+    if (!currentNode.isEmpty()) {
+      throw ApiErrors.conflict(
           "",
           "pods/binding",
           name,
-          "pod " + name + " is already assigned to node \"" + present + "\"");
+          "pod " + name + " is already assigned to node \"" + currentNode + "\"");
     }
     if (!spec.objects("schedulingGates").isEmpty()) {
-      throw Failures.conflict(
+      throw ApiErrors.conflict(
           "", "pods/binding", name, "pod " + name + " has non-empty .spec.schedulingGates");
     }
     spec.put("nodeName", node);

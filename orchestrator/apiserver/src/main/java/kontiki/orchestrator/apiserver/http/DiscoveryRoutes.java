@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves API discovery: {@code /api}, {@code /apis} and their group and version paths. Thread-safe.
  */
-public final class DiscoveryRoutes implements Dispatcher.PathRoute {
+public final class DiscoveryRoutes implements RequestDispatcher.PathRoute {
   private static final String AGGREGATED = "APIGroupDiscoveryList";
   private static final List<String> AGGREGATED_VERSIONS = List.of("v2", "v2beta1");
 
@@ -43,14 +43,14 @@ public final class DiscoveryRoutes implements Dispatcher.PathRoute {
       return false;
     }
     if (parts.length == 1) {
-      root(request, core);
+      serveRoot(request, core);
       return true;
     }
     JsonObject document = document(core, parts);
     if (document == null) {
       return false;
     }
-    plain(request, document);
+    sendDocument(request, document);
     return true;
   }
 
@@ -68,7 +68,7 @@ public final class DiscoveryRoutes implements Dispatcher.PathRoute {
     };
   }
 
-  private void root(ApiRequest request, boolean core) throws IOException {
+  private void serveRoot(ApiRequest request, boolean core) throws IOException {
     ResourceCatalog catalog = served.get();
     for (MediaRange range : MediaRange.parseAll(request.header("accept"))) {
       boolean aggregated =
@@ -79,23 +79,23 @@ public final class DiscoveryRoutes implements Dispatcher.PathRoute {
       if (aggregated) {
         String version = range.parameter("v");
         byte[] body = Json.write(Discovery.aggregated(catalog, version, core));
-        Documents.send(
+        EtagResponses.send(
             request,
             "application/json;g=apidiscovery.k8s.io;v=" + version + ";as=" + AGGREGATED,
             body,
-            Documents.etag(body));
+            EtagResponses.etag(body));
         return;
       }
       if (range.parameter("as").isEmpty() && range.accepts("application/json")) {
         break;
       }
     }
-    plain(
+    sendDocument(
         request,
         core ? Discovery.coreVersions(catalog, serverAddress) : Discovery.groupList(catalog));
   }
 
-  private static void plain(ApiRequest request, JsonObject document) throws IOException {
+  private static void sendDocument(ApiRequest request, JsonObject document) throws IOException {
     boolean protobuf =
         MediaRange.parseAll(request.header("accept")).stream()
                 .findFirst()
@@ -109,7 +109,7 @@ public final class DiscoveryRoutes implements Dispatcher.PathRoute {
           Headers.of("content-type", KubernetesProtobuf.MEDIA_TYPE),
           KubernetesProtobuf.encode(document));
     } else {
-      Answers.send(request, "application/json", Json.write(document));
+      ResponseWriter.send(request, "application/json", Json.write(document));
     }
   }
 }

@@ -9,11 +9,11 @@ import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
-import kontiki.orchestrator.apiserver.registry.Call;
 import kontiki.orchestrator.apiserver.registry.DeleteOptions;
 import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
@@ -21,44 +21,44 @@ import org.jspecify.annotations.Nullable;
  * Serves {@code pods/eviction}: deletes a pod if its PodDisruptionBudget allows it. Each eviction
  * decrements the budget's allowed disruptions with a compare-and-set.
  */
-final class EvictionRoute implements Subresources.Handler {
+final class EvictionRoute implements SubresourceHandlers.Handler {
   private static final String BUDGETS = "poddisruptionbudgets.policy";
 
   /** The maximum number of attempts to evict a pending pod that keeps changing. */
   private static final int ATTEMPTS = 20;
 
   private final ResourceRegistry registry;
-  private final Answers answers;
+  private final ResponseWriter responses;
   private final InstantSource clock;
 
-  EvictionRoute(ResourceRegistry registry, Answers answers, InstantSource clock) {
+  EvictionRoute(ResourceRegistry registry, ResponseWriter responses, InstantSource clock) {
     this.registry = registry;
-    this.answers = answers;
+    this.responses = responses;
     this.clock = clock;
   }
 
   @Override
-  public void serve(ApiRequest request, Call call, @Nullable Subresource part)
+  public void serve(ApiRequest request, ResourceCall call, @Nullable Subresource subresource)
       throws InterruptedException {
     if (!request.info().verb().equals("create")) {
-      throw Failures.methodNotAllowed();
+      throw ApiErrors.methodNotAllowed();
     }
-    JsonObject asked = Bodies.object(request).object();
-    boolean old = asked.string("apiVersion", "").equals("policy/v1beta1");
-    Bodies.checkKind(call, old ? "policy/v1beta1" : "policy/v1", "Eviction", asked);
-    String name = ObjectMeta.name(asked);
+    JsonObject body = RequestDecoder.readObject(request).readObject();
+    boolean old = body.string("apiVersion", "").equals("policy/v1beta1");
+    RequestDecoder.checkKind(call, old ? "policy/v1beta1" : "policy/v1", "Eviction", body);
+    String name = ObjectMeta.name(body);
     if (!name.isEmpty() && !name.equals(call.name())) {
-      throw Failures.badRequest("name in URL does not match name in Eviction object");
+      throw ApiErrors.badRequest("name in URL does not match name in Eviction object");
     }
-    JsonObject eviction = registry.gate().admit(call, asked);
-    registry.gate().validate(call, eviction);
+    JsonObject eviction = registry.admissionAdapter().admit(call, body);
+    registry.admissionAdapter().validate(call, eviction);
     JsonObject given = eviction.object("deleteOptions");
     DeleteOptions options = DeleteOptions.of(given == null ? new JsonObject() : given);
     evict(
-        call.ofSubresource("").admitted(),
+        call.ofSubresource("").asAdmitted(),
         options.asDryRun(options.dryRun() || call.options().dryRun()),
         ATTEMPTS);
-    answers.other(
+    responses.sendOtherKind(
         request,
         201,
         JsonObject.of(
@@ -69,35 +69,37 @@ final class EvictionRoute implements Subresources.Handler {
             "code", 201L));
   }
 
-  private void evict(Call call, DeleteOptions options, int attempts) throws InterruptedException {
+  private void evict(ResourceCall call, DeleteOptions options, int attempts)
+      throws InterruptedException {
     JsonObject pod = registry.reader().get(call, "").tree();
     String phase = String.valueOf(pod.stringAt("status", "phase"));
-    boolean other = options.uid() != null && !options.uid().equals(ObjectMeta.uid(pod));
-    boolean over =
+    boolean uidMismatch = options.uid() != null && !options.uid().equals(ObjectMeta.uid(pod));
+    boolean terminating =
         ObjectMeta.isBeingDeleted(pod) || phase.equals("Succeeded") || phase.equals("Failed");
-    if (other || over) {
+    if (uidMismatch || terminating) {
       delete(call, options);
       return;
     }
     Optional<JsonObject> budget = phase.equals("Pending") ? Optional.empty() : budgetOf(call, pod);
-    boolean uncounted =
+    boolean bypassesBudget =
         budget.isPresent()
-            && !PodConditions.is(pod, "Ready")
-            && DisruptionBudget.letsUnreadyGo(budget.get());
-    if (budget.isPresent() && !uncounted) {
-      take(call, ObjectMeta.name(budget.get()), options.dryRun());
+            && !PodConditions.isTrue(pod, "Ready")
+            && DisruptionBudgetCheck.allowsUnhealthyEviction(budget.get());
+    if (budget.isPresent() && !bypassesBudget) {
+      decrementBudget(call, ObjectMeta.name(budget.get()), options.dryRun());
     }
     // If the decision depended on the pod's state, delete the pod only if it is unchanged.
-    boolean asSeen = options.resourceVersion() == null && (uncounted || phase.equals("Pending"));
+    boolean pinVersion =
+        options.resourceVersion() == null && (bypassesBudget || phase.equals("Pending"));
     try {
-      String version = asSeen ? ObjectMeta.resourceVersion(pod) : options.resourceVersion();
-      delete(call, options.withResourceVersion(mark(call, options, version)));
+      String version = pinVersion ? ObjectMeta.resourceVersion(pod) : options.resourceVersion();
+      delete(call, options.withResourceVersion(addDisruptionCondition(call, options, version)));
     } catch (StatusException e) {
-      if (e.code() != 409 || !asSeen) {
+      if (e.code() != 409 || !pinVersion) {
         throw e;
       }
-      if (uncounted) {
-        throw DisruptionBudget.unknown(ObjectMeta.name(budget.get()));
+      if (bypassesBudget) {
+        throw DisruptionBudgetCheck.stillProcessing(ObjectMeta.name(budget.get()));
       }
       if (attempts == 1) {
         throw e;
@@ -106,32 +108,34 @@ final class EvictionRoute implements Subresources.Handler {
     }
   }
 
-  private Optional<JsonObject> budgetOf(Call call, JsonObject pod) throws InterruptedException {
-    List<JsonObject> selecting = new ArrayList<>();
+  private Optional<JsonObject> budgetOf(ResourceCall call, JsonObject pod)
+      throws InterruptedException {
+    List<JsonObject> matching = new ArrayList<>();
     for (CachedObject each :
-        registry.reader().newest(registry.resource(BUDGETS), call.namespace()).objects()) {
+        registry.reader().latest(registry.resource(BUDGETS), call.namespace()).objects()) {
       JsonObject selector = each.tree().objectAt("spec", "selector");
       if (LabelSelector.of(selector).matches(pod.objectAt("metadata", "labels"))) {
-        selecting.add(each.tree().deepCopy());
+        matching.add(each.tree().deepCopy());
       }
     }
-    if (selecting.size() > 1) {
-      throw Failures.internal(
+    if (matching.size() > 1) {
+      throw ApiErrors.internal(
           "This pod has more than one PodDisruptionBudget, which the eviction subresource does not"
               + " support.");
     }
-    return selecting.stream().findFirst();
+    return matching.stream().findFirst();
   }
 
-  private void take(Call call, String budget, boolean dryRun) {
-    Call status =
-        Call.internal(registry.resource(BUDGETS), call.namespace(), budget).ofSubresource("status");
+  private void decrementBudget(ResourceCall call, String budget, boolean dryRun) {
+    ResourceCall status =
+        ResourceCall.internal(registry.resource(BUDGETS), call.namespace(), budget)
+            .ofSubresource("status");
     registry
         .writer()
-        .change(
-            dryRun ? status.dry() : status,
+        .guaranteedUpdate(
+            dryRun ? status.asDryRun() : status,
             null,
-            old -> DisruptionBudget.take(old, call.name(), clock.instant()));
+            old -> DisruptionBudgetCheck.checkAndDecrement(old, call.name(), clock.instant()));
   }
 
   /**
@@ -140,15 +144,16 @@ final class EvictionRoute implements Subresources.Handler {
    * @param version the resource version that the pod must still have; null for any
    * @return the resource version precondition for the deletion; null for none
    */
-  private @Nullable String mark(Call call, DeleteOptions options, @Nullable String version) {
+  private @Nullable String addDisruptionCondition(
+      ResourceCall call, DeleteOptions options, @Nullable String version) {
     if (options.dryRun()) {
       return version;
     }
     JsonObject marked =
         registry
             .writer()
-            .change(
-                call.ofSubresource("status").admitted(),
+            .guaranteedUpdate(
+                call.ofSubresource("status").asAdmitted(),
                 old -> {
                   if (version != null && !version.equals(ObjectMeta.resourceVersion(old))) {
                     throw call.resource().modified(call.name());
@@ -170,7 +175,7 @@ final class EvictionRoute implements Subresources.Handler {
     return version == null ? null : ObjectMeta.resourceVersion(marked);
   }
 
-  private void delete(Call call, DeleteOptions options) {
-    registry.deleter().delete(options.dryRun() ? call.dry() : call, options);
+  private void delete(ResourceCall call, DeleteOptions options) {
+    registry.deleter().delete(options.dryRun() ? call.asDryRun() : call, options);
   }
 }

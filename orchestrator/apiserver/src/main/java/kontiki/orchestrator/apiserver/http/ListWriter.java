@@ -16,7 +16,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
-import kontiki.orchestrator.apiserver.registry.Conversion;
+import kontiki.orchestrator.apiserver.registry.ObjectConverter;
 import kontiki.orchestrator.apiserver.registry.ObjectReader.ObjectList;
 
 /**
@@ -25,19 +25,19 @@ import kontiki.orchestrator.apiserver.registry.ObjectReader.ObjectList;
  */
 final class ListWriter {
   /** The number of custom resources per call to a conversion webhook. */
-  private static final int CONVERTED_AT_ONCE = 500;
+  private static final int CONVERSION_BATCH_SIZE = 500;
 
   /** Marks the position of the items in an encoded list envelope. */
-  private static final String MARK = "the-items-of-this-list";
+  private static final String ITEMS_PLACEHOLDER = "the-items-of-this-list";
 
   /** Matches a newline followed by a non-empty line. */
   private static final Pattern LINE = Pattern.compile("\\n(?=[^\\n])");
 
   private final ResourceType type;
-  private final Format format;
+  private final ResponseFormat format;
   private final ObjectList list;
 
-  ListWriter(ResourceType type, Format format, ObjectList list) {
+  ListWriter(ResourceType type, ResponseFormat format, ObjectList list) {
     this.type = type;
     this.format = format;
     this.list = list;
@@ -48,32 +48,33 @@ final class ListWriter {
    *
    * @param include the request's includeObject parameter, for table rows
    */
-  void write(OutputStream out, Tables tables, String include) throws IOException {
-    if (format.media() == Format.Media.PROTOBUF) {
+  void write(OutputStream out, TableConverter tables, String include) throws IOException {
+    if (format.media() == ResponseFormat.Media.PROTOBUF) {
       writeProtobuf(out);
       return;
     }
     switch (format.view()) {
       case WHOLE -> {
-        if (format.equals(Format.PLAIN) && isStoredVersion()) {
+        if (format.equals(ResponseFormat.PLAIN) && isStoredVersion()) {
           splice(out);
         } else {
-          writeText(out, head(), "items", this::withoutType);
+          writeText(out, envelope(), "items", this::withoutType);
         }
       }
-      case PARTIAL -> writeText(out, head(), "items", item -> Answers.partial(item, format));
+      case PARTIAL ->
+          writeText(out, envelope(), "items", item -> ResponseWriter.partial(item, format));
       case TABLE ->
           writeText(
               out,
-              tables.head(type, format, metadata()),
+              tables.header(type, format, metadata()),
               "rows",
-              tables.row(type, format, include));
+              tables.rowMapper(type, format, include));
     }
   }
 
   /** Returns the list object without its items. */
-  private JsonObject head() {
-    boolean partial = format.view() == Format.View.PARTIAL;
+  private JsonObject envelope() {
+    boolean partial = format.view() == ResponseFormat.View.PARTIAL;
     return JsonObject.of(
         "kind",
         partial ? "PartialObjectMetadataList" : type.listKind(),
@@ -95,7 +96,7 @@ final class ListWriter {
   }
 
   private boolean isStoredVersion() {
-    return list.items().stream().allMatch(item -> Answers.isStoredVersion(item, type));
+    return list.items().stream().allMatch(item -> ResponseWriter.isStoredVersion(item, type));
   }
 
   /** Removes kind and apiVersion, which list items of built-in kinds omit. */
@@ -109,11 +110,12 @@ final class ListWriter {
 
   /** Returns the items converted to the requested version. */
   private Iterator<JsonObject> converted() {
-    int batch = type.builtin() ? 1 : CONVERTED_AT_ONCE;
+    int batch = type.builtin() ? 1 : CONVERSION_BATCH_SIZE;
     return list.items().stream()
         .gather(Gatherers.windowFixed(batch))
         .flatMap(items ->
-            Conversion.convertAll(items.stream().map(CachedObject::tree).toList(), type).stream())
+            ObjectConverter.convertAll(items.stream().map(CachedObject::tree).toList(), type)
+                .stream())
         .iterator();
   }
 
@@ -121,7 +123,7 @@ final class ListWriter {
   private void splice(OutputStream out) throws IOException {
     byte[] begin = ascii("{");
     byte[] next = ascii(",{");
-    Frame frame = Frame.of(format, head(), "items");
+    Frame frame = Frame.of(format, envelope(), "items");
     out.write(frame.before);
     boolean first = true;
     for (CachedObject item : list.items()) {
@@ -134,13 +136,13 @@ final class ListWriter {
   }
 
   private void writeText(
-      OutputStream out, JsonObject head, String key, Function<JsonObject, JsonObject> shown)
+      OutputStream out, JsonObject envelope, String key, Function<JsonObject, JsonObject> transform)
       throws IOException {
     if (list.items().isEmpty()) {
-      out.write(Answers.encode(format, head.put(key, new JsonArray())));
+      out.write(ResponseWriter.encode(format, envelope.put(key, new JsonArray())));
       return;
     }
-    Frame frame = Frame.of(format, head, key);
+    Frame frame = Frame.of(format, envelope, key);
     out.write(frame.before);
     boolean first = true;
     for (Iterator<JsonObject> items = converted(); items.hasNext(); ) {
@@ -148,7 +150,7 @@ final class ListWriter {
         out.write(frame.between);
       }
       first = false;
-      frame.write(out, Answers.encode(format, shown.apply(items.next())));
+      frame.write(out, ResponseWriter.encode(format, transform.apply(items.next())));
     }
     out.write(frame.after);
   }
@@ -156,20 +158,20 @@ final class ListWriter {
   private void writeProtobuf(OutputStream out) throws IOException {
     List<byte[]> messages = new ArrayList<>(list.items().size());
     long size = 0;
-    boolean cached = format.view() == Format.View.WHOLE && isStoredVersion();
+    boolean cached = format.view() == ResponseFormat.View.WHOLE && isStoredVersion();
     StructType shape =
-        format.view() == Format.View.WHOLE
+        format.view() == ResponseFormat.View.WHOLE
             ? BuiltinSchemas.of(type)
             : BuiltinSchemas.struct("meta/v1", "PartialObjectMetadata");
     for (CachedObject item : list.items()) {
       byte[] message =
           cached
               ? item.protobuf()
-              : KubernetesProtobuf.encodeMessage(Conversion.convert(item.tree(), type), shape);
+              : KubernetesProtobuf.encodeMessage(ObjectConverter.convert(item.tree(), type), shape);
       messages.add(message);
       size += KubernetesProtobuf.itemBytes(message.length);
     }
-    out.write(KubernetesProtobuf.listHead(head(), size));
+    out.write(KubernetesProtobuf.listHead(envelope(), size));
     for (byte[] message : messages) {
       out.write(KubernetesProtobuf.itemHead(message.length));
       out.write(message);
@@ -184,19 +186,20 @@ final class ListWriter {
    * @param indent the indentation of an item's lines after the first; empty for single-line items
    */
   private record Frame(byte[] before, byte[] between, byte[] after, String indent) {
-    static Frame of(Format format, JsonObject head, String key) {
-      byte[] whole = Answers.encode(format, head.put(key, JsonArray.of(MARK)));
+    static Frame of(ResponseFormat format, JsonObject envelope, String key) {
+      byte[] whole =
+          ResponseWriter.encode(format, envelope.put(key, JsonArray.of(ITEMS_PLACEHOLDER)));
       String text = new String(whole, StandardCharsets.UTF_8);
-      boolean yaml = format.media() == Format.Media.YAML;
-      String mark = yaml ? MARK : '"' + MARK + '"';
-      int at = text.lastIndexOf(mark);
+      boolean yaml = format.media() == ResponseFormat.Media.YAML;
+      String placeholder = yaml ? ITEMS_PLACEHOLDER : '"' + ITEMS_PLACEHOLDER + '"';
+      int at = text.lastIndexOf(placeholder);
       int line = text.lastIndexOf('\n', at) + 1;
       String indent = line == 0 ? "" : " ".repeat(at - line);
       String between = yaml ? "\n" + text.substring(line, at) : line == 0 ? "," : ",\n" + indent;
       return new Frame(
           text.substring(0, at).getBytes(StandardCharsets.UTF_8),
           between.getBytes(StandardCharsets.UTF_8),
-          text.substring(at + mark.length()).getBytes(StandardCharsets.UTF_8),
+          text.substring(at + placeholder.length()).getBytes(StandardCharsets.UTF_8),
           indent);
     }
 

@@ -16,13 +16,13 @@ import java.util.Map;
  */
 record MediaRange(String type, Map<String, String> parameters, double quality) {
   /** The maximum number of media types parsed from a header. */
-  private static final int MAX = 32;
+  private static final int MAX_RANGES = 32;
 
   /** Parses the media types of a header, most preferred first. */
   static List<MediaRange> parseAll(String header) {
     List<MediaRange> ranges = new ArrayList<>();
-    for (String part : header.split(",", MAX + 1)) {
-      if (!part.isBlank() && ranges.size() < MAX) {
+    for (String part : header.split(",", MAX_RANGES + 1)) {
+      if (!part.isBlank() && ranges.size() < MAX_RANGES) {
         ranges.add(parse(part));
       }
     }

@@ -18,8 +18,8 @@ import kontiki.orchestrator.api.openapi.OpenApi;
 import kontiki.orchestrator.api.openapi.OpenApiProtobuf;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.health.Version;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.health.ServerVersion;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.pki.transport.Headers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,24 +30,26 @@ import org.slf4j.LoggerFactory;
  * cached compressed, so they add nothing to startup time and use little memory. Aggregated API
  * servers supply the documents for their own groups. Thread-safe.
  */
-public final class OpenApiRoutes implements Dispatcher.PathRoute {
+public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
   private static final String JSON = "application/json";
 
   private static final Logger LOG = LoggerFactory.getLogger(OpenApiRoutes.class);
 
   private final Supplier<ResourceCatalog> served;
-  private final OtherDocuments others;
-  private volatile View view;
+  private final AggregatedOpenApiSource aggregated;
+  private volatile DocumentCache cache;
 
   /** A cached, gzip-compressed document. */
-  private record Document(byte[] zipped, String etag) {}
+  private record Document(byte[] compress, String etag) {}
 
   /** The cached documents for one set of served resources. */
-  private record View(
-      ResourceCatalog catalog, Map<GroupVersion, String> others, Map<String, Document> documents) {
+  private record DocumentCache(
+      ResourceCatalog catalog,
+      Map<GroupVersion, String> aggregated,
+      Map<String, Document> documents) {
     /** Returns a cache for a new set of resources that retains the unaffected documents. */
-    View of(ResourceCatalog other, Map<GroupVersion, String> hashes) {
-      Map<String, Document> kept = new ConcurrentHashMap<>();
+    DocumentCache of(ResourceCatalog other, Map<GroupVersion, String> hashes) {
+      Map<String, Document> retained = new ConcurrentHashMap<>();
       documents.forEach((name, document) -> {
         GroupVersion version = versionOf(name);
         boolean same =
@@ -56,51 +58,52 @@ public final class OpenApiRoutes implements Dispatcher.PathRoute {
                     .resources(version.group(), version.version())
                     .equals(other.resources(version.group(), version.version()));
         if (same) {
-          kept.put(name, document);
+          retained.put(name, document);
         }
       });
-      return new View(other, hashes, kept);
+      return new DocumentCache(other, hashes, retained);
     }
   }
 
-  public OpenApiRoutes(Supplier<ResourceCatalog> served, OtherDocuments others) {
+  public OpenApiRoutes(Supplier<ResourceCatalog> served, AggregatedOpenApiSource aggregated) {
     this.served = served;
-    this.others = others;
-    this.view = new View(served.get(), Map.of(), new ConcurrentHashMap<>());
+    this.aggregated = aggregated;
+    this.cache = new DocumentCache(served.get(), Map.of(), new ConcurrentHashMap<>());
   }
 
-  private View view() {
-    ResourceCatalog now = served.get();
-    Map<GroupVersion, String> hashes = others.hashes();
-    View known = view;
-    if (known.catalog() != now || !known.others().equals(hashes)) {
-      known = known.of(now, hashes);
-      view = known;
+  private DocumentCache currentCache() {
+    ResourceCatalog current = served.get();
+    Map<GroupVersion, String> hashes = aggregated.hashes();
+    DocumentCache cached = cache;
+    if (cached.catalog() != current || !cached.aggregated().equals(hashes)) {
+      cached = cached.of(current, hashes);
+      cache = cached;
     }
-    return known;
+    return cached;
   }
 
   @Override
   public boolean serve(ApiRequest request) throws InterruptedException {
     String path = request.info().path();
-    View now = view();
+    DocumentCache current = currentCache();
     if (path.equals("/openapi/v2")) {
-      v2(request, now);
+      serveV2(request, current);
       return true;
     }
     if (path.equals("/openapi/v3") || path.equals("/openapi/v3/")) {
-      send(request, JSON, document(now, "index", () -> Json.write(index(now))));
+      send(request, JSON, document(current, "index", () -> Json.write(index(current))));
       return true;
     }
     return path.startsWith("/openapi/v3/")
-        && v3(request, now, path.substring("/openapi/v3/".length()));
+        && serveV3(request, current, path.substring("/openapi/v3/".length()));
   }
 
-  private static JsonObject index(View now) {
-    ResourceCatalog catalog = now.catalog();
+  private static JsonObject index(DocumentCache current) {
+    ResourceCatalog catalog = current.catalog();
     JsonObject index = OpenApi.index(catalog, version -> OpenApi.hash(catalog, version, release()));
     JsonObject paths = index.ensureObject("paths");
-    now.others()
+    current
+        .aggregated()
         .forEach((version, hash) -> {
           String address = "/openapi/v3" + version.path() + "?hash=" + hash;
           paths.put(version.path().substring(1), JsonObject.of("serverRelativeURL", address));
@@ -109,10 +112,10 @@ public final class OpenApiRoutes implements Dispatcher.PathRoute {
   }
 
   private static String release() {
-    return Version.GIT_VERSION;
+    return ServerVersion.GIT_VERSION;
   }
 
-  private void v2(ApiRequest request, View now) throws InterruptedException {
+  private void serveV2(ApiRequest request, DocumentCache current) throws InterruptedException {
     boolean protobuf = false;
     for (MediaRange range : MediaRange.parseAll(request.header("accept"))) {
       protobuf =
@@ -123,31 +126,31 @@ public final class OpenApiRoutes implements Dispatcher.PathRoute {
       }
     }
     String name = protobuf ? "v2.pb" : "v2.json";
-    Document known = now.documents().get(name);
-    if (known == null) {
-      Map<GroupVersion, JsonObject> theirs = fetched(now.others().keySet());
+    Document cached = current.documents().get(name);
+    if (cached == null) {
+      Map<GroupVersion, JsonObject> aggregatedSpecs = fetch(current.aggregated().keySet());
       boolean inProtobuf = protobuf;
-      Supplier<byte[]> make = () -> joined(now.catalog(), theirs, inProtobuf);
-      boolean whole = theirs.size() == now.others().size();
-      known = whole ? document(now, name, make) : zipped(make.get());
+      Supplier<byte[]> generator = () -> mergeV2(current.catalog(), aggregatedSpecs, inProtobuf);
+      boolean complete = aggregatedSpecs.size() == current.aggregated().size();
+      cached = complete ? document(current, name, generator) : compress(generator.get());
     }
-    send(request, protobuf ? OpenApiProtobuf.MEDIA_TYPE : JSON, known);
+    send(request, protobuf ? OpenApiProtobuf.MEDIA_TYPE : JSON, cached);
   }
 
-  private static byte[] joined(
-      ResourceCatalog catalog, Map<GroupVersion, JsonObject> theirs, boolean protobuf) {
+  private static byte[] mergeV2(
+      ResourceCatalog catalog, Map<GroupVersion, JsonObject> aggregatedSpecs, boolean protobuf) {
     JsonObject document = OpenApi.v2(catalog, release());
-    theirs.forEach((version, other) -> JoinedDocuments.join(document, other, version));
+    aggregatedSpecs.forEach((version, other) -> JoinedDocuments.join(document, other, version));
     return protobuf ? OpenApiProtobuf.encode(document) : Json.write(document);
   }
 
   /** Fetches the OpenAPI v2 documents of the aggregated API servers that are reachable. */
-  private Map<GroupVersion, JsonObject> fetched(Set<GroupVersion> versions)
+  private Map<GroupVersion, JsonObject> fetch(Set<GroupVersion> versions)
       throws InterruptedException {
     Map<GroupVersion, JsonObject> found = new TreeMap<>();
     for (GroupVersion version : versions) {
       try {
-        found.put(version, others.second(version));
+        found.put(version, aggregated.fetchV2(version));
       } catch (IOException e) {
         LOG.warn("omitting {} from OpenAPI v2 cause={}", version, e.getMessage());
       }
@@ -155,12 +158,13 @@ public final class OpenApiRoutes implements Dispatcher.PathRoute {
     return found;
   }
 
-  private boolean v3(ApiRequest request, View now, String path) throws InterruptedException {
-    ResourceCatalog catalog = now.catalog();
+  private boolean serveV3(ApiRequest request, DocumentCache current, String path)
+      throws InterruptedException {
+    ResourceCatalog catalog = current.catalog();
     GroupVersion version = versionOf(path);
-    boolean elsewhere = version != null && now.others().containsKey(version);
+    boolean isAggregated = version != null && current.aggregated().containsKey(version);
     if (version == null
-        || !elsewhere && catalog.resources(version.group(), version.version()).isEmpty()) {
+        || !isAggregated && catalog.resources(version.group(), version.version()).isEmpty()) {
       return false;
     }
     String accept = request.header("accept");
@@ -168,22 +172,22 @@ public final class OpenApiRoutes implements Dispatcher.PathRoute {
         accept.isEmpty()
             || MediaRange.parseAll(accept).stream().anyMatch(range -> range.accepts(JSON));
     if (!json) {
-      throw Failures.notAcceptable(JSON);
+      throw ApiErrors.notAcceptable(JSON);
     }
     send(
         request,
         JSON,
-        elsewhere
-            ? fetched(version)
-            : document(now, path, () -> Json.write(OpenApi.v3(catalog, version, release()))));
+        isAggregated
+            ? fetch(version)
+            : document(current, path, () -> Json.write(OpenApi.v3(catalog, version, release()))));
     return true;
   }
 
-  private Document fetched(GroupVersion version) throws InterruptedException {
+  private Document fetch(GroupVersion version) throws InterruptedException {
     try {
-      return zipped(others.third(version));
+      return compress(aggregated.fetchV3(version));
     } catch (IOException e) {
-      throw Failures.unavailable("error trying to reach service: " + e.getMessage());
+      throw ApiErrors.unavailable("error trying to reach service: " + e.getMessage());
     }
   }
 
@@ -198,22 +202,22 @@ public final class OpenApiRoutes implements Dispatcher.PathRoute {
         : null;
   }
 
-  private static Document document(View now, String name, Supplier<byte[]> make) {
-    return now.documents().computeIfAbsent(name, key -> zipped(make.get()));
+  private static Document document(DocumentCache current, String name, Supplier<byte[]> generator) {
+    return current.documents().computeIfAbsent(name, key -> compress(generator.get()));
   }
 
-  private static Document zipped(byte[] content) {
-    ByteArrayOutputStream zipped = new ByteArrayOutputStream(content.length / 8);
-    try (GZIPOutputStream out = new GZIPOutputStream(zipped)) {
+  private static Document compress(byte[] content) {
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream(content.length / 8);
+    try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
       out.write(content);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return new Document(zipped.toByteArray(), Documents.etag(content));
+    return new Document(compressed.toByteArray(), EtagResponses.etag(content));
   }
 
   private static void send(ApiRequest request, String contentType, Document document) {
-    String freshness = request.query().has("hash") ? "public, immutable" : "no-cache, private";
+    String cacheControl = request.query().has("hash") ? "public, immutable" : "no-cache, private";
     Headers headers =
         Headers.of(
             "content-type",
@@ -223,18 +227,18 @@ public final class OpenApiRoutes implements Dispatcher.PathRoute {
             "vary",
             "Accept",
             "cache-control",
-            freshness);
-    if (Documents.hasIt(request, document.etag())) {
+            cacheControl);
+    if (EtagResponses.matchesIfNoneMatch(request, document.etag())) {
       request.respond(304, headers, new byte[0]);
-    } else if (Answers.acceptsGzip(request)) {
-      request.respond(200, headers.with("content-encoding", "gzip"), document.zipped());
+    } else if (ResponseWriter.acceptsGzip(request)) {
+      request.respond(200, headers.with("content-encoding", "gzip"), document.compress());
     } else {
-      request.respond(200, headers, unzipped(document.zipped()));
+      request.respond(200, headers, decompress(document.compress()));
     }
   }
 
-  private static byte[] unzipped(byte[] zipped) {
-    try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(zipped))) {
+  private static byte[] decompress(byte[] compressed) {
+    try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
       return in.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class PodConditions {
   private PodConditions() {}
 
-  static boolean is(JsonObject pod, String type) {
+  static boolean isTrue(JsonObject pod, String type) {
     JsonObject status = pod.object("status");
     return status != null
         && status.objects("conditions").stream()

@@ -35,7 +35,7 @@ public record RequestInfo(
   }
 
   /** Parses a request as {@code k8s.io/apiserver/pkg/endpoints/request.RequestInfoFactory} does. */
-  public static RequestInfo parse(String method, String path, Query query) {
+  public static RequestInfo parse(String method, String path, QueryParameters query) {
     List<String> parts = List.of(path.split("/", -1)).subList(1, path.split("/", -1).length);
     parts = parts.stream().filter(part -> !part.isEmpty()).toList();
     boolean legacy = !parts.isEmpty() && parts.getFirst().equals("api");
@@ -92,7 +92,7 @@ public record RequestInfo(
     return new Target(namespace, resource, name, subresource, rest);
   }
 
-  private static String verb(String method, String name, boolean watchPath, Query query) {
+  private static String verb(String method, String name, boolean watchPath, QueryParameters query) {
     return switch (method) {
       case "GET", "HEAD" -> {
         if (watchPath || (name.isEmpty() && query.isTrue("watch"))) {

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import kontiki.orchestrator.apiserver.registry.Patcher;
+import kontiki.orchestrator.apiserver.registry.ObjectPatcher;
 
 /**
  * Records request counts and latencies by verb, resource and code, under the metric names that
@@ -41,7 +41,7 @@ public final class RequestMetrics {
     }
 
     /** Drops the labels whose values clients control. */
-    Labels brief() {
+    Labels verbOnly() {
       return new Labels("", "", "", "", verb, "");
     }
 
@@ -58,7 +58,7 @@ public final class RequestMetrics {
         case "watch" -> "WATCH";
         case "list" -> "LIST";
         case "patch" ->
-            request.header("content-type").equals(Patcher.APPLY_PATCH) ? "APPLY" : "PATCH";
+            request.header("content-type").equals(ObjectPatcher.APPLY_PATCH) ? "APPLY" : "PATCH";
         default ->
             switch (request.method()) {
               case "GET", "HEAD" -> "GET";
@@ -98,61 +98,62 @@ public final class RequestMetrics {
 
   private final Map<Labels, Series> series = new ConcurrentHashMap<>();
   private final Map<Labels, Long> longRunning = new ConcurrentHashMap<>();
-  private final LongAdder reading = new LongAdder();
-  private final LongAdder writing = new LongAdder();
-  private final List<Supplier<String>> others = new CopyOnWriteArrayList<>();
+  private final LongAdder readOnlyInFlight = new LongAdder();
+  private final LongAdder mutatingInFlight = new LongAdder();
+  private final List<Supplier<String>> extraSources = new CopyOnWriteArrayList<>();
 
   /** Counts a request as in flight until closed. */
-  interface Work extends AutoCloseable {
+  interface InFlightRequest extends AutoCloseable {
     @Override
     void close();
   }
 
   /** Marks a request as in flight. Long-running requests are counted per label set. */
-  Work begin(ApiRequest request) {
+  InFlightRequest begin(ApiRequest request) {
     RequestInfo info = request.info();
     if (info.isLongRunning()) {
-      Labels labels = kept(longRunning, Labels.of(request));
+      Labels labels = limitCardinality(longRunning, Labels.of(request));
       longRunning.merge(labels, 1L, Long::sum);
       return () ->
           longRunning.computeIfPresent(
-              labels, (_, open) -> open > 1 || wasServed(request) ? Long.valueOf(open - 1) : null);
+              labels, (_, open) -> open > 1 || succeeded(request) ? Long.valueOf(open - 1) : null);
     }
-    LongAdder open = info.isMutating() ? writing : reading;
+    LongAdder open = info.isMutating() ? mutatingInFlight : readOnlyInFlight;
     open.increment();
     return open::decrement;
   }
 
   /** The labels of an unsuccessful request may be arbitrary and must not be retained. */
-  private static boolean wasServed(ApiRequest request) {
+  private static boolean succeeded(ApiRequest request) {
     return request.status() > 0 && request.status() < 400;
   }
 
-  void ended(ApiRequest request, long nanos) {
+  void recordCompletion(ApiRequest request, long nanos) {
     Labels labels = Labels.of(request);
-    boolean known = wasServed(request) || series.containsKey(labels);
-    Series one =
-        series.computeIfAbsent(known ? kept(series, labels) : labels.brief(), _ -> new Series());
-    one.byCode.computeIfAbsent(request.status(), key -> new LongAdder()).increment();
+    boolean known = succeeded(request) || series.containsKey(labels);
+    Series entry =
+        series.computeIfAbsent(
+            known ? limitCardinality(series, labels) : labels.verbOnly(), _ -> new Series());
+    entry.byCode.computeIfAbsent(request.status(), key -> new LongAdder()).increment();
     if (request.info().isLongRunning()) {
       return;
     }
-    one.count.increment();
-    one.nanos.add(nanos);
+    entry.count.increment();
+    entry.nanos.add(nanos);
     for (int i = 0; i < BUCKETS.length; i++) {
       if (nanos <= BUCKETS[i] * NANOS_PER_SECOND) {
-        one.buckets[i].increment();
+        entry.buckets[i].increment();
       }
     }
   }
 
-  private static Labels kept(Map<Labels, ?> all, Labels labels) {
-    return all.size() < SERIES_MAX || all.containsKey(labels) ? labels : labels.brief();
+  private static Labels limitCardinality(Map<Labels, ?> all, Labels labels) {
+    return all.size() < SERIES_MAX || all.containsKey(labels) ? labels : labels.verbOnly();
   }
 
   /** Adds another source of metrics in the same text format. */
-  public RequestMetrics with(Supplier<String> part) {
-    others.add(part);
+  public RequestMetrics with(Supplier<String> source) {
+    extraSources.add(source);
     return this;
   }
 
@@ -160,16 +161,24 @@ public final class RequestMetrics {
   public String text() {
     StringBuilder out = new StringBuilder(4096);
     Map<String, Series> sorted = new TreeMap<>();
-    series.forEach((labels, one) -> sorted.put(labels.toString(), one));
+    series.forEach((labels, entry) -> sorted.put(labels.toString(), entry));
     out.append("# TYPE apiserver_current_inflight_requests gauge\n");
-    gauge(out, "apiserver_current_inflight_requests", "request_kind=\"mutating\"", writing.sum());
-    gauge(out, "apiserver_current_inflight_requests", "request_kind=\"readOnly\"", reading.sum());
+    gauge(
+        out,
+        "apiserver_current_inflight_requests",
+        "request_kind=\"mutating\"",
+        mutatingInFlight.sum());
+    gauge(
+        out,
+        "apiserver_current_inflight_requests",
+        "request_kind=\"readOnly\"",
+        readOnlyInFlight.sum());
     out.append("# TYPE apiserver_longrunning_requests gauge\n");
     longRunning.forEach(
         (labels, open) -> gauge(out, "apiserver_longrunning_requests", labels.toString(), open));
     out.append("# TYPE apiserver_request_total counter\n");
-    sorted.forEach((labels, one) ->
-        new TreeMap<>(one.byCode)
+    sorted.forEach((labels, entry) ->
+        new TreeMap<>(entry.byCode)
             .forEach((code, count) ->
                 out.append("apiserver_request_total{code=\"")
                     .append(code)
@@ -179,9 +188,9 @@ public final class RequestMetrics {
                     .append(count.sum())
                     .append('\n')));
     out.append("# TYPE apiserver_request_duration_seconds histogram\n");
-    sorted.forEach((labels, one) -> histogram(out, labels, one));
+    sorted.forEach((labels, entry) -> histogram(out, labels, entry));
     ProcessMetrics.write(out);
-    others.forEach(part -> out.append(part.get()));
+    extraSources.forEach(source -> out.append(source.get()));
     return out.toString();
   }
 
@@ -189,17 +198,17 @@ public final class RequestMetrics {
     out.append(name).append('{').append(labels).append("} ").append(value).append('\n');
   }
 
-  private static void histogram(StringBuilder out, String labels, Series one) {
+  private static void histogram(StringBuilder out, String labels, Series entry) {
     String name = "apiserver_request_duration_seconds";
     for (int i = 0; i < BUCKETS.length; i++) {
       out.append(name).append("_bucket{").append(labels).append(",le=\"").append(BUCKETS[i]);
-      out.append("\"} ").append(one.buckets[i].sum()).append('\n');
+      out.append("\"} ").append(entry.buckets[i].sum()).append('\n');
     }
     out.append(name).append("_bucket{").append(labels).append(",le=\"+Inf\"} ");
-    out.append(one.count.sum()).append('\n');
+    out.append(entry.count.sum()).append('\n');
     out.append(name).append("_sum{").append(labels).append("} ");
-    out.append(one.nanos.sum() / NANOS_PER_SECOND).append('\n');
+    out.append(entry.nanos.sum() / NANOS_PER_SECOND).append('\n');
     out.append(name).append("_count{").append(labels).append("} ");
-    out.append(one.count.sum()).append('\n');
+    out.append(entry.count.sum()).append('\n');
   }
 }

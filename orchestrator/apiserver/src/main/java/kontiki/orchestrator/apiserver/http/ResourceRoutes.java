@@ -12,37 +12,37 @@ import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
-import kontiki.orchestrator.apiserver.registry.Call;
 import kontiki.orchestrator.apiserver.registry.DeleteOptions;
 import kontiki.orchestrator.apiserver.registry.ListOptions;
 import kontiki.orchestrator.apiserver.registry.ObjectDeleter;
 import kontiki.orchestrator.apiserver.registry.ObjectMeta;
 import kontiki.orchestrator.apiserver.registry.ObjectReader;
 import kontiki.orchestrator.apiserver.registry.ObjectWriter;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.registry.WriteOptions;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the standard verbs for every resource. Thread-safe. */
 public final class ResourceRoutes {
   private final ResourceRegistry registry;
-  private final Subresources subresources;
-  private final Answers answers;
-  private final Tables tables;
+  private final SubresourceHandlers subresources;
+  private final ResponseWriter responses;
+  private final TableConverter tables;
   private final RandomGenerator random;
 
   public ResourceRoutes(
       ResourceRegistry registry,
-      Subresources subresources,
-      Answers answers,
-      Tables tables,
+      SubresourceHandlers subresources,
+      ResponseWriter responses,
+      TableConverter tables,
       RandomGenerator random) {
     this.registry = registry;
     this.subresources = subresources;
-    this.answers = answers;
+    this.responses = responses;
     this.tables = tables;
     this.random = random;
   }
@@ -51,21 +51,21 @@ public final class ResourceRoutes {
     RequestInfo info = request.info();
     ResourceType type = registry.catalog().byPlural(info.group(), info.version(), info.resource());
     if (type == null) {
-      throw Failures.noSuchPath();
+      throw ApiErrors.noSuchPath();
     }
-    Call call = call(request, type);
+    ResourceCall call = call(request, type);
     if (!info.subresource().isEmpty()) {
       subresource(request, call);
       return;
     }
-    Subresources.Handler virtual = subresources.find(type.groupResource(), "");
+    SubresourceHandlers.Handler virtual = subresources.find(type.groupResource(), "");
     if (virtual != null && type.allows(info.verb())) {
-      Format.requireWhole(request);
+      ResponseFormat.requireFullObject(request);
       virtual.serve(request, call, null);
       return;
     }
     if (!type.allows(info.verb()) || !registry.isStored(type)) {
-      throw Failures.methodNotAllowed();
+      throw ApiErrors.methodNotAllowed();
     }
     switch (info.verb()) {
       case "get" -> get(request, call);
@@ -76,28 +76,28 @@ public final class ResourceRoutes {
       case "patch" -> patch(request, call);
       case "delete" -> delete(request, call);
       case "deletecollection" -> deleteCollection(request, call);
-      default -> throw Failures.methodNotAllowed();
+      default -> throw ApiErrors.methodNotAllowed();
     }
   }
 
-  private Call call(ApiRequest request, ResourceType type) {
+  private ResourceCall call(ApiRequest request, ResourceType type) {
     RequestInfo info = request.info();
     boolean collection =
         info.name().isEmpty() || info.verb().equals("list") || info.verb().equals("watch");
     boolean acrossNamespaces = info.verb().equals("list") || info.verb().equals("watch");
     if (type.namespaced() && info.namespace().isEmpty() && !acrossNamespaces) {
-      throw Failures.methodNotAllowed();
+      throw ApiErrors.methodNotAllowed();
     }
     // The request was authorized for its namespace. The only cluster-scoped object in that scope is
     // the namespace itself.
     boolean ownNamespace =
         type.groupResource().equals("namespaces") && info.name().equals(info.namespace());
     if (!type.namespaced() && !info.namespace().isEmpty() && !ownNamespace) {
-      throw Failures.noSuchPath();
+      throw ApiErrors.noSuchPath();
     }
     // It would be authorized for the name in the path but create the name in the body.
     if (info.verb().equals("create") && !info.name().isEmpty() && info.subresource().isEmpty()) {
-      throw Failures.methodNotAllowed();
+      throw ApiErrors.methodNotAllowed();
     }
     StoredResource resource = registry.resource(type);
     CustomVersion custom = type.custom();
@@ -106,7 +106,7 @@ public final class ResourceRoutes {
     if (deprecation != null) {
       request.warnings().add(deprecation);
     }
-    return new Call(
+    return new ResourceCall(
         request.user(),
         resource,
         type,
@@ -114,70 +114,74 @@ public final class ResourceRoutes {
         collection ? "" : info.name(),
         info.subresource(),
         info.isMutating() && !info.isLongRunning()
-            ? Bodies.writeOptions(request)
+            ? RequestDecoder.writeOptions(request)
             : WriteOptions.INTERNAL,
         request.warnings());
   }
 
-  private void subresource(ApiRequest request, Call call) throws IOException, InterruptedException {
-    Subresource part = call.type().subresource(call.subresource());
-    if (part == null) {
-      throw Failures.noSuchPath();
+  private void subresource(ApiRequest request, ResourceCall call)
+      throws IOException, InterruptedException {
+    Subresource subresource = call.type().subresource(call.subresource());
+    if (subresource == null) {
+      throw ApiErrors.noSuchPath();
     }
     String verb = request.info().verb();
-    Subresources.Handler handler =
+    SubresourceHandlers.Handler handler =
         subresources.find(call.type().groupResource(), call.subresource());
     if (handler != null) {
-      handler.serve(request, call, part);
+      handler.serve(request, call, subresource);
       return;
     }
-    if (!part.allows(verb)) {
-      throw Failures.methodNotAllowed();
+    if (!subresource.allows(verb)) {
+      throw ApiErrors.methodNotAllowed();
     }
     switch (verb) {
       case "get" -> get(request, call);
       case "update" -> update(request, call);
       case "patch" -> patch(request, call);
-      default -> throw Failures.methodNotAllowed();
+      default -> throw ApiErrors.methodNotAllowed();
     }
   }
 
-  private void get(ApiRequest request, Call call) throws InterruptedException {
+  private void get(ApiRequest request, ResourceCall call) throws InterruptedException {
     ObjectReader reader = registry.reader();
-    answers.cached(request, call.type(), reader.get(call, request.query().get("resourceVersion")));
+    responses.sendCached(
+        request, call.type(), reader.get(call, request.query().get("resourceVersion")));
   }
 
-  private void list(ApiRequest request, Call call) throws IOException, InterruptedException {
+  private void list(ApiRequest request, ResourceCall call)
+      throws IOException, InterruptedException {
     Selection selection = Selection.of(request.query(), call);
-    answers.list(
+    responses.sendList(
         request,
         call.type(),
         registry.reader().list(call, selection.options(request.query()), selection.filter()));
   }
 
-  private void watch(ApiRequest request, Call call) throws IOException, InterruptedException {
+  private void watch(ApiRequest request, ResourceCall call)
+      throws IOException, InterruptedException {
     Selection selection = Selection.of(request.query(), call);
     // A watch that was authorized for one name returns only that object.
     String name = request.info().name();
     Predicate<CachedObject> filter =
         selection.filter().and(object -> name.isEmpty() || name.equals(object.name()));
-    new WatchStream(request, call, filter, tables, registry.reader()).run(random);
+    new WatchServer(request, call, filter, tables, registry.reader()).run(random);
   }
 
   /** The selectors of a list, watch or deletecollection request. */
   private record Selection(LabelSelector labels, FieldSelector fields) {
-    static Selection of(Query query, Call call) {
+    static Selection of(QueryParameters query, ResourceCall call) {
       LabelSelector labels;
       FieldSelector fields;
       try {
         labels = LabelSelector.parse(query.get("labelSelector"));
         fields = FieldSelector.parse(query.get("fieldSelector"));
       } catch (IllegalArgumentException e) {
-        throw Failures.badRequest("unable to parse requirement: " + e.getMessage());
+        throw ApiErrors.badRequest("unable to parse requirement: " + e.getMessage());
       }
       for (FieldSelector.Term term : fields.terms()) {
         if (!StoredResource.allowsField(call.type(), term.field())) {
-          throw Failures.badRequest("field label not supported: " + term.field());
+          throw ApiErrors.badRequest("field label not supported: " + term.field());
         }
       }
       return new Selection(labels, StoredResource.storedFields(call.type(), fields));
@@ -190,7 +194,7 @@ public final class ResourceRoutes {
               && (fields.isEverything() || fields.matches(field -> object.fields().get(field)));
     }
 
-    ListOptions options(Query query) {
+    ListOptions options(QueryParameters query) {
       Long limit = query.number("limit");
       return new ListOptions(
           !labels.isEverything() || !fields.isEverything(),
@@ -201,25 +205,25 @@ public final class ResourceRoutes {
     }
   }
 
-  private void create(ApiRequest request, Call call) {
-    Bodies.Decoded decoded = Bodies.object(request);
-    JsonObject object = checked(call, decoded);
+  private void create(ApiRequest request, ResourceCall call) {
+    RequestDecoder.Decoded decoded = RequestDecoder.readObject(request);
+    JsonObject object = validateAndNormalize(call, decoded);
     JsonObject created = registry.writer().create(call, object);
-    answers.object(request, 201, call.type(), created);
+    responses.sendObject(request, 201, call.type(), created);
   }
 
-  private void update(ApiRequest request, Call call) {
-    JsonObject object = checked(call, Bodies.object(request));
+  private void update(ApiRequest request, ResourceCall call) {
+    JsonObject object = validateAndNormalize(call, RequestDecoder.readObject(request));
     String name = ObjectMeta.name(object);
     if (name.isEmpty()) {
-      throw Failures.invalid(
+      throw ApiErrors.invalid(
           call.type().group(),
           call.type().kind(),
           "",
           List.of(FieldError.required("metadata.name", "name must be provided")));
     }
     if (!name.equals(call.name())) {
-      throw Failures.badRequest(
+      throw ApiErrors.badRequest(
           "the name of the object ("
               + name
               + ") does not match the name on the URL ("
@@ -227,30 +231,30 @@ public final class ResourceRoutes {
               + ")");
     }
     ObjectWriter.Written written = registry.writer().update(call, object);
-    answers.object(request, written.created() ? 201 : 200, call.type(), written.object());
+    responses.sendObject(request, written.created() ? 201 : 200, call.type(), written.object());
   }
 
   /** Checks the object's kind and namespace, and normalizes it against its schema. */
-  private JsonObject checked(Call call, Bodies.Decoded decoded) {
-    JsonObject object = decoded.object();
-    Bodies.checkKind(call, call.type().apiVersion(), call.type().kind(), object);
+  private JsonObject validateAndNormalize(ResourceCall call, RequestDecoder.Decoded decoded) {
+    JsonObject object = decoded.readObject();
+    RequestDecoder.checkKind(call, call.type().apiVersion(), call.type().kind(), object);
     String namespace = ObjectMeta.namespace(object);
     if (call.type().namespaced() && !namespace.isEmpty() && !namespace.equals(call.namespace())) {
-      throw Failures.badRequest(
+      throw ApiErrors.badRequest(
           "the namespace of the provided object does not match the namespace sent on the request");
     }
-    return registry.forms().accept(call, object, decoded.duplicates());
+    return registry.normalizer().normalizeInput(call, object, decoded.duplicates());
   }
 
-  private void patch(ApiRequest request, Call call) {
+  private void patch(ApiRequest request, ResourceCall call) {
     ObjectWriter.Written written =
-        registry.patcher().patch(call, Bodies.mediaType(request), request.body());
-    answers.object(request, written.created() ? 201 : 200, call.type(), written.object());
+        registry.patcher().patch(call, RequestDecoder.mediaType(request), request.body());
+    responses.sendObject(request, written.created() ? 201 : 200, call.type(), written.object());
   }
 
   private DeleteOptions deleteOptions(ApiRequest request) {
-    Query query = request.query();
-    DeleteOptions options = DeleteOptions.of(Bodies.optionalObject(request));
+    QueryParameters query = request.query();
+    DeleteOptions options = DeleteOptions.of(RequestDecoder.readOptionalObject(request));
     Long grace = query.number("gracePeriodSeconds");
     if (grace != null) {
       options = options.withGracePeriod(grace);
@@ -265,24 +269,24 @@ public final class ResourceRoutes {
               DeleteOptions.propagation(
                   query.isTrue("orphanDependents") ? "Orphan" : "Background"));
     }
-    return options.asDryRun(options.dryRun() || Bodies.isDryRun(request));
+    return options.asDryRun(options.dryRun() || RequestDecoder.isDryRun(request));
   }
 
-  private void delete(ApiRequest request, Call call) {
+  private void delete(ApiRequest request, ResourceCall call) {
     DeleteOptions options = deleteOptions(request);
     ObjectDeleter.Deletion deletion = registry.deleter().delete(withDryRun(call, options), options);
-    if (!deletion.gone() || call.resource().strategy().returnsDeletedObject()) {
-      answers.object(request, 200, call.type(), deletion.object());
+    if (!deletion.removed() || call.resource().strategy().returnsDeletedObject()) {
+      responses.sendObject(request, 200, call.type(), deletion.object());
     } else {
-      answers.other(request, 200, success(call, deletion.object()));
+      responses.sendOtherKind(request, 200, success(call, deletion.object()));
     }
   }
 
-  private static Call withDryRun(Call call, DeleteOptions options) {
-    return options.dryRun() ? call.dry() : call;
+  private static ResourceCall withDryRun(ResourceCall call, DeleteOptions options) {
+    return options.dryRun() ? call.asDryRun() : call;
   }
 
-  private static JsonObject success(Call call, @Nullable JsonObject object) {
+  private static JsonObject success(ResourceCall call, @Nullable JsonObject object) {
     JsonObject details = new JsonObject();
     if (object != null) {
       details.put("name", ObjectMeta.name(object));
@@ -302,18 +306,19 @@ public final class ResourceRoutes {
         "details", details);
   }
 
-  private void deleteCollection(ApiRequest request, Call call)
+  private void deleteCollection(ApiRequest request, ResourceCall call)
       throws IOException, InterruptedException {
     DeleteOptions options = deleteOptions(request);
     Selection selection = Selection.of(request.query(), call);
     ObjectReader.ObjectList list =
         registry.reader().list(call, selection.options(request.query()), selection.filter());
-    SideBySide.each(
+    Parallelizer.forEach(
         list.items(),
         object -> {
-          Call one = withDryRun(call.inNamespace(object.namespace()).named(object.name()), options);
+          ResourceCall itemCall =
+              withDryRun(call.inNamespace(object.namespace()).named(object.name()), options);
           try {
-            registry.deleter().delete(one, options);
+            registry.deleter().delete(itemCall, options);
           } catch (StatusException e) {
             // A 404 means that the object has already been deleted.
             if (e.code() != 404) {
@@ -321,6 +326,6 @@ public final class ResourceRoutes {
             }
           }
         });
-    answers.list(request, call.type(), list);
+    responses.sendList(request, call.type(), list);
   }
 }

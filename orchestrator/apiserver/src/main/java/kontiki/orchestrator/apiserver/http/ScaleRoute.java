@@ -13,15 +13,15 @@ import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.yaml.Yaml;
-import kontiki.orchestrator.apiserver.registry.Call;
-import kontiki.orchestrator.apiserver.registry.Patcher;
+import kontiki.orchestrator.apiserver.registry.ObjectPatcher;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
-import kontiki.orchestrator.apiserver.registry.ScaleForm;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.registry.ScaleConversion;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the scale subresource of workloads. */
-final class ScaleRoute implements Subresources.Handler {
+final class ScaleRoute implements SubresourceHandlers.Handler {
   /** The response type, which supports the same formats as any other object. */
   private static final ResourceType SCALE =
       new ResourceType(
@@ -38,84 +38,88 @@ final class ScaleRoute implements Subresources.Handler {
           null);
 
   private final ResourceRegistry registry;
-  private final Answers answers;
+  private final ResponseWriter responses;
 
-  ScaleRoute(ResourceRegistry registry, Answers answers) {
+  ScaleRoute(ResourceRegistry registry, ResponseWriter responses) {
     this.registry = registry;
-    this.answers = answers;
+    this.responses = responses;
   }
 
   @Override
-  public void serve(ApiRequest request, Call call, @Nullable Subresource part)
+  public void serve(ApiRequest request, ResourceCall call, @Nullable Subresource subresource)
       throws InterruptedException {
-    Call whole = call.ofSubresource("");
+    ResourceCall parentCall = call.ofSubresource("");
     ScalePaths paths = paths(call);
     switch (request.info().verb()) {
       case "get" -> {
-        var found = registry.reader().get(whole, request.query().get("resourceVersion"));
-        answers.object(request, 200, SCALE, ScaleForm.of(found.tree(), paths));
+        var found = registry.reader().get(parentCall, request.query().get("resourceVersion"));
+        responses.sendObject(request, 200, SCALE, ScaleConversion.of(found.tree(), paths));
       }
       case "update" -> {
-        JsonObject scale = Bodies.object(request).object();
-        Bodies.checkKind(call, "autoscaling/v1", "Scale", scale);
-        change(request, call, workload -> ScaleForm.apply(workload, scale, paths));
+        JsonObject scale = RequestDecoder.readObject(request).readObject();
+        RequestDecoder.checkKind(call, "autoscaling/v1", "Scale", scale);
+        change(request, call, workload -> ScaleConversion.apply(workload, scale, paths));
       }
       case "patch" -> {
         byte[] body = request.body();
-        String type = Bodies.mediaType(request);
-        if (type.equals(Patcher.APPLY_PATCH)) {
-          answers.object(request, 200, SCALE, ScaleForm.of(applied(call, body), paths));
+        String type = RequestDecoder.mediaType(request);
+        if (type.equals(ObjectPatcher.APPLY_PATCH)) {
+          responses.sendObject(
+              request, 200, SCALE, ScaleConversion.of(serverSideApply(call, body), paths));
           return;
         }
         change(
             request,
             call,
             workload -> {
-              JsonObject before = ScaleForm.of(workload, paths);
+              JsonObject before = ScaleConversion.of(workload, paths);
               JsonObject after =
-                  Patcher.plain(
+                  ObjectPatcher.patchInMemory(
                       call, type, body, before, BuiltinSchemas.struct("autoscaling/v1", "Scale"));
-              return ScaleForm.apply(
+              return ScaleConversion.apply(
                   workload,
                   TypedReader.read(BuiltinSchemas.struct("autoscaling/v1", "Scale"), after),
                   paths);
             });
       }
-      default -> throw Failures.methodNotAllowed();
+      default -> throw ApiErrors.methodNotAllowed();
     }
   }
 
   /** Applies a Scale, so that the field manager owns the replica count through the subresource. */
-  private JsonObject applied(Call call, byte[] body) {
+  private JsonObject serverSideApply(ResourceCall call, byte[] body) {
     JsonObject scale = Yaml.parseObject(body, JsonLimits.REQUEST, field -> {});
-    Bodies.checkKind(call, "autoscaling/v1", "Scale", scale);
+    RequestDecoder.checkKind(call, "autoscaling/v1", "Scale", scale);
     JsonObject workload =
         JsonObject.of("apiVersion", call.type().apiVersion(), "kind", call.type().kind());
-    JsonObject config = ScaleForm.apply(workload, scale, paths(call));
+    JsonObject config = ScaleConversion.apply(workload, scale, paths(call));
     return registry
         .patcher()
-        .patch(call, Patcher.APPLY_PATCH, Json.write(checked(call, config)))
+        .patch(call, ObjectPatcher.APPLY_PATCH, Json.write(validateReplicas(call, config)))
         .object();
   }
 
-  private static @Nullable ScalePaths paths(Call call) {
+  private static @Nullable ScalePaths paths(ResourceCall call) {
     CustomVersion custom = call.type().custom();
     return custom == null ? null : custom.scale();
   }
 
-  private void change(ApiRequest request, Call call, UnaryOperator<JsonObject> change) {
+  private void change(ApiRequest request, ResourceCall call, UnaryOperator<JsonObject> change) {
     JsonObject changed =
-        registry.writer().change(call, null, workload -> checked(call, change.apply(workload)));
+        registry
+            .writer()
+            .guaranteedUpdate(
+                call, null, workload -> validateReplicas(call, change.apply(workload)));
     if (changed == null) {
       throw call.resource().notFound(call.name());
     }
-    answers.object(request, 200, SCALE, ScaleForm.of(changed, paths(call)));
+    responses.sendObject(request, 200, SCALE, ScaleConversion.of(changed, paths(call)));
   }
 
-  private static JsonObject checked(Call call, JsonObject scaled) {
-    Long replicas = ScaleForm.of(scaled, paths(call)).integerAt("spec", "replicas");
+  private static JsonObject validateReplicas(ResourceCall call, JsonObject scaled) {
+    Long replicas = ScaleConversion.of(scaled, paths(call)).integerAt("spec", "replicas");
     if (replicas != null && replicas < 0) {
-      throw Failures.invalid(
+      throw ApiErrors.invalid(
           "autoscaling",
           "Scale",
           call.name(),

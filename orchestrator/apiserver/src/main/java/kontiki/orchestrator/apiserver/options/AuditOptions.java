@@ -6,7 +6,7 @@ import kontiki.orchestrator.apiserver.audit.AuditConfiguration;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration.File;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration.Mode;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration.Webhook;
-import kontiki.orchestrator.apiserver.outbound.Kubeconfig;
+import kontiki.orchestrator.apiserver.outbound.WebhookKubeconfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -73,7 +73,7 @@ public final class AuditOptions {
       defaultValue = "30s",
       description =
           "How long to collect audit events before sending a batch. Default: ${DEFAULT-VALUE}.")
-  private String wait = "";
+  private String batchMaxWait = "";
 
   /** Returns the audit configuration, or null if auditing is disabled. */
   public @Nullable AuditConfiguration audit() {
@@ -90,7 +90,7 @@ public final class AuditOptions {
               + " --audit-webhook-config-file or both");
     }
     return new AuditConfiguration(
-        Flags.file("--audit-policy-file", policy),
+        FlagValues.file("--audit-policy-file", policy),
         log == null ? null : file(log),
         webhook == null ? null : webhook(webhook));
   }
@@ -106,15 +106,15 @@ public final class AuditOptions {
         megabytes << 20,
         maxBackups,
         Duration.ofDays(maxDays),
-        Flags.checked("--audit-log-mode", mode, Mode::of));
+        FlagValues.parseOrFail("--audit-log-mode", mode, Mode::of));
   }
 
   private Webhook webhook(Path kubeconfig) {
     return new Webhook(
-        Flags.checked(
+        FlagValues.parseOrFail(
             "--audit-webhook-config-file",
             kubeconfig.toString(),
-            name -> Kubeconfig.read(kubeconfig)),
-        Flags.duration("--audit-webhook-batch-max-wait", wait));
+            name -> WebhookKubeconfig.read(kubeconfig)),
+        FlagValues.duration("--audit-webhook-batch-max-wait", batchMaxWait));
   }
 }

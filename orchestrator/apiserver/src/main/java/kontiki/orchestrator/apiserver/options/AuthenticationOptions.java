@@ -10,13 +10,13 @@ import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.Issuer;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.Proxy;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.TokenWebhook;
-import kontiki.orchestrator.apiserver.authentication.ClaimSource.Claim;
-import kontiki.orchestrator.apiserver.authentication.FixedTokens;
+import kontiki.orchestrator.apiserver.authentication.ClaimMapping.Claim;
 import kontiki.orchestrator.apiserver.authentication.OidcIssuer;
-import kontiki.orchestrator.apiserver.authentication.ProxyAuthenticator.Trust;
-import kontiki.orchestrator.apiserver.outbound.Kubeconfig;
-import kontiki.orchestrator.apiserver.reload.Reloadable;
-import kontiki.orchestrator.apiserver.reload.Reloadable.Source;
+import kontiki.orchestrator.apiserver.authentication.RequestHeaderAuthenticator.Config;
+import kontiki.orchestrator.apiserver.authentication.TokenFileAuthenticator;
+import kontiki.orchestrator.apiserver.outbound.WebhookKubeconfig;
+import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
+import kontiki.orchestrator.apiserver.reload.ReloadableConfig.Source;
 import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -53,7 +53,7 @@ public final class AuthenticationOptions {
       names = "--requestheader-client-ca-file",
       paramLabel = "FILE",
       description = "CA of the front proxies whose identity headers are trusted.")
-  private @Nullable Path proxyAuthority;
+  private @Nullable Path proxyCaFile;
 
   @Option(
       names = "--requestheader-allowed-names",
@@ -128,7 +128,7 @@ public final class AuthenticationOptions {
       names = "--oidc-required-claim",
       paramLabel = "CLAIM=VALUE",
       description = "Claim and value that a token must have; may be repeated.")
-  private Map<String, String> required = new LinkedHashMap<>();
+  private Map<String, String> requiredClaims = new LinkedHashMap<>();
 
   @Option(
       names = "--oidc-signing-algs",
@@ -142,7 +142,7 @@ public final class AuthenticationOptions {
       names = "--oidc-ca-file",
       paramLabel = "FILE",
       description = "CA of the issuer's serving certificate. Default: the JDK's trusted CAs.")
-  private @Nullable Path issuerAuthority;
+  private @Nullable Path issuerCaFile;
 
   @Option(
       names = "--authentication-config",
@@ -171,39 +171,42 @@ public final class AuthenticationOptions {
       defaultValue = "2m",
       description =
           "How long to cache responses from the token webhook. Default: ${DEFAULT-VALUE}.")
-  private String webhookCounts = "";
+  private String webhookCacheTtl = "";
 
   public AuthenticationSettings settings() {
-    return file == null ? settings(anonymousAccess(), Reloadable.fixed(issuers())) : settings(file);
+    return file == null
+        ? settings(anonymousAccess(), ReloadableConfig.fixed(issuers()))
+        : settings(file);
   }
 
   private AuthenticationSettings settings(
-      AnonymousAccess access, Reloadable<List<Issuer>> believed) {
+      AnonymousAccess access, ReloadableConfig<List<Issuer>> trustedIssuers) {
     return new AuthenticationSettings(
         access,
-        tokens == null ? null : fixed(tokens),
+        tokens == null ? null : staticTokens(tokens),
         bootstrapTokens,
         proxy(),
-        believed,
+        trustedIssuers,
         webhook == null ? null : webhook(webhook));
   }
 
-  private static FixedTokens fixed(Path named) {
+  private static TokenFileAuthenticator staticTokens(Path path) {
     String flag = "--token-auth-file";
-    String text = TextFiles.decodeLeniently(Flags.content(flag, named));
-    return Flags.checked(flag, named.toString(), name -> new FixedTokens(text));
+    String text = TextFiles.decodeLeniently(FlagValues.readFile(flag, path));
+    return FlagValues.parseOrFail(flag, path.toString(), name -> new TokenFileAuthenticator(text));
   }
 
-  private AuthenticationSettings settings(Path named) {
+  private AuthenticationSettings settings(Path path) {
     if (issuer != null || clientId != null) {
       throw new IllegalArgumentException(
           "--authentication-config and --oidc-issuer-url are mutually exclusive");
     }
     String flag = "--authentication-config";
-    byte[] content = Flags.content(flag, named);
-    AuthenticationFile first =
-        Flags.checked(flag, named.toString(), name -> AuthenticationFile.read(content, ALGORITHMS));
-    AnonymousAccess access = first.anonymous();
+    byte[] content = FlagValues.readFile(flag, path);
+    AuthenticationConfigFile initial =
+        FlagValues.parseOrFail(
+            flag, path.toString(), name -> AuthenticationConfigFile.read(content, ALGORITHMS));
+    AnonymousAccess access = initial.anonymous();
     if (access != null && anonymous != null) {
       throw new IllegalArgumentException(
           "--anonymous-auth cannot be set when --authentication-config configures anonymous"
@@ -211,31 +214,31 @@ public final class AuthenticationOptions {
     }
     return settings(
         access == null ? anonymousAccess() : access,
-        new Reloadable<>(
-            first.issuers(),
-            new Source<>(named, content, text -> first.laterIssuers(text, ALGORITHMS))));
+        new ReloadableConfig<>(
+            initial.issuers(),
+            new Source<>(path, content, text -> initial.reloadIssuers(text, ALGORITHMS))));
   }
 
   private AnonymousAccess anonymousAccess() {
-    return Boolean.FALSE.equals(anonymous) ? AnonymousAccess.NOWHERE : AnonymousAccess.EVERYWHERE;
+    return Boolean.FALSE.equals(anonymous) ? AnonymousAccess.DISABLED : AnonymousAccess.ENABLED;
   }
 
   private TokenWebhook webhook(Path kubeconfig) {
     return new TokenWebhook(
-        Flags.checked(
+        FlagValues.parseOrFail(
             "--authentication-token-webhook-config-file",
             kubeconfig.toString(),
-            name -> Kubeconfig.read(kubeconfig)),
-        Flags.reviewVersion("--authentication-token-webhook-version", webhookVersion),
-        Flags.duration("--authentication-token-webhook-cache-ttl", webhookCounts));
+            name -> WebhookKubeconfig.read(kubeconfig)),
+        FlagValues.reviewVersion("--authentication-token-webhook-version", webhookVersion),
+        FlagValues.duration("--authentication-token-webhook-cache-ttl", webhookCacheTtl));
   }
 
   private @Nullable Proxy proxy() {
-    return proxyAuthority == null
+    return proxyCaFile == null
         ? null
         : new Proxy(
-            Flags.file("--requestheader-client-ca-file", proxyAuthority),
-            new Trust(proxyNames, userHeaders, groupHeaders, extraPrefixes));
+            FlagValues.file("--requestheader-client-ca-file", proxyCaFile),
+            new Config(proxyNames, userHeaders, groupHeaders, extraPrefixes));
   }
 
   private List<Issuer> issuers() {
@@ -253,23 +256,23 @@ public final class AuthenticationOptions {
     String client = clientId;
     String url = issuer;
     Claim groups = groupsClaim == null ? null : new Claim(groupsClaim, groupsPrefix);
-    OidcIssuer made =
-        Flags.checked(
+    OidcIssuer oidcIssuer =
+        FlagValues.parseOrFail(
             "--oidc-issuer-url",
             url,
             text ->
                 OidcIssuer.of(
-                    Flags.uri("--oidc-issuer-url", text),
+                    FlagValues.uri("--oidc-issuer-url", text),
                     List.of(client),
                     new Claim(usernameClaim, usernamePrefix(text)),
                     groups,
-                    required,
+                    requiredClaims,
                     Set.copyOf(algorithms)));
-    String authority =
-        issuerAuthority == null
+    String caPem =
+        issuerCaFile == null
             ? null
-            : TextFiles.decodeLeniently(Flags.content("--oidc-ca-file", issuerAuthority));
-    return List.of(new Issuer(made, authority));
+            : TextFiles.decodeLeniently(FlagValues.readFile("--oidc-ca-file", issuerCaFile));
+    return List.of(new Issuer(oidcIssuer, caPem));
   }
 
   /**

@@ -6,18 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationMode;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationWebhook;
-import kontiki.orchestrator.apiserver.ApiServerConfiguration.Decider;
-import kontiki.orchestrator.apiserver.authorization.ReviewAuthorizer.Patience;
-import kontiki.orchestrator.apiserver.authorization.ReviewAuthorizer.Settings;
-import kontiki.orchestrator.apiserver.outbound.Kubeconfig;
-import kontiki.orchestrator.apiserver.reload.Reloadable;
-import kontiki.orchestrator.apiserver.reload.Reloadable.Source;
+import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizerConfig;
+import kontiki.orchestrator.apiserver.authorization.WebhookAuthorizer.Settings;
+import kontiki.orchestrator.apiserver.authorization.WebhookAuthorizer.Timeouts;
+import kontiki.orchestrator.apiserver.outbound.WebhookKubeconfig;
+import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
+import kontiki.orchestrator.apiserver.reload.ReloadableConfig.Source;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Flags for authorization. */
 public final class AuthorizationOptions {
-  private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
+  private static final Duration WEBHOOK_TIMEOUT = Duration.ofSeconds(30);
 
   @Option(
       names = "--authorization-mode",
@@ -53,7 +53,7 @@ public final class AuthorizationOptions {
       defaultValue = "5m",
       description =
           "How long to cache approvals from the authorization webhook. Default: ${DEFAULT-VALUE}.")
-  private String allowed = "";
+  private String authorizedTtl = "";
 
   @Option(
       names = "--authorization-webhook-cache-unauthorized-ttl",
@@ -61,29 +61,32 @@ public final class AuthorizationOptions {
       defaultValue = "30s",
       description =
           "How long to cache denials from the authorization webhook. Default: ${DEFAULT-VALUE}.")
-  private String others = "";
+  private String unauthorizedTtl = "";
 
   /** Returns the authorizers in the order in which they are consulted. */
-  public Reloadable<List<Decider>> deciders() {
+  public ReloadableConfig<List<AuthorizerConfig>> authorizers() {
     if (file != null) {
       if (!modes.isEmpty() || webhook != null) {
         throw new IllegalArgumentException(
             "--authorization-config and --authorization-mode are mutually exclusive");
       }
-      byte[] content = Flags.content("--authorization-config", file);
-      List<Decider> first =
-          Flags.checked(
-              "--authorization-config", file.toString(), name -> AuthorizationFile.read(content));
-      return new Reloadable<>(
-          first, new Source<>(file, content, text -> AuthorizationFile.readLater(text, first)));
+      byte[] content = FlagValues.readFile("--authorization-config", file);
+      List<AuthorizerConfig> initial =
+          FlagValues.parseOrFail(
+              "--authorization-config",
+              file.toString(),
+              name -> AuthorizationConfigFile.read(content));
+      return new ReloadableConfig<>(
+          initial,
+          new Source<>(file, content, text -> AuthorizationConfigFile.reload(text, initial)));
     }
-    return Reloadable.fixed(named());
+    return ReloadableConfig.fixed(fromModes());
   }
 
-  private List<Decider> named() {
-    List<Decider> deciders = new ArrayList<>();
+  private List<AuthorizerConfig> fromModes() {
+    List<AuthorizerConfig> authorizers = new ArrayList<>();
     for (String mode : modes.isEmpty() ? List.of("Node", "RBAC") : modes) {
-      deciders.add(
+      authorizers.add(
           switch (mode) {
             case "Node" -> AuthorizationMode.NODE;
             case "RBAC" -> AuthorizationMode.RBAC;
@@ -96,7 +99,7 @@ public final class AuthorizationOptions {
                         + "\" is not one of Node, RBAC, AlwaysAllow, Webhook");
           });
     }
-    return deciders;
+    return authorizers;
   }
 
   private AuthorizationWebhook webhook() {
@@ -107,13 +110,14 @@ public final class AuthorizationOptions {
     }
     return new AuthorizationWebhook(
         new Settings(
-            Flags.checked(flag, given.toString(), name -> Kubeconfig.read(given)),
-            Flags.reviewVersion("--authorization-webhook-version", version),
+            FlagValues.parseOrFail(flag, given.toString(), name -> WebhookKubeconfig.read(given)),
+            FlagValues.reviewVersion("--authorization-webhook-version", version),
             List.of(),
             false,
-            new Patience(
-                ANSWER_WITHIN,
-                Flags.duration("--authorization-webhook-cache-authorized-ttl", allowed),
-                Flags.duration("--authorization-webhook-cache-unauthorized-ttl", others))));
+            new Timeouts(
+                WEBHOOK_TIMEOUT,
+                FlagValues.duration("--authorization-webhook-cache-authorized-ttl", authorizedTtl),
+                FlagValues.duration(
+                    "--authorization-webhook-cache-unauthorized-ttl", unauthorizedTtl))));
   }
 }

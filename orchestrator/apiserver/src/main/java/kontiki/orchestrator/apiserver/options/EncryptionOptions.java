@@ -2,8 +2,8 @@ package kontiki.orchestrator.apiserver.options;
 
 import java.nio.file.Path;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
-import kontiki.orchestrator.apiserver.reload.Reloadable;
-import kontiki.orchestrator.apiserver.reload.Reloadable.Source;
+import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
+import kontiki.orchestrator.apiserver.reload.ReloadableConfig.Source;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -22,20 +22,20 @@ public final class EncryptionOptions {
       description = "Reload the encryption configuration when the file changes.")
   private boolean reload;
 
-  public Reloadable<EncryptionSettings> settings() {
+  public ReloadableConfig<EncryptionSettings> settings() {
     Path given = file;
     if (given == null) {
       if (reload) {
         throw new IllegalArgumentException(
             "--encryption-provider-config-automatic-reload: requires " + FLAG);
       }
-      return Reloadable.fixed(EncryptionSettings.NONE);
+      return ReloadableConfig.fixed(EncryptionSettings.NONE);
     }
-    byte[] content = Flags.content(FLAG, given);
+    byte[] content = FlagValues.readFile(FLAG, given);
     EncryptionSettings first =
-        Flags.checked(FLAG, given.toString(), name -> EncryptionFile.read(content));
+        FlagValues.parseOrFail(FLAG, given.toString(), name -> EncryptionConfigFile.read(content));
     return reload
-        ? new Reloadable<>(first, new Source<>(given, content, EncryptionFile::read))
-        : Reloadable.fixed(first);
+        ? new ReloadableConfig<>(first, new Source<>(given, content, EncryptionConfigFile::read))
+        : ReloadableConfig.fixed(first);
   }
 }

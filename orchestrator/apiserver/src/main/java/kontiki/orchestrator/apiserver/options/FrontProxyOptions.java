@@ -23,20 +23,20 @@ public final class FrontProxyOptions {
   /**
    * Returns the configuration, or null if neither flag is set.
    *
-   * @param believed provides the CA that aggregated API servers use to verify the certificate
+   * @param trustedProxy provides the CA that aggregated API servers use to verify the certificate
    */
-  public @Nullable FrontProxy configuration(@Nullable Proxy believed) {
+  public @Nullable FrontProxy configuration(@Nullable Proxy trustedProxy) {
     if (certificate == null && privateKey == null) {
       return null;
     }
-    if (certificate == null || privateKey == null || believed == null) {
+    if (certificate == null || privateKey == null || trustedProxy == null) {
       throw new IllegalArgumentException(
           "--proxy-client-cert-file, --proxy-client-key-file and --requestheader-client-ca-file"
               + " must be specified together");
     }
     return new FrontProxy(
-        believed.authority(),
-        Flags.file("--proxy-client-cert-file", certificate),
-        Flags.file("--proxy-client-key-file", privateKey));
+        trustedProxy.ca(),
+        FlagValues.file("--proxy-client-cert-file", certificate),
+        FlagValues.file("--proxy-client-key-file", privateKey));
   }
 }

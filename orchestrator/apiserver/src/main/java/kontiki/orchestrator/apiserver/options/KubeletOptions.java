@@ -23,21 +23,21 @@ public final class KubeletOptions {
       names = "--kubelet-certificate-authority",
       paramLabel = "FILE",
       description = "CA of the kubelets' serving certificates.")
-  private @Nullable Path authority;
+  private @Nullable Path caFile;
 
   /** Returns the configuration, or null if none of the flags is set. */
   public @Nullable Kubelets kubelets() {
-    if (certificate == null && key == null && authority == null) {
+    if (certificate == null && key == null && caFile == null) {
       return null;
     }
-    if (certificate == null || key == null || authority == null) {
+    if (certificate == null || key == null || caFile == null) {
       throw new IllegalArgumentException(
           "--kubelet-client-certificate, --kubelet-client-key and --kubelet-certificate-authority"
               + " must be specified together");
     }
     return new Kubelets(
-        Flags.file("--kubelet-certificate-authority", authority),
-        Flags.file("--kubelet-client-certificate", certificate),
-        Flags.file("--kubelet-client-key", key));
+        FlagValues.file("--kubelet-certificate-authority", caFile),
+        FlagValues.file("--kubelet-client-certificate", certificate),
+        FlagValues.file("--kubelet-client-key", key));
   }
 }

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.apiserver.registry.AddressRange;
+import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -54,23 +54,23 @@ public final class ServingOptions {
       split = ",",
       paramLabel = "FILE",
       description = "CAs for client certificates; may be repeated.")
-  private List<Path> clientAuthorities = List.of();
+  private List<Path> clientCaFiles = List.of();
 
   @Option(
       names = "--node-client-ca-file",
       split = ",",
       paramLabel = "FILE",
       description = "CAs whose client certificates are valid only for system:node:* users.")
-  private List<Path> nodeAuthorities = List.of();
+  private List<Path> nodeCaFiles = List.of();
 
-  public List<InetSocketAddress> listen() {
+  public List<InetSocketAddress> listenAddresses() {
     if (securePort < 0 || securePort > PORT_MAX) {
       throw new IllegalArgumentException(
           "--secure-port: " + securePort + " is not a port from 1 to " + PORT_MAX);
     }
     List<InetSocketAddress> listen = new ArrayList<>();
     for (String address : bindAddresses) {
-      listen.add(new InetSocketAddress(Flags.address("--bind-address", address), securePort));
+      listen.add(new InetSocketAddress(FlagValues.address("--bind-address", address), securePort));
     }
     return listen;
   }
@@ -78,17 +78,17 @@ public final class ServingOptions {
   /**
    * Returns the address at which pods reach this server, or null to use the first bind address.
    *
-   * @param services the primary service CIDR, which determines the IP family of the {@code
+   * @param serviceCidr the primary service CIDR, which determines the IP family of the {@code
    *     kubernetes} Service
    */
-  public @Nullable String advertised(AddressRange services) {
+  public @Nullable String advertiseAddress(ServiceCidr serviceCidr) {
     if (advertiseAddress != null) {
-      var unused = Flags.address("--advertise-address", advertiseAddress);
-      if (IpFamily.of(advertiseAddress) != services.family()) {
+      var unused = FlagValues.address("--advertise-address", advertiseAddress);
+      if (IpFamily.of(advertiseAddress) != serviceCidr.family()) {
         // The kube-apiserver message, followed by advice.
         throw new IllegalArgumentException(
             "service IP family \"%s\" must match public address family \"%s\": give"
-                    .formatted(services, advertiseAddress)
+                    .formatted(serviceCidr, advertiseAddress)
                 + " --advertise-address one of the first range's family, or change the order of"
                 + " --service-cluster-ip-range");
       }
@@ -97,18 +97,18 @@ public final class ServingOptions {
   }
 
   public Path certificate() {
-    return Flags.file("--tls-cert-file", certificate);
+    return FlagValues.file("--tls-cert-file", certificate);
   }
 
   public Path privateKey() {
-    return Flags.file("--tls-private-key-file", privateKey);
+    return FlagValues.file("--tls-private-key-file", privateKey);
   }
 
-  public List<Path> clientAuthorities() {
-    return Flags.files("--client-ca-file", clientAuthorities);
+  public List<Path> clientCaFiles() {
+    return FlagValues.files("--client-ca-file", clientCaFiles);
   }
 
-  public List<Path> nodeAuthorities() {
-    return Flags.files("--node-client-ca-file", nodeAuthorities);
+  public List<Path> nodeCaFiles() {
+    return FlagValues.files("--node-client-ca-file", nodeCaFiles);
   }
 }

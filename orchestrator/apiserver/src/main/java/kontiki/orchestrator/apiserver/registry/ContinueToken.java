@@ -5,7 +5,7 @@ import java.util.Base64;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +36,6 @@ record ContinueToken(long revision, String start, @Nullable Long left) {
     } catch (IllegalArgumentException | TreeSyntaxException e) {
       // Reported below, like any other malformed token.
     }
-    throw Failures.badRequest("continue key is not valid");
+    throw ApiErrors.badRequest("continue key is not valid");
   }
 }

@@ -5,7 +5,7 @@ import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.TypeMismatchException;
 import kontiki.orchestrator.api.schema.TypedReader;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,14 +41,14 @@ public record DeleteOptions(
     try {
       body = TypedReader.read(BuiltinSchemas.struct("meta/v1", "DeleteOptions"), given);
     } catch (TypeMismatchException e) {
-      throw Failures.badRequest("cannot parse the delete options: " + e.getMessage());
+      throw ApiErrors.badRequest("cannot parse the delete options: " + e.getMessage());
     }
     JsonObject preconditions = body.object("preconditions");
     Propagation propagation = propagation(body.string("propagationPolicy", ""));
     Object orphan = body.get("orphanDependents");
     if (orphan != null) {
       if (propagation != Propagation.DEFAULT) {
-        throw Failures.badRequest("orphanDependents and deletionPropagation cannot be both set");
+        throw ApiErrors.badRequest("orphanDependents and deletionPropagation cannot be both set");
       }
       propagation =
           Objects.equals(orphan, Boolean.TRUE) ? Propagation.ORPHAN : Propagation.BACKGROUND;
@@ -68,7 +68,7 @@ public record DeleteOptions(
       case "Foreground" -> Propagation.FOREGROUND;
       case "Orphan" -> Propagation.ORPHAN;
       default ->
-          throw Failures.badRequest(
+          throw ApiErrors.badRequest(
               "invalid propagationPolicy \""
                   + text
                   + "\": must be Background, Foreground or Orphan");

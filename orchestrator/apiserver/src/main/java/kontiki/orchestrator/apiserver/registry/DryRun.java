@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.api.validation.FieldError;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 
 /**
  * Parses the dryRun option. A misspelled option is rejected, since ignoring it would apply the
@@ -25,7 +25,7 @@ public final class DryRun {
       FieldError error =
           new FieldError(
               FieldError.Type.NOT_SUPPORTED, "dryRun", values, "supported values: \"All\"");
-      throw Failures.invalid("meta.k8s.io", optionsKind, "", List.of(error));
+      throw ApiErrors.invalid("meta.k8s.io", optionsKind, "", List.of(error));
     }
     return !values.isEmpty();
   }
@@ -34,7 +34,7 @@ public final class DryRun {
   public static void checkNames(Collection<String> names) {
     for (String name : names) {
       if (!name.equals("dryRun") && SIMILAR_NAME.matcher(name).matches()) {
-        throw Failures.badRequest("unknown option \"" + name + "\": use dryRun=All for a dry run");
+        throw ApiErrors.badRequest("unknown option \"" + name + "\": use dryRun=All for a dry run");
       }
     }
   }

@@ -7,7 +7,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 
 /** The strategy for Jobs. Unless manualSelector is set, a Job selects its pods by its UID. */
-final class JobStrategy implements Strategy {
+final class JobStrategy implements ResourceStrategy {
   private static final List<String> UID_LABELS =
       List.of("controller-uid", "batch.kubernetes.io/controller-uid");
   private static final List<String> NAME_LABELS =
@@ -71,11 +71,13 @@ final class JobStrategy implements Strategy {
   }
 
   private static void check(
-      JsonObject labels, String label, String wanted, List<FieldError> errors) {
-    if (!wanted.equals(labels.string(label))) {
+      JsonObject labels, String label, String expected, List<FieldError> errors) {
+    if (!expected.equals(labels.string(label))) {
       errors.add(
           FieldError.invalid(
-              "spec.template.metadata.labels[" + label + "]", labels, "must be '" + wanted + "'"));
+              "spec.template.metadata.labels[" + label + "]",
+              labels,
+              "must be '" + expected + "'"));
     }
   }
 }

@@ -1,7 +1,7 @@
 package kontiki.orchestrator.apiserver.registry;
 
 import kontiki.orchestrator.api.validation.FieldError;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 
 /**
  * The pagination and resource version options of a list.
@@ -22,20 +22,21 @@ public record ListOptions(
   void validate() {
     if (match.isEmpty()) {
       if (!continueToken.isEmpty() && !resourceVersion.isEmpty() && !resourceVersion.equals("0")) {
-        throw Failures.badRequest("specifying resource version is not allowed when using continue");
+        throw ApiErrors.badRequest(
+            "specifying resource version is not allowed when using continue");
       }
       return;
     }
     if (resourceVersion.isEmpty()) {
-      throw Failures.invalidListOptions(
+      throw ApiErrors.invalidListOptions(
           "resourceVersionMatch is forbidden unless" + " resourceVersion is provided");
     }
     if (!continueToken.isEmpty()) {
-      throw Failures.invalidListOptions(
+      throw ApiErrors.invalidListOptions(
           "resourceVersionMatch is forbidden when continue is" + " provided");
     }
     if (!isExact() && !match.equals("NotOlderThan")) {
-      throw Failures.invalidListOptions(
+      throw ApiErrors.invalidListOptions(
           new FieldError(
               FieldError.Type.NOT_SUPPORTED,
               "resourceVersionMatch",
@@ -43,7 +44,7 @@ public record ListOptions(
               "supported values: \"Exact\", \"NotOlderThan\""));
     }
     if (isExact() && resourceVersion.equals("0")) {
-      throw Failures.invalidListOptions(
+      throw ApiErrors.invalidListOptions(
           "resourceVersionMatch \"Exact\" is forbidden for" + " resourceVersion \"0\"");
     }
   }

@@ -8,9 +8,9 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
-import kontiki.orchestrator.apiserver.admission.Admission;
+import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.Storage.WriteResult;
@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ObjectDeleter {
   private final Storage storage;
-  private final Admission admission;
+  private final AdmissionChain admission;
   private final InstantSource clock;
 
-  public ObjectDeleter(Storage storage, Admission admission, InstantSource clock) {
+  public ObjectDeleter(Storage storage, AdmissionChain admission, InstantSource clock) {
     this.storage = storage;
     this.admission = admission;
     this.clock = clock;
@@ -36,24 +36,24 @@ public final class ObjectDeleter {
    * The result of a deletion.
    *
    * @param object the object's current or last state
-   * @param gone whether it was removed from storage
+   * @param removed whether it was removed from storage
    */
-  public record Deletion(JsonObject object, boolean gone) {}
+  public record Deletion(JsonObject object, boolean removed) {}
 
-  public Deletion delete(Call call, DeleteOptions options) {
+  public Deletion delete(ResourceCall call, DeleteOptions options) {
     Storage.Entry entry = storage.get(call.key()).entry();
     for (int attempt = 0; attempt < ObjectWriter.CHANGE_ATTEMPTS; attempt++) {
       if (entry == null) {
         throw call.resource().notFound(call.name());
       }
-      JsonObject old = Conversion.convert(StoredForm.decode(entry), call.resource().type());
+      JsonObject old = ObjectConverter.convert(StorageCodec.decode(entry), call.resource().type());
       checkPreconditions(call, options, old);
       AdmissionRequest request =
           new AdmissionRequest(AdmissionRequest.Operation.DELETE, call, null, old);
       admission.admit(request);
       admission.validate(request);
       WriteResult result;
-      JsonObject marked = mark(call, options, old);
+      JsonObject marked = markForDeletion(call, options, old);
       boolean remove = marked == null;
       if (call.options().dryRun()) {
         return new Deletion(marked == null ? old : marked, remove);
@@ -61,11 +61,11 @@ public final class ObjectDeleter {
       if (marked == null) {
         result = storage.delete(entry.key(), entry.revision());
       } else {
-        byte[] bytes = StoredForm.encode(marked);
+        byte[] bytes = StorageCodec.encode(marked);
         if (Arrays.equals(bytes, entry.value())) {
-          return new Deletion(Conversion.convert(old, call.type()), false);
+          return new Deletion(ObjectConverter.convert(old, call.type()), false);
         }
-        result = storage.replace(entry.key(), bytes, entry.revision(), Storage.FOREVER);
+        result = storage.replace(entry.key(), bytes, entry.revision(), Storage.NO_TTL);
       }
       switch (result) {
         case WriteResult.Written written -> {
@@ -73,8 +73,8 @@ public final class ObjectDeleter {
             call.resource().strategy().release(null, old);
           }
           JsonObject object =
-              StoredForm.withRevision(marked == null ? old : marked, written.revision());
-          return new Deletion(Conversion.convert(object, call.type()), remove);
+              StorageCodec.withRevision(marked == null ? old : marked, written.revision());
+          return new Deletion(ObjectConverter.convert(object, call.type()), remove);
         }
         case WriteResult.Conflict conflict -> entry = conflict.current();
       }
@@ -83,28 +83,30 @@ public final class ObjectDeleter {
   }
 
   /** Returns the object marked for deletion, or null if it can be removed immediately. */
-  private @Nullable JsonObject mark(Call call, DeleteOptions options, JsonObject old) {
-    Strategy strategy = call.resource().strategy();
+  private @Nullable JsonObject markForDeletion(
+      ResourceCall call, DeleteOptions options, JsonObject old) {
+    ResourceStrategy strategy = call.resource().strategy();
     Instant now = clock.instant();
     JsonObject next = old.deepCopy();
     JsonObject metadata = ObjectMeta.of(next);
     long grace = strategy.gracePeriodSeconds(next, options.gracePeriodSeconds());
-    if (strategy.isCollected()) {
+    if (strategy.supportsGarbageCollection()) {
       setFinalizers(metadata, options.propagation(), strategy);
     }
-    boolean waits = !ObjectMeta.finalizers(next).isEmpty() || strategy.holdsDeletion(next);
+    boolean blocked = !ObjectMeta.finalizers(next).isEmpty() || strategy.blocksDeletion(next);
     if (ObjectMeta.isBeingDeleted(old)) {
-      long before = metadata.integer("deletionGracePeriodSeconds", 0);
+      long oldGrace = metadata.integer("deletionGracePeriodSeconds", 0);
       // The grace period can only be shortened, and is measured from the first deletion.
-      long left = options.gracePeriodSeconds() == null ? before : Math.min(grace, before);
-      Instant end = Timestamps.parse(metadata.string("deletionTimestamp", ""));
-      if (left < before && end != null) {
-        metadata.put("deletionGracePeriodSeconds", left);
-        metadata.put("deletionTimestamp", Timestamps.seconds(end.minusSeconds(before - left)));
+      long newGrace = options.gracePeriodSeconds() == null ? oldGrace : Math.min(grace, oldGrace);
+      Instant deadline = Timestamps.parse(metadata.string("deletionTimestamp", ""));
+      if (newGrace < oldGrace && deadline != null) {
+        metadata.put("deletionGracePeriodSeconds", newGrace);
+        metadata.put(
+            "deletionTimestamp", Timestamps.seconds(deadline.minusSeconds(oldGrace - newGrace)));
       }
-      return !waits && left == 0 ? null : next;
+      return !blocked && newGrace == 0 ? null : next;
     }
-    if (!waits && grace == 0) {
+    if (!blocked && grace == 0) {
       return null;
     }
     metadata.put("deletionTimestamp", Timestamps.seconds(now.plusSeconds(grace)));
@@ -113,11 +115,11 @@ public final class ObjectDeleter {
       metadata.put("generation", metadata.integer("generation", 0) + 1);
     }
     strategy.prepareForDelete(next);
-    return Forms.normalize(call.resource().type(), next);
+    return SchemaNormalizer.normalize(call.resource().type(), next);
   }
 
   private static void setFinalizers(
-      JsonObject metadata, DeleteOptions.Propagation propagation, Strategy strategy) {
+      JsonObject metadata, DeleteOptions.Propagation propagation, ResourceStrategy strategy) {
     List<String> finalizers = new ArrayList<>(metadata.strings("finalizers"));
     switch (propagation) {
       case FOREGROUND -> {
@@ -151,7 +153,7 @@ public final class ObjectDeleter {
     }
   }
 
-  private static void checkPreconditions(Call call, DeleteOptions options, JsonObject old) {
+  private static void checkPreconditions(ResourceCall call, DeleteOptions options, JsonObject old) {
     String uid = options.uid();
     if (uid != null && !uid.equals(ObjectMeta.uid(old))) {
       throw preconditionFailed(call, "UID", uid, ObjectMeta.uid(old));
@@ -163,18 +165,18 @@ public final class ObjectDeleter {
   }
 
   private static StatusException preconditionFailed(
-      Call call, String what, String wanted, String found) {
-    return Failures.conflict(
+      ResourceCall call, String field, String expected, String actual) {
+    return ApiErrors.conflict(
         call.type().group(),
         call.type().plural(),
         call.name(),
         "Precondition failed: "
-            + what
+            + field
             + " in precondition: "
-            + wanted
+            + expected
             + ", "
-            + what
+            + field
             + " in object meta: "
-            + found);
+            + actual);
   }
 }

@@ -62,7 +62,7 @@ public final class ObjectMeta {
   }
 
   /** Copies the fields that an update cannot change from the old object. */
-  static void keepForUpdate(JsonObject object, JsonObject old) {
+  static void preserveSystemFields(JsonObject object, JsonObject old) {
     JsonObject metadata = of(object);
     JsonObject before = of(old);
     for (String key :
@@ -89,10 +89,10 @@ public final class ObjectMeta {
    *
    * @param metadata the metadata fields whose changes also increment it
    */
-  static void countGeneration(
+  static void updateGeneration(
       ResourceType type, JsonObject object, JsonObject old, List<String> metadata) {
-    boolean ownStatus = type.builtin() || type.hasSubresource("status");
-    boolean sameStatus = ownStatus || Objects.equals(object.get("status"), old.get("status"));
+    boolean separateStatus = type.builtin() || type.hasSubresource("status");
+    boolean sameStatus = separateStatus || Objects.equals(object.get("status"), old.get("status"));
     boolean sameMetadata =
         metadata.stream().allMatch(key -> Objects.equals(of(object).get(key), of(old).get(key)));
     if (!sameSpec(object, old) || !sameStatus || !sameMetadata) {
@@ -108,8 +108,8 @@ public final class ObjectMeta {
   private static boolean isSubset(JsonObject object, JsonObject other) {
     for (int i = 0; i < object.size(); i++) {
       String key = object.keyAt(i);
-      boolean counts = !key.equals("metadata") && !key.equals("status");
-      if (counts && !Json.equal(object.valueAt(i), other.get(key))) {
+      boolean isSpec = !key.equals("metadata") && !key.equals("status");
+      if (isSpec && !Json.equal(object.valueAt(i), other.get(key))) {
         return false;
       }
     }

@@ -3,9 +3,9 @@ package kontiki.orchestrator.apiserver.registry;
 import java.util.List;
 import java.util.function.Predicate;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
-import kontiki.orchestrator.apiserver.cache.StoreFeed;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.storage.FutureRevisionException;
 import kontiki.orchestrator.apiserver.storage.RevisionCompactedException;
 import kontiki.orchestrator.apiserver.storage.Storage;
@@ -26,18 +26,18 @@ public final class ObjectReader {
    * The minimum time that a consistent read waits for the caches before falling back to the
    * datastore.
    */
-  static final long CACHE_PATIENCE_MILLIS = 100;
+  static final long CACHE_WAIT_MILLIS = 100;
 
   /**
    * The assumed read rate. For large resources the wait is extended to the time a direct read would
    * take.
    */
-  private static final int READ_IN_A_MILLISECOND = 5;
+  private static final int OBJECTS_READ_PER_MILLI = 5;
 
   private final Storage storage;
-  private final StoreFeed feed;
+  private final WatchCacheUpdater feed;
 
-  public ObjectReader(Storage storage, StoreFeed feed) {
+  public ObjectReader(Storage storage, WatchCacheUpdater feed) {
     this.storage = storage;
     this.feed = feed;
   }
@@ -52,11 +52,11 @@ public final class ObjectReader {
       List<CachedObject> items, long revision, String continueToken, @Nullable Long remaining) {}
 
   /** Returns an object that is at least as recent as the resource version requires. */
-  public CachedObject get(Call call, String resourceVersion) throws InterruptedException {
+  public CachedObject get(ResourceCall call, String resourceVersion) throws InterruptedException {
     String key = call.key();
     if (!resourceVersion.isEmpty()) {
-      long wanted = ResourceVersions.parse(resourceVersion);
-      awaitRevision(wanted);
+      long requested = ResourceVersions.parse(resourceVersion);
+      awaitRevision(requested);
       CachedObject cached = call.resource().cache().get(key);
       if (cached != null) {
         return cached;
@@ -71,36 +71,36 @@ public final class ObjectReader {
   }
 
   /** Returns the most recent state of a resource, optionally limited to one namespace. */
-  public WatchCache.Snapshot newest(StoredResource resource, String namespace)
+  public WatchCache.Snapshot latest(StoredResource resource, String namespace)
       throws InterruptedException {
     long revision = storage.currentRevision();
-    String below = namespace.isEmpty() ? "" : namespace + "/";
-    long reading = resource.cache().size() / READ_IN_A_MILLISECOND;
+    String namespacePrefix = namespace.isEmpty() ? "" : namespace + "/";
+    long estimatedReadMillis = resource.cache().size() / OBJECTS_READ_PER_MILLI;
     if (feed.await(
-        revision, Math.clamp(reading, CACHE_PATIENCE_MILLIS, FRESHNESS_TIMEOUT_MILLIS))) {
-      return resource.cache().snapshot(below);
+        revision, Math.clamp(estimatedReadMillis, CACHE_WAIT_MILLIS, FRESHNESS_TIMEOUT_MILLIS))) {
+      return resource.cache().snapshot(namespacePrefix);
     }
     // The revision advanced because of keys that are not watched, or the feed is lagging.
-    Storage.Page page = storage.list(resource.prefix() + below, "", 0, revision);
+    Storage.Page page = storage.list(resource.prefix() + namespacePrefix, "", 0, revision);
     return new WatchCache.Snapshot(parse(resource, page.entries()), page.revision());
   }
 
   /** Waits until the caches have reached a revision. */
-  public void awaitRevision(long wanted) throws InterruptedException {
-    if (!feed.await(wanted, FRESHNESS_TIMEOUT_MILLIS)) {
-      if (!feed.isFilled()) {
-        throw Failures.tooManyRequests("storage is (re)initializing", 1);
+  public void awaitRevision(long requested) throws InterruptedException {
+    if (!feed.await(requested, FRESHNESS_TIMEOUT_MILLIS)) {
+      if (!feed.hasSynced()) {
+        throw ApiErrors.tooManyRequests("storage is (re)initializing", 1);
       }
-      throw Failures.revisionTooLarge(wanted, feed.revision());
+      throw ApiErrors.revisionTooLarge(requested, feed.revision());
     }
   }
 
-  public ObjectList list(Call call, ListOptions options, Predicate<CachedObject> filter)
+  public ObjectList list(ResourceCall call, ListOptions options, Predicate<CachedObject> filter)
       throws InterruptedException {
     options.validate();
     if (!options.continueToken().isEmpty()) {
-      String prefix = call.resource().prefix() + below(call);
-      return new NextChunk(storage, call.resource(), prefix, options).read(filter);
+      String prefix = call.resource().prefix() + namespacePrefix(call);
+      return new ListPageReader(storage, call.resource(), prefix, options).read(filter);
     }
     WatchCache.Snapshot snapshot = snapshot(call, options);
     List<CachedObject> matching = matching(snapshot.objects(), filter, options);
@@ -116,31 +116,33 @@ public final class ObjectReader {
     return new ObjectList(page, snapshot.revision(), token, remaining);
   }
 
-  private WatchCache.Snapshot snapshot(Call call, ListOptions options) throws InterruptedException {
+  private WatchCache.Snapshot snapshot(ResourceCall call, ListOptions options)
+      throws InterruptedException {
     StoredResource resource = call.resource();
     String version = options.resourceVersion();
     if (version.isEmpty()) {
-      return newest(resource, call.namespace());
+      return latest(resource, call.namespace());
     }
-    long wanted = ResourceVersions.parse(version);
+    long requested = ResourceVersions.parse(version);
     boolean exact =
-        options.isExact() || (options.limit() > 0 && options.match().isEmpty() && wanted > 0);
+        options.isExact() || (options.limit() > 0 && options.match().isEmpty() && requested > 0);
     if (exact) {
-      return at(resource, call.namespace(), wanted);
+      return readAtRevision(resource, call.namespace(), requested);
     }
-    awaitRevision(wanted);
-    return resource.cache().snapshot(below(call));
+    awaitRevision(requested);
+    return resource.cache().snapshot(namespacePrefix(call));
   }
 
-  private WatchCache.Snapshot at(StoredResource resource, String namespace, long revision) {
+  private WatchCache.Snapshot readAtRevision(
+      StoredResource resource, String namespace, long revision) {
     String prefix = resource.prefix() + (namespace.isEmpty() ? "" : namespace + "/");
     try {
       Storage.Page page = storage.list(prefix, "", 0, revision);
       return new WatchCache.Snapshot(parse(resource, page.entries()), revision);
     } catch (RevisionCompactedException e) {
-      throw Failures.expired("The resourceVersion for the provided list is too old.");
+      throw ApiErrors.expired("The resourceVersion for the provided list is too old.");
     } catch (FutureRevisionException e) {
-      throw Failures.revisionTooLarge(revision, feed.revision());
+      throw ApiErrors.revisionTooLarge(revision, feed.revision());
     }
   }
 
@@ -149,7 +151,7 @@ public final class ObjectReader {
     return options.hasSelector() ? all.stream().filter(filter).toList() : all;
   }
 
-  private static String below(Call call) {
+  private static String namespacePrefix(ResourceCall call) {
     return call.namespace().isEmpty() ? "" : call.namespace() + "/";
   }
 

@@ -14,10 +14,10 @@ import java.util.random.RandomGenerator;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.value.Timestamps;
-import kontiki.orchestrator.apiserver.admission.Admission;
+import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.Storage.WriteResult;
@@ -35,7 +35,7 @@ public final class ObjectWriter {
   static final int CHANGE_ATTEMPTS = 32;
 
   /** Subresources with their own rules about which fields may change. */
-  private static final Set<String> OWN_RULES =
+  private static final Set<String> SPECIAL_SUBRESOURCES =
       Set.of("binding", "finalize", "eviction", "ephemeralcontainers", "resize", "approval");
 
   private static final String NAME_LETTERS = "bcdfghjklmnpqrstvwxz2456789";
@@ -43,22 +43,22 @@ public final class ObjectWriter {
   private static final int GENERATED_PREFIX_MAX = 58;
 
   private final Storage storage;
-  private final Admission admission;
-  private final Gate gate;
-  private final HeapRoom room;
+  private final AdmissionChain admission;
+  private final AdmissionAdapter admissionAdapter;
+  private final HeapGuard heapGuard;
   private final InstantSource clock;
   private final RandomGenerator random;
 
   public ObjectWriter(
       Storage storage,
-      Admission admission,
-      HeapRoom room,
+      AdmissionChain admission,
+      HeapGuard heapGuard,
       InstantSource clock,
       RandomGenerator random) {
     this.storage = storage;
     this.admission = admission;
-    this.gate = new Gate(admission);
-    this.room = room;
+    this.admissionAdapter = new AdmissionAdapter(admission);
+    this.heapGuard = heapGuard;
     this.clock = clock;
     this.random = random;
   }
@@ -67,8 +67,8 @@ public final class ObjectWriter {
     return clock;
   }
 
-  Gate gate() {
-    return gate;
+  AdmissionAdapter admissionAdapter() {
+    return admissionAdapter;
   }
 
   /** The result of a write: the stored object, and whether it was created. */
@@ -79,7 +79,7 @@ public final class ObjectWriter {
    *
    * @param object in the call's version; modified by this method
    */
-  public JsonObject create(Call call, JsonObject object) {
+  public JsonObject create(ResourceCall call, JsonObject object) {
     JsonObject metadata = ObjectMeta.of(object);
     String prefix = metadata.string("generateName", "");
     boolean generate = ObjectMeta.name(object).isEmpty() && !prefix.isEmpty();
@@ -93,47 +93,47 @@ public final class ObjectWriter {
       }
       String name = ObjectMeta.name(object);
       if (!generate) {
-        throw Failures.alreadyExists(call.type().group(), call.type().plural(), name);
+        throw ApiErrors.alreadyExists(call.type().group(), call.type().plural(), name);
       }
       if (attempt == NAME_ATTEMPTS) {
-        throw Failures.generateNameConflict(call.type().group(), call.type().plural(), name);
+        throw ApiErrors.generateNameConflict(call.type().group(), call.type().plural(), name);
       }
     }
   }
 
   /** Returns the stored object, or null if its name is taken. */
-  private @Nullable JsonObject tryCreate(Call call, JsonObject object) {
-    room.enter();
+  private @Nullable JsonObject tryCreate(ResourceCall call, JsonObject object) {
+    heapGuard.checkCapacity();
     StoredResource resource = call.resource();
-    Strategy strategy = resource.strategy();
+    ResourceStrategy strategy = resource.strategy();
     Instant now = clock.instant();
-    boolean isVersioned = !ObjectMeta.resourceVersion(object).isEmpty();
-    Forms.prepare(call, object);
+    boolean hasResourceVersion = !ObjectMeta.resourceVersion(object).isEmpty();
+    SchemaNormalizer.setTypeAndNamespace(call, object);
     ObjectMeta.fillForCreate(object, newUid(), Timestamps.seconds(now));
     admission.admit(new AdmissionRequest(AdmissionRequest.Operation.CREATE, call, object, null));
-    JsonObject stored = Conversion.convert(object, resource.type());
+    JsonObject stored = ObjectConverter.convert(object, resource.type());
     StatusRules.clearForCreate(call.type(), stored);
     strategy.prepareForCreate(stored, now);
     strategy.recordCreator(stored, call.user());
     if (strategy.hasGeneration()) {
       ObjectMeta.of(stored).put("generation", 1L);
     }
-    stored = Forms.normalize(resource.type(), stored);
-    Ownership.recordWrite(call, stored, null, now);
-    List<FieldError> errors = Forms.violations(call, stored, null);
+    stored = SchemaNormalizer.normalize(resource.type(), stored);
+    ManagedFieldsTracker.recordWrite(call, stored, null, now);
+    List<FieldError> errors = SchemaNormalizer.validate(call, stored, null);
     errors.addAll(strategy.validate(stored));
-    refuse(call, ObjectMeta.name(stored), errors);
+    rejectIfInvalid(call, ObjectMeta.name(stored), errors);
     admission.validate(new AdmissionRequest(AdmissionRequest.Operation.CREATE, call, stored, null));
-    Forms.warnings(call, stored, null).forEach(call::warn);
-    if (isVersioned && !call.options().dryRun()) {
-      throw Failures.badRequest("resourceVersion should not be set on objects to be created");
+    SchemaNormalizer.warnings(call, stored, null).forEach(call::warn);
+    if (hasResourceVersion && !call.options().dryRun()) {
+      throw ApiErrors.badRequest("resourceVersion should not be set on objects to be created");
     }
-    Runnable undo = strategy.claim(stored, null, call.options().dryRun());
+    Runnable undo = strategy.allocate(stored, null, call.options().dryRun());
     boolean done = false;
     try {
       JsonObject result = store(call, stored, strategy.ttlSeconds());
       done = result != null && !call.options().dryRun();
-      return result == null ? null : Conversion.convert(result, call.type());
+      return result == null ? null : ObjectConverter.convert(result, call.type());
     } finally {
       if (!done) {
         undo.run();
@@ -141,28 +141,28 @@ public final class ObjectWriter {
     }
   }
 
-  private @Nullable JsonObject store(Call call, JsonObject object, int ttlSeconds) {
+  private @Nullable JsonObject store(ResourceCall call, JsonObject object, int ttlSeconds) {
     if (call.options().dryRun()) {
       return storage.get(call.key()).entry() == null ? object : null;
     }
-    byte[] bytes = StoredForm.encode(object);
+    byte[] bytes = StorageCodec.encode(object);
     return switch (storage.create(call.key(), bytes, ttlSeconds)) {
-      case WriteResult.Written written -> StoredForm.withRevision(object, written.revision());
+      case WriteResult.Written written -> StorageCodec.withRevision(object, written.revision());
       case WriteResult.Conflict conflict -> null;
     };
   }
 
   /** Replaces an object, or creates it if its kind allows create on update. */
-  public Written update(Call call, JsonObject object) {
+  public Written update(ResourceCall call, JsonObject object) {
     String version = ObjectMeta.resourceVersion(object);
-    boolean isBlind = version.isEmpty() || version.equals("0");
+    boolean unconditional = version.isEmpty() || version.equals("0");
     JsonObject changed =
-        change(
+        guaranteedUpdate(
             call,
             null,
             old -> {
-              if (isBlind && call.resource().strategy().needsVersion()) {
-                throw withoutVersion(call);
+              if (unconditional && call.resource().strategy().requiresResourceVersion()) {
+                throw resourceVersionRequired(call);
               }
               return object.deepCopy();
             });
@@ -176,11 +176,11 @@ public final class ObjectWriter {
     if (!ObjectMeta.uid(object).isEmpty()) {
       throw uidMismatch(call, ObjectMeta.uid(object), "");
     }
-    return new Written(create(call.ofMissing(), object), true);
+    return new Written(create(call.asCreateOnUpdate(), object), true);
   }
 
-  private static StatusException withoutVersion(Call call) {
-    return Failures.invalid(
+  private static StatusException resourceVersionRequired(ResourceCall call) {
+    return ApiErrors.invalid(
         call.type().group(),
         call.type().plural(),
         call.name(),
@@ -197,19 +197,21 @@ public final class ObjectWriter {
    *     version
    * @return the updated object, or null if it does not exist
    */
-  public @Nullable JsonObject change(
-      Call call, @Nullable Consumer<JsonObject> precondition, UnaryOperator<JsonObject> change) {
+  public @Nullable JsonObject guaranteedUpdate(
+      ResourceCall call,
+      @Nullable Consumer<JsonObject> precondition,
+      UnaryOperator<JsonObject> change) {
     CachedObject cached = call.resource().cache().get(call.key());
     boolean fresh = cached == null;
     Storage.Entry entry = cached == null ? storage.get(call.key()).entry() : cached.stored();
     for (int attempt = 0; entry != null && attempt < CHANGE_ATTEMPTS; attempt++) {
-      JsonObject old = Conversion.convert(StoredForm.decode(entry), call.resource().type());
+      JsonObject old = ObjectConverter.convert(StorageCodec.decode(entry), call.resource().type());
       Attempt outcome;
       try {
         if (precondition != null) {
           precondition.accept(old);
         }
-        outcome = tryChange(call, entry, old, change);
+        outcome = tryUpdate(call, entry, old, change);
       } catch (StatusException e) {
         // The cached object may be stale, so fail only on data read from the datastore.
         if (fresh) {
@@ -219,7 +221,7 @@ public final class ObjectWriter {
       }
       switch (outcome) {
         case Attempt.Done done -> {
-          return Conversion.convert(done.object(), call.type());
+          return ObjectConverter.convert(done.object(), call.type());
         }
         case Attempt.Retry retry -> {
           entry = retry.current();
@@ -239,74 +241,76 @@ public final class ObjectWriter {
     record Retry(Storage.@Nullable Entry current) implements Attempt {}
   }
 
-  private Attempt tryChange(
-      Call call, Storage.Entry entry, JsonObject old, UnaryOperator<JsonObject> change) {
+  private Attempt tryUpdate(
+      ResourceCall call, Storage.Entry entry, JsonObject old, UnaryOperator<JsonObject> change) {
     StoredResource resource = call.resource();
-    JsonObject next = change.apply(Conversion.convert(old.deepCopy(), call.type()));
+    JsonObject next = change.apply(ObjectConverter.convert(old.deepCopy(), call.type()));
     checkPreconditions(call, next, old);
-    Forms.prepare(call, next);
-    ObjectMeta.keepForUpdate(next, old);
-    next = gate.admitChange(call, next, old);
-    JsonObject stored = Conversion.convert(next, resource.type());
+    SchemaNormalizer.setTypeAndNamespace(call, next);
+    ObjectMeta.preserveSystemFields(next, old);
+    next = admissionAdapter.admitUpdate(call, next, old);
+    JsonObject stored = ObjectConverter.convert(next, resource.type());
     stored = prepareForUpdate(call, stored, old);
-    stored = Forms.normalize(resource.type(), stored);
-    Ownership.recordWrite(call, stored, old, clock.instant());
-    List<FieldError> errors = Forms.violations(call, stored, old);
-    errors.addAll(PartRules.validate(call.subresource(), stored, old));
-    if (!call.subresource().equals("status") && !OWN_RULES.contains(call.subresource())) {
+    stored = SchemaNormalizer.normalize(resource.type(), stored);
+    ManagedFieldsTracker.recordWrite(call, stored, old, clock.instant());
+    List<FieldError> errors = SchemaNormalizer.validate(call, stored, old);
+    errors.addAll(SubresourceRules.validate(call.subresource(), stored, old));
+    if (!call.subresource().equals("status")
+        && !SPECIAL_SUBRESOURCES.contains(call.subresource())) {
       errors.addAll(resource.strategy().validateUpdate(stored, old));
     }
-    refuse(call, call.name(), errors);
-    gate.validateChange(call, stored, old);
-    Forms.warnings(call, stored, old).forEach(call::warn);
-    if (isGone(resource, stored)) {
+    rejectIfInvalid(call, call.name(), errors);
+    admissionAdapter.validateUpdate(call, stored, old);
+    SchemaNormalizer.warnings(call, stored, old).forEach(call::warn);
+    if (isReadyForRemoval(resource, stored)) {
       return finishDeletion(call, entry, stored, old);
     }
     return replace(call, entry, stored, old);
   }
 
-  private JsonObject prepareForUpdate(Call call, JsonObject next, JsonObject old) {
+  private JsonObject prepareForUpdate(ResourceCall call, JsonObject next, JsonObject old) {
     StoredResource resource = call.resource();
-    Strategy strategy = resource.strategy();
+    ResourceStrategy strategy = resource.strategy();
     if (call.subresource().equals("status")) {
       JsonObject merged = StatusRules.statusOnly(resource.type(), next, old);
       strategy.prepareForStatusUpdate(merged, old, clock.instant());
       return merged;
     }
-    if (OWN_RULES.contains(call.subresource())) {
-      JsonObject changed = PartRules.keepRest(call.subresource(), next, old);
-      if (strategy.hasGeneration() && PartRules.changesSpec(call.subresource())) {
-        ObjectMeta.countGeneration(call.type(), changed, old, List.of());
+    if (SPECIAL_SUBRESOURCES.contains(call.subresource())) {
+      JsonObject changed = SubresourceRules.restrictUpdate(call.subresource(), next, old);
+      if (strategy.hasGeneration() && SubresourceRules.changesSpec(call.subresource())) {
+        ObjectMeta.updateGeneration(call.type(), changed, old, List.of());
       }
       return changed;
     }
     StatusRules.keepStatus(call.type(), next, old);
     strategy.prepareForUpdate(next, old);
     if (strategy.hasGeneration()) {
-      ObjectMeta.countGeneration(call.type(), next, old, strategy.countedMetadata());
+      ObjectMeta.updateGeneration(call.type(), next, old, strategy.generationMetadata());
     }
     return next;
   }
 
-  private Attempt replace(Call call, Storage.Entry entry, JsonObject stored, JsonObject old) {
-    Strategy strategy = call.resource().strategy();
+  private Attempt replace(
+      ResourceCall call, Storage.Entry entry, JsonObject stored, JsonObject old) {
+    ResourceStrategy strategy = call.resource().strategy();
     boolean dryRun = call.options().dryRun();
-    Runnable undo = strategy.claim(stored, old, dryRun);
+    Runnable undo = strategy.allocate(stored, old, dryRun);
     boolean done = false;
     try {
-      byte[] bytes = StoredForm.encode(stored);
+      byte[] bytes = StorageCodec.encode(stored);
       if (Arrays.equals(bytes, entry.value()) && storage.isCurrent(entry.key())) {
         done = !dryRun;
-        return new Attempt.Done(StoredForm.withRevision(stored, entry.revision()));
+        return new Attempt.Done(StorageCodec.withRevision(stored, entry.revision()));
       }
       if (dryRun) {
-        return new Attempt.Done(StoredForm.withRevision(stored, entry.revision()));
+        return new Attempt.Done(StorageCodec.withRevision(stored, entry.revision()));
       }
       return switch (storage.replace(entry.key(), bytes, entry.revision(), strategy.ttlSeconds())) {
         case WriteResult.Written written -> {
           done = true;
           strategy.release(stored, old);
-          yield new Attempt.Done(StoredForm.withRevision(stored, written.revision()));
+          yield new Attempt.Done(StorageCodec.withRevision(stored, written.revision()));
         }
         case WriteResult.Conflict conflict -> new Attempt.Retry(conflict.current());
       };
@@ -318,32 +322,32 @@ public final class ObjectWriter {
   }
 
   /** Returns whether an object marked for deletion has nothing left to wait for. */
-  private static boolean isGone(StoredResource resource, JsonObject object) {
+  private static boolean isReadyForRemoval(StoredResource resource, JsonObject object) {
     return ObjectMeta.isBeingDeleted(object)
         && ObjectMeta.finalizers(object).isEmpty()
         && ObjectMeta.of(object).integer("deletionGracePeriodSeconds", 0) == 0
-        && !resource.strategy().holdsDeletion(object);
+        && !resource.strategy().blocksDeletion(object);
   }
 
   private Attempt finishDeletion(
-      Call call, Storage.Entry entry, JsonObject stored, JsonObject old) {
+      ResourceCall call, Storage.Entry entry, JsonObject stored, JsonObject old) {
     if (call.options().dryRun()) {
-      return new Attempt.Done(StoredForm.withRevision(stored, entry.revision()));
+      return new Attempt.Done(StorageCodec.withRevision(stored, entry.revision()));
     }
     return switch (storage.delete(entry.key(), entry.revision())) {
       case WriteResult.Written written -> {
         call.resource().strategy().release(null, old);
-        yield new Attempt.Done(StoredForm.withRevision(stored, written.revision()));
+        yield new Attempt.Done(StorageCodec.withRevision(stored, written.revision()));
       }
       case WriteResult.Conflict conflict -> new Attempt.Retry(conflict.current());
     };
   }
 
-  private static void checkPreconditions(Call call, JsonObject next, JsonObject old) {
-    String wanted = ObjectMeta.resourceVersion(next);
-    if (!wanted.isEmpty()
-        && !wanted.equals("0")
-        && !wanted.equals(ObjectMeta.resourceVersion(old))) {
+  private static void checkPreconditions(ResourceCall call, JsonObject next, JsonObject old) {
+    String expected = ObjectMeta.resourceVersion(next);
+    if (!expected.isEmpty()
+        && !expected.equals("0")
+        && !expected.equals(ObjectMeta.resourceVersion(old))) {
       throw call.resource().modified(call.name());
     }
     String uid = ObjectMeta.uid(next);
@@ -352,17 +356,20 @@ public final class ObjectWriter {
     }
   }
 
-  private static StatusException uidMismatch(Call call, String wanted, String found) {
-    return Failures.conflict(
+  private static StatusException uidMismatch(ResourceCall call, String expected, String actual) {
+    return ApiErrors.conflict(
         call.type().group(),
         call.type().plural(),
         call.name(),
-        "Precondition failed: UID in precondition: " + wanted + ", UID in object meta: " + found);
+        "Precondition failed: UID in precondition: "
+            + expected
+            + ", UID in object meta: "
+            + actual);
   }
 
-  private static void refuse(Call call, String name, List<FieldError> errors) {
+  private static void rejectIfInvalid(ResourceCall call, String name, List<FieldError> errors) {
     if (!errors.isEmpty()) {
-      throw Failures.invalid(
+      throw ApiErrors.invalid(
           call.type().group(), call.type().kind(), name, new ArrayList<>(errors));
     }
   }

@@ -6,7 +6,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /** The strategy for Pods, which are deleted gracefully by the kubelet and are mostly immutable. */
-final class PodStrategy implements Strategy {
+final class PodStrategy implements ResourceStrategy {
   @Override
   public void prepareForCreate(JsonObject pod, Instant now) {
     JsonObject spec = pod.ensureObject("spec");
@@ -43,7 +43,7 @@ final class PodStrategy implements Strategy {
 
   /** A pod that is unscheduled or has terminated needs no grace period. */
   @Override
-  public long gracePeriodSeconds(JsonObject pod, @Nullable Long wanted) {
+  public long gracePeriodSeconds(JsonObject pod, @Nullable Long requested) {
     JsonObject spec = pod.ensureObject("spec");
     String phase = pod.stringAt("status", "phase");
     boolean unscheduled = spec.string("nodeName", "").isEmpty();
@@ -51,7 +51,9 @@ final class PodStrategy implements Strategy {
       return 0;
     }
     long grace =
-        wanted != null ? wanted : Math.max(0, spec.integer("terminationGracePeriodSeconds", 30));
+        requested != null
+            ? requested
+            : Math.max(0, spec.integer("terminationGracePeriodSeconds", 30));
     return grace < 0 ? 1 : grace;
   }
 

@@ -12,17 +12,17 @@ import kontiki.orchestrator.api.value.Quantity;
  * Pure.
  */
 final class QualityOfService {
-  private static final List<String> COUNTED = List.of("cpu", "memory");
+  private static final List<String> QOS_RESOURCES = List.of("cpu", "memory");
 
   private QualityOfService() {}
 
   static String of(JsonObject podSpec) {
     boolean any = false;
     boolean guaranteed = true;
-    for (JsonObject one : counted(podSpec)) {
-      Amounts limits = PodAmounts.of(one, "limits");
-      Amounts requests = PodAmounts.of(one, "requests");
-      for (String resource : COUNTED) {
+    for (JsonObject source : resourceSources(podSpec)) {
+      Amounts limits = PodAmounts.of(source, "limits");
+      Amounts requests = PodAmounts.of(source, "requests");
+      for (String resource : QOS_RESOURCES) {
         Quantity limit = limits.get(resource);
         Quantity request = requests.get(resource);
         boolean limited = limit != null && limit.signum() > 0;
@@ -38,15 +38,15 @@ final class QualityOfService {
   }
 
   /** Pod-level resources take precedence over those of the containers (KEP-2837). */
-  private static List<JsonObject> counted(JsonObject podSpec) {
-    boolean ofPod =
+  private static List<JsonObject> resourceSources(JsonObject podSpec) {
+    boolean podLevel =
         Stream.of("requests", "limits")
-            .anyMatch(which ->
-                PodAmounts.of(podSpec, which).names().stream().anyMatch(PodAmounts::isOfPods));
-    return ofPod
+            .anyMatch(field ->
+                PodAmounts.of(podSpec, field).names().stream().anyMatch(PodAmounts::isOfPods));
+    return podLevel
         ? List.of(podSpec)
         : Stream.of("containers", "initContainers")
-            .flatMap(which -> podSpec.objects(which).stream())
+            .flatMap(field -> podSpec.objects(field).stream())
             .toList();
   }
 }

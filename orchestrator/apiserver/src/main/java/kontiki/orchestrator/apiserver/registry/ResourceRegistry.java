@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 public final class ResourceRegistry {
   private final ResourceCatalog builtin;
   private final Map<String, StoredResource> resources;
-  private volatile Served served;
+  private volatile ServedResources served;
   private final ObjectReader reader;
   private final ObjectWriter writer;
   private final ObjectDeleter deleter;
-  private final Patcher patcher;
-  private final Forms forms = new Forms();
+  private final ObjectPatcher patcher;
+  private final SchemaNormalizer normalizer = new SchemaNormalizer();
 
   /** A snapshot of the served resources. */
-  private record Served(ResourceCatalog catalog, Map<String, StoredResource> custom) {}
+  private record ServedResources(ResourceCatalog catalog, Map<String, StoredResource> custom) {}
 
   public ResourceRegistry(
       ResourceCatalog catalog,
@@ -35,7 +35,7 @@ public final class ResourceRegistry {
       ObjectWriter writer,
       ObjectDeleter deleter) {
     this.builtin = catalog;
-    this.served = new Served(catalog, Map.of());
+    this.served = new ServedResources(catalog, Map.of());
     this.resources = new HashMap<>();
     for (StoredResource each : resources) {
       this.resources.put(each.type().groupResource(), each);
@@ -43,12 +43,12 @@ public final class ResourceRegistry {
     this.reader = reader;
     this.writer = writer;
     this.deleter = deleter;
-    this.patcher = new Patcher(writer, forms, writer.clock());
+    this.patcher = new ObjectPatcher(writer, normalizer, writer.clock());
   }
 
   /** Returns each stored resource of a catalog once, in its storage version. */
   public static List<StoredResource> stored(
-      ResourceCatalog catalog, Map<String, Strategy> strategies) {
+      ResourceCatalog catalog, Map<String, ResourceStrategy> strategies) {
     Map<String, StoredResource> stored = new LinkedHashMap<>();
     for (String group : catalog.groups()) {
       for (String version : catalog.versions(group)) {
@@ -60,7 +60,7 @@ public final class ResourceRegistry {
                 StoredResource.of(
                     type,
                     versions(catalog, type),
-                    strategies.getOrDefault(type.groupResource(), Strategy.PLAIN)));
+                    strategies.getOrDefault(type.groupResource(), ResourceStrategy.DEFAULT)));
           }
         }
       }
@@ -90,8 +90,9 @@ public final class ResourceRegistry {
    * @param types their versions
    * @param stored their storage, by group and resource
    */
-  public void serve(Collection<ResourceType> types, Map<String, StoredResource> stored) {
-    served = new Served(builtin.with(types), Map.copyOf(stored));
+  public void setCustomResources(
+      Collection<ResourceType> types, Map<String, StoredResource> stored) {
+    served = new ServedResources(builtin.with(types), Map.copyOf(stored));
   }
 
   /** Returns whether a resource is built in, and so cannot be replaced by a CRD. */
@@ -117,7 +118,7 @@ public final class ResourceRegistry {
   /** Returns the storage of a type, or a placeholder that is never read for a virtual resource. */
   public StoredResource resource(ResourceType type) {
     StoredResource stored = stored(type);
-    return stored != null ? stored : StoredResource.of(type, Strategy.PLAIN);
+    return stored != null ? stored : StoredResource.of(type, ResourceStrategy.DEFAULT);
   }
 
   /**
@@ -144,19 +145,19 @@ public final class ResourceRegistry {
   }
 
   /** Returns the admission adapter for request objects that are not stored. */
-  public Gate gate() {
-    return writer.gate();
+  public AdmissionAdapter admissionAdapter() {
+    return writer.admissionAdapter();
   }
 
   public ObjectDeleter deleter() {
     return deleter;
   }
 
-  public Patcher patcher() {
+  public ObjectPatcher patcher() {
     return patcher;
   }
 
-  public Forms forms() {
-    return forms;
+  public SchemaNormalizer normalizer() {
+    return normalizer;
   }
 }

@@ -1,6 +1,6 @@
 package kontiki.orchestrator.apiserver.registry;
 
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 
 /** Parses resource versions, which are datastore revisions in decimal. Pure. */
 public final class ResourceVersions {
@@ -19,7 +19,7 @@ public final class ResourceVersions {
     } catch (NumberFormatException e) {
       // Reported below, like a negative number.
     }
-    throw Failures.badRequest(
+    throw ApiErrors.badRequest(
         "resourceVersion: Invalid value: \"" + text + "\": must be a non-negative integer");
   }
 }

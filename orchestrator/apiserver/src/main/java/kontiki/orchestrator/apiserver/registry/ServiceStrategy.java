@@ -9,29 +9,29 @@ import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /** The strategy for Services: allocates, preserves and releases cluster IPs and node ports. */
-public final class ServiceStrategy implements Strategy {
+public final class ServiceStrategy implements ResourceStrategy {
   private static final String HEALTH_PORT = "healthCheckNodePort";
   private static final List<String> ADDRESS_FIELDS =
       List.of("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy");
 
-  private final ServiceAllocations allocations;
-  private final ClusterAddresses addresses;
+  private final ServiceAllocator allocator;
+  private final ClusterIpAllocator addresses;
 
-  public ServiceStrategy(ServiceAllocations allocations) {
-    this.allocations = allocations;
-    this.addresses = new ClusterAddresses(allocations);
+  public ServiceStrategy(ServiceAllocator allocator) {
+    this.allocator = allocator;
+    this.addresses = new ClusterIpAllocator(allocator);
   }
 
-  private static boolean isNameForAnother(JsonObject spec) {
+  private static boolean isExternalName(JsonObject spec) {
     return spec.string("type", "").equals("ExternalName");
   }
 
-  private static boolean wantsPorts(JsonObject spec) {
+  private static boolean needsNodePorts(JsonObject spec) {
     String type = spec.string("type", "");
     return type.equals("NodePort")
         || (type.equals("LoadBalancer")
@@ -39,7 +39,7 @@ public final class ServiceStrategy implements Strategy {
   }
 
   /** Returns whether the load balancer must probe each node for local endpoints. */
-  private static boolean wantsHealthPort(JsonObject spec) {
+  private static boolean needsHealthCheckPort(JsonObject spec) {
     return spec.string("type", "").equals("LoadBalancer")
         && spec.string("externalTrafficPolicy", "").equals("Local");
   }
@@ -64,69 +64,69 @@ public final class ServiceStrategy implements Strategy {
   @Override
   public void prepareForUpdate(JsonObject service, JsonObject old) {
     JsonObject spec = service.ensureObject("spec");
-    JsonObject before = old.ensureObject("spec");
+    JsonObject oldSpec = old.ensureObject("spec");
     String address = spec.string("clusterIP", "");
-    boolean sameList = Objects.equals(spec.get("clusterIPs"), before.get("clusterIPs"));
-    if (sameList && !address.equals(before.string("clusterIP", ""))) {
+    boolean sameList = Objects.equals(spec.get("clusterIPs"), oldSpec.get("clusterIPs"));
+    if (sameList && !address.equals(oldSpec.string("clusterIP", ""))) {
       spec.remove("clusterIPs");
       if (!address.isEmpty()) {
         spec.put("clusterIPs", JsonArray.of(address));
       }
     }
-    if (!isNameForAnother(spec) && !isNameForAnother(before)) {
-      keepAddresses(spec, before);
+    if (!isExternalName(spec) && !isExternalName(oldSpec)) {
+      keepAddresses(spec, oldSpec);
     }
-    if (wantsPorts(spec)) {
-      keepPorts(spec, before);
+    if (needsNodePorts(spec)) {
+      keepPorts(spec, oldSpec);
     } else {
-      spec.objects("ports").forEach(port -> dropCarriedPort(port, before));
+      spec.objects("ports").forEach(port -> dropNodePortIfUnchanged(port, oldSpec));
     }
-    if (wantsHealthPort(spec) && !spec.has(HEALTH_PORT) && before.has(HEALTH_PORT)) {
-      spec.put(HEALTH_PORT, before.get(HEALTH_PORT));
+    if (needsHealthCheckPort(spec) && !spec.has(HEALTH_PORT) && oldSpec.has(HEALTH_PORT)) {
+      spec.put(HEALTH_PORT, oldSpec.get(HEALTH_PORT));
     }
-    dropCarried(spec, before);
+    dropIfUnchanged(spec, oldSpec);
   }
 
-  private static void keepAddresses(JsonObject spec, JsonObject before) {
-    if (spec.string("clusterIP", "").isEmpty() && before.has("clusterIP")) {
-      spec.put("clusterIP", before.get("clusterIP"));
+  private static void keepAddresses(JsonObject spec, JsonObject oldSpec) {
+    if (spec.string("clusterIP", "").isEmpty() && oldSpec.has("clusterIP")) {
+      spec.put("clusterIP", oldSpec.get("clusterIP"));
     }
-    boolean isSame = spec.string("clusterIP", "").equals(before.string("clusterIP", ""));
-    if (isSame && spec.strings("clusterIPs").isEmpty() && before.has("clusterIPs")) {
-      spec.put("clusterIPs", JsonObject.deepCopyOf(before.get("clusterIPs")));
+    boolean isSame = spec.string("clusterIP", "").equals(oldSpec.string("clusterIP", ""));
+    if (isSame && spec.strings("clusterIPs").isEmpty() && oldSpec.has("clusterIPs")) {
+      spec.put("clusterIPs", JsonObject.deepCopyOf(oldSpec.get("clusterIPs")));
     }
   }
 
   /** Drops unchanged fields that belonged to the old type and are invalid for the new one. */
-  private static void dropCarried(JsonObject spec, JsonObject before) {
+  private static void dropIfUnchanged(JsonObject spec, JsonObject oldSpec) {
     String type = spec.string("type", "");
     if (type.equals("ExternalName")) {
-      ADDRESS_FIELDS.forEach(key -> dropCarried(spec, before, key));
+      ADDRESS_FIELDS.forEach(key -> dropIfUnchanged(spec, oldSpec, key));
     }
-    boolean balanced = type.equals("LoadBalancer");
-    if (!balanced) {
-      dropCarried(spec, before, "allocateLoadBalancerNodePorts");
-      dropCarried(spec, before, "loadBalancerClass");
+    boolean isLoadBalancer = type.equals("LoadBalancer");
+    if (!isLoadBalancer) {
+      dropIfUnchanged(spec, oldSpec, "allocateLoadBalancerNodePorts");
+      dropIfUnchanged(spec, oldSpec, "loadBalancerClass");
     }
-    if (!wantsHealthPort(spec)) {
-      dropCarried(spec, before, HEALTH_PORT);
+    if (!needsHealthCheckPort(spec)) {
+      dropIfUnchanged(spec, oldSpec, HEALTH_PORT);
     }
-    if (!balanced && !type.equals("NodePort") && spec.strings("externalIPs").isEmpty()) {
-      dropCarried(spec, before, "externalTrafficPolicy");
+    if (!isLoadBalancer && !type.equals("NodePort") && spec.strings("externalIPs").isEmpty()) {
+      dropIfUnchanged(spec, oldSpec, "externalTrafficPolicy");
     }
   }
 
-  private static void dropCarried(JsonObject spec, JsonObject before, String key) {
-    if (Objects.equals(spec.get(key), before.get(key))) {
+  private static void dropIfUnchanged(JsonObject spec, JsonObject oldSpec, String key) {
+    if (Objects.equals(spec.get(key), oldSpec.get(key))) {
       spec.remove(key);
     }
   }
 
-  private static void keepPorts(JsonObject spec, JsonObject before) {
+  private static void keepPorts(JsonObject spec, JsonObject oldSpec) {
     Set<Long> taken = new HashSet<>();
     spec.objects("ports").forEach(port -> taken.add(port.integer("nodePort", 0)));
     for (JsonObject port : spec.objects("ports")) {
-      JsonObject same = samePort(port, before);
+      JsonObject same = samePort(port, oldSpec);
       if (port.integer("nodePort", 0) == 0 && same != null) {
         long number = same.integer("nodePort", 0);
         if (number > 0 && taken.add(number)) {
@@ -137,8 +137,8 @@ public final class ServiceStrategy implements Strategy {
   }
 
   /** Drops an unchanged node port that belonged to the old type. */
-  private static void dropCarriedPort(JsonObject port, JsonObject before) {
-    JsonObject same = samePort(port, before);
+  private static void dropNodePortIfUnchanged(JsonObject port, JsonObject oldSpec) {
+    JsonObject same = samePort(port, oldSpec);
     if (same != null && Objects.equals(same.get("nodePort"), port.get("nodePort"))) {
       port.remove("nodePort");
     }
@@ -159,7 +159,7 @@ public final class ServiceStrategy implements Strategy {
   public List<FieldError> validate(JsonObject service) {
     List<FieldError> errors = new ArrayList<>();
     JsonObject spec = service.ensureObject("spec");
-    ServiceAllocations.PortRange range = allocations.ports();
+    ServiceAllocator.PortRange range = allocator.ports();
     int index = 0;
     for (JsonObject port : spec.objects("ports")) {
       long nodePort = port.integer("nodePort", 0);
@@ -181,18 +181,18 @@ public final class ServiceStrategy implements Strategy {
   }
 
   @Override
-  public Runnable claim(JsonObject service, @Nullable JsonObject old, boolean dryRun) {
+  public Runnable allocate(JsonObject service, @Nullable JsonObject old, boolean dryRun) {
     JsonObject spec = service.ensureObject("spec");
-    JsonObject before = old == null ? new JsonObject() : old.ensureObject("spec");
+    JsonObject oldSpec = old == null ? new JsonObject() : old.ensureObject("spec");
     List<Runnable> undo = new ArrayList<>();
     Runnable undoAll = () -> undo.forEach(Runnable::run);
     try {
-      addresses.claim(service, before, dryRun, undo);
-      if (wantsPorts(spec)) {
-        claimPorts(service, spec, before, dryRun, undo);
+      addresses.allocate(service, oldSpec, dryRun, undo);
+      if (needsNodePorts(spec)) {
+        allocateNodePorts(service, spec, oldSpec, dryRun, undo);
       }
-      if (wantsHealthPort(spec)) {
-        claimHealthPort(service, spec, before, dryRun, undo);
+      if (needsHealthCheckPort(spec)) {
+        allocateHealthCheckPort(service, spec, oldSpec, dryRun, undo);
       }
       return undoAll;
     } catch (RuntimeException e) {
@@ -201,46 +201,54 @@ public final class ServiceStrategy implements Strategy {
     }
   }
 
-  private void claimPorts(
-      JsonObject service, JsonObject spec, JsonObject before, boolean dryRun, List<Runnable> undo) {
+  private void allocateNodePorts(
+      JsonObject service,
+      JsonObject spec,
+      JsonObject oldSpec,
+      boolean dryRun,
+      List<Runnable> undo) {
     String namespace = ObjectMeta.namespace(service);
     String name = ObjectMeta.name(service);
-    Set<String> own = portsOf(before);
+    Set<String> existing = portsOf(oldSpec);
     int index = 0;
     for (JsonObject port : spec.objects("ports")) {
       String protocol = port.string("protocol", "TCP");
-      int wanted = (int) port.integer("nodePort", 0);
-      if (wanted == 0) {
-        int given = allocations.takeAnyPort(protocol, namespace, name, dryRun);
-        if (given < 0) {
-          throw Failures.internal(
-              "failed to allocate a nodePort: no free port in the range " + allocations.ports());
+      int requested = (int) port.integer("nodePort", 0);
+      if (requested == 0) {
+        int allocated = allocator.allocateNextPort(protocol, namespace, name, dryRun);
+        if (allocated < 0) {
+          throw ApiErrors.internal(
+              "failed to allocate a nodePort: no free port in the range " + allocator.ports());
         }
-        port.put("nodePort", (long) given);
+        port.put("nodePort", (long) allocated);
         if (!dryRun) {
-          undo.add(() -> allocations.givePort(given, protocol));
+          undo.add(() -> allocator.releasePort(allocated, protocol));
         }
-      } else if (!own.contains(wanted + "-" + protocol) && !dryRun) {
-        if (!allocations.takePort(wanted, protocol, namespace, name)) {
+      } else if (!existing.contains(requested + "-" + protocol) && !dryRun) {
+        if (!allocator.allocatePort(requested, protocol, namespace, name)) {
           throw invalid(
               service,
               FieldError.invalid(
                   "spec.ports[" + index + "].nodePort",
-                  (long) wanted,
+                  (long) requested,
                   "provided port is already allocated"));
         }
-        undo.add(() -> allocations.givePort(wanted, protocol));
+        undo.add(() -> allocator.releasePort(requested, protocol));
       }
       index++;
     }
   }
 
-  private void claimHealthPort(
-      JsonObject service, JsonObject spec, JsonObject before, boolean dryRun, List<Runnable> undo) {
+  private void allocateHealthCheckPort(
+      JsonObject service,
+      JsonObject spec,
+      JsonObject oldSpec,
+      boolean dryRun,
+      List<Runnable> undo) {
     JsonObject port = JsonObject.of("nodePort", spec.integer(HEALTH_PORT, 0));
-    JsonObject asked = JsonObject.of("ports", JsonArray.of(port));
-    claimPorts(service, asked, before, dryRun, undo);
-    spec.put(HEALTH_PORT, asked.objects("ports").getFirst().get("nodePort"));
+    JsonObject portSpec = JsonObject.of("ports", JsonArray.of(port));
+    allocateNodePorts(service, portSpec, oldSpec, dryRun, undo);
+    spec.put(HEALTH_PORT, portSpec.objects("ports").getFirst().get("nodePort"));
   }
 
   private static Set<String> portsOf(JsonObject spec) {
@@ -258,19 +266,19 @@ public final class ServiceStrategy implements Strategy {
   }
 
   private static StatusException invalid(JsonObject service, FieldError error) {
-    return Failures.invalid("", "Service", ObjectMeta.name(service), List.of(error));
+    return ApiErrors.invalid("", "Service", ObjectMeta.name(service), List.of(error));
   }
 
   @Override
   public void release(@Nullable JsonObject service, JsonObject old) {
     JsonObject spec = service == null ? new JsonObject() : service.ensureObject("spec");
-    JsonObject before = old.ensureObject("spec");
-    addresses.release(spec, before);
-    Set<String> kept = portsOf(spec);
-    for (String port : portsOf(before)) {
-      if (!kept.contains(port)) {
+    JsonObject oldSpec = old.ensureObject("spec");
+    addresses.release(spec, oldSpec);
+    Set<String> retained = portsOf(spec);
+    for (String port : portsOf(oldSpec)) {
+      if (!retained.contains(port)) {
         int dash = port.indexOf('-');
-        allocations.givePort(Integer.parseInt(port.substring(0, dash)), port.substring(dash + 1));
+        allocator.releasePort(Integer.parseInt(port.substring(0, dash)), port.substring(dash + 1));
       }
     }
   }

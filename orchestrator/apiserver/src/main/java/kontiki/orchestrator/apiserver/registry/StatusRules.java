@@ -17,7 +17,7 @@ final class StatusRules {
       List.of("labels", "annotations", "finalizers", "ownerReferences");
 
   /** Built-in resources for which a status write changes nothing else. */
-  private static final Set<String> STATUS_ALONE =
+  private static final Set<String> STATUS_ONLY_RESOURCES =
       Set.of(
           "apiservices.apiregistration.k8s.io",
           "customresourcedefinitions.apiextensions.k8s.io",
@@ -59,10 +59,10 @@ final class StatusRules {
     merged.put(STATUS, object.get(STATUS));
     JsonObject metadata = ObjectMeta.of(merged);
     JsonObject given = ObjectMeta.of(object);
-    List<String> kept = keptMetadata(type);
+    List<String> protectedKeys = protectedMetadata(type);
     for (String key : METADATA) {
       Object value = given.get(key);
-      if (kept.contains(key)) {
+      if (protectedKeys.contains(key)) {
         continue;
       }
       if (value == null) {
@@ -82,8 +82,8 @@ final class StatusRules {
    * Returns the metadata fields that a status write cannot change, matching Kubernetes for each
    * kind.
    */
-  static List<String> keptMetadata(ResourceType type) {
-    if (!type.builtin() || STATUS_ALONE.contains(type.groupResource())) {
+  static List<String> protectedMetadata(ResourceType type) {
+    if (!type.builtin() || STATUS_ONLY_RESOURCES.contains(type.groupResource())) {
       return METADATA;
     }
     return switch (type.groupResource()) {

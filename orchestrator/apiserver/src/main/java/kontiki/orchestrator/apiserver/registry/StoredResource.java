@@ -7,9 +7,9 @@ import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.Definition;
 import kontiki.orchestrator.api.selector.FieldSelector;
 import kontiki.orchestrator.api.validation.FieldError;
-import kontiki.orchestrator.apiserver.cache.StoreFeed;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
@@ -24,33 +24,33 @@ public record StoredResource(
     List<ResourceType> versions,
     String prefix,
     WatchCache cache,
-    Strategy strategy) {
+    ResourceStrategy strategy) {
 
   /** The strategy shared by all custom resources, which differ only in their schemas. */
-  private static final Strategy CUSTOM =
-      new Strategy() {
+  private static final ResourceStrategy CUSTOM =
+      new ResourceStrategy() {
         @Override
         public boolean hasGeneration() {
           return true;
         }
 
         @Override
-        public boolean needsVersion() {
+        public boolean requiresResourceVersion() {
           return true;
         }
       };
 
   /** Creates a single-version resource with an empty cache. */
-  public static StoredResource of(ResourceType type, Strategy strategy) {
+  public static StoredResource of(ResourceType type, ResourceStrategy strategy) {
     return of(type, List.of(type), strategy);
   }
 
   /** Creates a resource with an empty cache. */
   public static StoredResource of(
-      ResourceType type, List<ResourceType> versions, Strategy strategy) {
+      ResourceType type, List<ResourceType> versions, ResourceStrategy strategy) {
     String prefix = prefixOf(type.group(), type.plural());
     return new StoredResource(
-        type, versions, prefix, new WatchCache(prefix, FieldIndexes.of(type)), strategy);
+        type, versions, prefix, new WatchCache(prefix, SelectableFields.of(type)), strategy);
   }
 
   /** Creates a custom resource with an empty cache. */
@@ -61,12 +61,12 @@ public record StoredResource(
         type,
         definition.served(),
         prefix,
-        new WatchCache(prefix, FieldIndexes.of(definition)),
+        new WatchCache(prefix, SelectableFields.of(definition)),
         CUSTOM);
   }
 
   static String prefixOf(String group, String plural) {
-    return StoreFeed.ROOT + (group.isEmpty() ? "core" : group) + "/" + plural + "/";
+    return WatchCacheUpdater.ROOT + (group.isEmpty() ? "core" : group) + "/" + plural + "/";
   }
 
   /** Returns the version with this apiVersion, such as {@code apps/v1}, if there is one. */
@@ -83,7 +83,7 @@ public record StoredResource(
 
   /** Returns whether a version supports a field in field selectors. */
   public static boolean allowsField(ResourceType version, String field) {
-    return FieldIndexes.allows(version, field);
+    return SelectableFields.allows(version, field);
   }
 
   /** Translates a selector to the field names of the storage version. */
@@ -92,23 +92,23 @@ public record StoredResource(
         selector.terms().stream()
             .map(term ->
                 new FieldSelector.Term(
-                    FieldIndexes.stored(version, term.field()), term.equal(), term.value()))
+                    SelectableFields.storedName(version, term.field()), term.equal(), term.value()))
             .toList());
   }
 
   public StatusException notFound(String name) {
-    return Failures.notFound(type.group(), type.plural(), name);
+    return ApiErrors.notFound(type.group(), type.plural(), name);
   }
 
   public StatusException modified(String name) {
-    return Failures.modified(type.group(), type.plural(), name);
+    return ApiErrors.modified(type.group(), type.plural(), name);
   }
 
   public StatusException forbidden(String name, String message) {
-    return Failures.forbidden(type.group(), type.plural(), name, message);
+    return ApiErrors.forbidden(type.group(), type.plural(), name, message);
   }
 
   public StatusException invalid(String name, List<FieldError> errors) {
-    return Failures.invalid(type.group(), type.kind(), name, errors);
+    return ApiErrors.invalid(type.group(), type.kind(), name, errors);
   }
 }

@@ -8,10 +8,10 @@ package kontiki.orchestrator.apiserver.registry;
  * @param fieldValidation how unknown and duplicate fields are handled
  * @param apply whether this is a server-side apply
  * @param force whether an apply takes over fields from other managers
- * @param missing whether an update of a missing object is creating it
- * @param own whether the API server itself is writing; admission webhooks and policies are skipped,
- *     because the write must succeed when they are down or because they already admitted the
- *     request that caused it
+ * @param createOnUpdate whether an update of a missing object is creating it
+ * @param internal whether the API server itself is writing; admission webhooks and policies are
+ *     skipped, because the write must succeed when they are down or because they already admitted
+ *     the request that caused it
  */
 public record WriteOptions(
     boolean dryRun,
@@ -19,8 +19,8 @@ public record WriteOptions(
     FieldValidation fieldValidation,
     boolean apply,
     boolean force,
-    boolean missing,
-    boolean own) {
+    boolean createOnUpdate,
+    boolean internal) {
   /** How unknown and duplicate fields are handled. */
   public enum FieldValidation {
     IGNORE,
@@ -33,14 +33,16 @@ public record WriteOptions(
       new WriteOptions(false, "kube-apiserver", FieldValidation.IGNORE, false, false, false, true);
 
   WriteOptions asDryRun() {
-    return new WriteOptions(true, fieldManager, fieldValidation, apply, force, missing, own);
+    return new WriteOptions(
+        true, fieldManager, fieldValidation, apply, force, createOnUpdate, internal);
   }
 
-  WriteOptions asOwn() {
-    return new WriteOptions(dryRun, fieldManager, fieldValidation, apply, force, missing, true);
+  WriteOptions asInternal() {
+    return new WriteOptions(
+        dryRun, fieldManager, fieldValidation, apply, force, createOnUpdate, true);
   }
 
-  WriteOptions asMissing() {
-    return new WriteOptions(dryRun, fieldManager, fieldValidation, apply, force, true, own);
+  WriteOptions asCreateOnUpdate() {
+    return new WriteOptions(dryRun, fieldManager, fieldValidation, apply, force, true, internal);
   }
 }

@@ -51,7 +51,7 @@ public final class StatusException extends RuntimeException {
       status.put("reason", reason);
     }
     JsonObject sent = details.deepCopy();
-    sent.remove(Failures.CONTINUE);
+    sent.remove(ApiErrors.CONTINUE);
     if (!sent.isEmpty()) {
       status.put("details", sent);
     }
@@ -59,7 +59,7 @@ public final class StatusException extends RuntimeException {
   }
 
   private JsonObject metadata() {
-    String token = details.string(Failures.CONTINUE);
-    return token == null ? new JsonObject() : JsonObject.of(Failures.CONTINUE, token);
+    String token = details.string(ApiErrors.CONTINUE);
+    return token == null ? new JsonObject() : JsonObject.of(ApiErrors.CONTINUE, token);
   }
 }

@@ -39,12 +39,12 @@ public final class EtcdStorage implements Storage {
   public static final int LIST_CHUNK = 2_000;
 
   private final KvClient client;
-  private final SharedLeases leases;
+  private final LeaseReusePool leases;
 
   /** Takes ownership of the channel and shuts it down on close. */
   public EtcdStorage(ManagedChannel channel) {
     this.client = new KvClient(new RequestIdChannel(channel));
-    this.leases = new SharedLeases(ttlSeconds -> client.leaseGrant(ttlSeconds, 0).getID());
+    this.leases = new LeaseReusePool(ttlSeconds -> client.leaseGrant(ttlSeconds, 0).getID());
   }
 
   @Override
@@ -96,10 +96,10 @@ public final class EtcdStorage implements Storage {
   }
 
   @Override
-  public Lookup get(String key) {
+  public GetResult get(String key) {
     RangeRequest request = RangeRequest.newBuilder().setKey(bytes(key)).build();
     RangeResponse response = call("read " + key, () -> client.range(request));
-    return new Lookup(
+    return new GetResult(
         response.getKvsCount() == 0 ? null : entry(response.getKvs(0)),
         response.getHeader().getRevision());
   }
@@ -140,13 +140,13 @@ public final class EtcdStorage implements Storage {
     Context.CancellableContext call = Context.current().withCancellation();
     Context before = call.attach();
     try {
-      Iterator<RangeStreamResponse> pieces =
+      Iterator<RangeStreamResponse> chunks =
           KVGrpc.newBlockingStub(client.channel()).rangeStream(request);
       long revision = 0;
-      while (pieces.hasNext()) {
-        RangeResponse piece = pieces.next().getRangeResponse();
-        piece.getKvsList().forEach(kv -> each.accept(entry(kv)));
-        revision = piece.getHeader().getRevision();
+      while (chunks.hasNext()) {
+        RangeResponse chunk = chunks.next().getRangeResponse();
+        chunk.getKvsList().forEach(kv -> each.accept(entry(kv)));
+        revision = chunk.getHeader().getRevision();
       }
       return revision;
     } catch (StatusRuntimeException e) {
@@ -199,7 +199,7 @@ public final class EtcdStorage implements Storage {
             .setStartRevision(afterRevision + 1)
             .setFragment(true)
             .build();
-    KvWatch watch = client.watch(request, new Adapter(prefix, listener));
+    KvWatch watch = client.watch(request, new WatchAdapter(prefix, listener));
     return watch::close;
   }
 
@@ -221,28 +221,30 @@ public final class EtcdStorage implements Storage {
     client.close();
   }
 
-  private static <T> T call(String what, Supplier<T> rpc) {
+  private static <T> T call(String operation, Supplier<T> rpc) {
     try {
       return rpc.get();
     } catch (StatusRuntimeException e) {
-      throw failure(what, e);
+      throw failure(operation, e);
     }
   }
 
-  private static StorageException failure(String what, StatusRuntimeException cause) {
+  private static StorageException failure(String operation, StatusRuntimeException cause) {
     return new StorageException(
-        "the datastore could not " + what + ": " + describe(cause.getStatus()), cause);
+        "the datastore could not " + operation + ": " + describe(cause.getStatus()), cause);
   }
 
   private static String describe(Status status) {
     String detail = status.getDescription();
-    Throwable deepest = status.getCause();
-    while (deepest != null && deepest.getCause() != null) {
-      deepest = deepest.getCause();
+    Throwable rootCause = status.getCause();
+    while (rootCause != null && rootCause.getCause() != null) {
+      rootCause = rootCause.getCause();
     }
     return status.getCode()
         + (detail == null ? "" : " " + detail.lines().findFirst().orElse(""))
-        + (deepest == null || deepest.getMessage() == null ? "" : ": " + deepest.getMessage());
+        + (rootCause == null || rootCause.getMessage() == null
+            ? ""
+            : ": " + rootCause.getMessage());
   }
 
   private static ByteString bytes(String key) {
@@ -254,7 +256,7 @@ public final class EtcdStorage implements Storage {
         each.getKey().toStringUtf8(), each.getValue().toByteArray(), each.getModRevision());
   }
 
-  private record Adapter(String prefix, Storage.Listener listener) implements WatchListener {
+  private record WatchAdapter(String prefix, Storage.Listener listener) implements WatchListener {
     @Override
     public void onEvents(List<kontiki.kvstore.api.pb.Event> events, long revision) {
       List<Event> changes = new ArrayList<>(events.size());

@@ -8,13 +8,13 @@ package kontiki.orchestrator.apiserver.storage;
 public final class ForeignStoreException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
-  private static final String THEIR_NAMESPACE = "/registry/namespaces/default";
-  private static final String OUR_NAMESPACE = "/registry/core/namespaces/default";
+  private static final String KUBE_APISERVER_KEY = "/registry/namespaces/default";
+  private static final String KONTIKI_KEY = "/registry/core/namespaces/default";
 
   private ForeignStoreException() {
     super(
         "the datastore holds a kube-apiserver cluster (it has the key "
-            + THEIR_NAMESPACE
+            + KUBE_APISERVER_KEY
             + "). Kontiki uses different keys, and its controllers would delete objects there."
             + " Nothing was changed. Point --etcd-servers at an empty datastore");
   }
@@ -24,7 +24,7 @@ public final class ForeignStoreException extends IllegalStateException {
    * always accepted.
    */
   public static void check(Storage storage) {
-    if (has(storage, THEIR_NAMESPACE) && !has(storage, OUR_NAMESPACE)) {
+    if (has(storage, KUBE_APISERVER_KEY) && !has(storage, KONTIKI_KEY)) {
       throw new ForeignStoreException();
     }
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Storage extends AutoCloseable {
   /** The key has no TTL and stays until it is deleted. */
-  int FOREVER = 0;
+  int NO_TTL = 0;
 
   /** The page size that {@link #scan} uses when it reads in pages. */
   int SCAN_PAGE = 2_000;
@@ -28,7 +28,7 @@ public interface Storage extends AutoCloseable {
   /**
    * The result of a get and the datastore's revision. The entry is null if the key does not exist.
    */
-  record Lookup(@Nullable Entry entry, long storeRevision) {}
+  record GetResult(@Nullable Entry entry, long storeRevision) {}
 
   /**
    * One page of a range, in key order.
@@ -86,11 +86,11 @@ public interface Storage extends AutoCloseable {
   /**
    * Creates a key that must not exist yet.
    *
-   * @param ttlSeconds the minimum lifetime of the key, or {@link #FOREVER}
+   * @param ttlSeconds the minimum lifetime of the key, or {@link #NO_TTL}
    */
   WriteResult create(String key, byte[] value, int ttlSeconds);
 
-  Lookup get(String key);
+  GetResult get(String key);
 
   /**
    * Lists the keys that start with {@code prefix}.

@@ -18,7 +18,7 @@ class LimitRangerTest {
   }
 
   @Test
-  void containersGetWhatTheyLeaveOpen() {
+  void appliesContainerDefaults() {
     JsonObject pod =
         tree(
             """
@@ -30,7 +30,7 @@ class LimitRangerTest {
             """);
     JsonObject item =
         tree("{type: Container, defaultRequest: {cpu: 100m, memory: 64Mi}, default: {cpu: 200m}}");
-    LimitRanger.fill(pod, List.of(item));
+    LimitRanger.applyDefaults(pod, List.of(item));
     assertThat(pod.ensureObject("spec"))
         .isEqualTo(
             tree(
@@ -72,14 +72,14 @@ class LimitRangerTest {
         "maxLimitRequestRatio: {cpu: 2} | {limits: {cpu: 3}} | cpu max limit to request ratio per"
             + " Container is 2, but no request is specified or request is 0",
       })
-  void containersStayWithinBounds(String bounds, String resources, String problem) {
+  void enforcesContainerLimits(String bounds, String resources, String problem) {
     JsonObject pod = tree("spec: {containers: [{name: a, resources: " + resources + "}]}");
     JsonObject item = tree(bounds).put("type", "Container");
     assertThat(String.join("; ", LimitRanger.podProblems(pod, List.of(item)))).isEqualTo(problem);
   }
 
   @Test
-  void aPodCountsAsAWhole() {
+  void enforcesPodLimitsOnTotal() {
     JsonObject pod =
         tree(
             "spec: {containers: [{resources: {limits: {cpu: 1}}}, {resources: {limits: {cpu:"
@@ -90,7 +90,7 @@ class LimitRangerTest {
   }
 
   @Test
-  void claimsStayWithinBounds() {
+  void enforcesPvcLimits() {
     JsonObject claim = tree("spec: {resources: {requests: {storage: 5Gi}}}");
     JsonObject item =
         tree("{type: PersistentVolumeClaim, min: {storage: 6Gi}, max: {storage: 4Gi}}");

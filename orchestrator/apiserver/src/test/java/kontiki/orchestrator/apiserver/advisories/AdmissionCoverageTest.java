@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.TestClient;
-import kontiki.orchestrator.apiserver.TestHooks;
+import kontiki.orchestrator.apiserver.TestWebhookServer;
 import kontiki.pki.transport.Headers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,20 +16,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that admission and validation cover every way to write an object. */
-class AdmissionCoverageTest extends SharedServer {
+class AdmissionCoverageTest extends SharedApiServerTestBase {
   private static final String WEBHOOKS =
       "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
   private static final String CONTAINER = "{'name':'c','image':'i'}";
   private static final String OWNER =
       "'ownerReferences':[{'apiVersion':'v1','kind':'Namespace','name':'gone','uid':'1'}]";
 
-  private TestHooks hooks;
+  private TestWebhookServer hooks;
   private TestClient node;
   private String limited;
 
   @BeforeAll
   void createObjects() throws Exception {
-    hooks = new TestHooks(server.pki());
+    hooks = new TestWebhookServer(server.pki());
     node = admin.as("system:node:kn1", List.of("system:nodes"));
     node.post("/api/v1/nodes", "{'metadata':{'name':'kn1'}}").ok();
     limited = namespace("limited", "");
@@ -52,7 +52,7 @@ class AdmissionCoverageTest extends SharedServer {
     return "{'metadata':{'name':'%s'},'spec':{%s}}".formatted(name, spec);
   }
 
-  private TestClient.Answer debug(String pod, String container) throws Exception {
+  private TestClient.Response debug(String pod, String container) throws Exception {
     String patch = "{'spec':{'ephemeralContainers':[%s]}}".formatted(container);
     return admin.patch(pod + "/ephemeralcontainers", "strategic-merge-patch", patch);
   }
@@ -66,7 +66,9 @@ class AdmissionCoverageTest extends SharedServer {
          'objectSelector':{'matchLabels':{'hook':'%1$s'}},'rules':[{'apiGroups':[''],
          'apiVersions':['v1'],'operations':['UPDATE'],'resources':['%3$s']}]}]}
         """;
-    admin.post(WEBHOOKS, configuration.formatted(name, hooks.at("/" + name), resource)).ok();
+    admin
+        .post(WEBHOOKS, configuration.formatted(name, hooks.clientConfig("/" + name), resource))
+        .ok();
     admin.await(WEBHOOKS, event -> event.toString().contains(name + ".example.com"));
   }
 
@@ -87,7 +89,7 @@ class AdmissionCoverageTest extends SharedServer {
                 admin.post(limited + "/pods", pod("a", account + init)),
                 debug(limited + "/pods/running", reader)))
         .allSatisfy(
-            response -> assertThat(response.refused(403)).contains("does not reference that"));
+            response -> assertThat(response.rejected(403)).contains("does not reference that"));
   }
 
   /** CVE-2023-2727. Kontiki has no ImagePolicyWebhook; these are the checks that it has. */
@@ -98,20 +100,22 @@ class AdmissionCoverageTest extends SharedServer {
     String pod = "{'metadata':{'name':'a','labels':{'hook':'images'}},'spec':{'containers':[%s]}}";
     admin.post(pods, pod.formatted(CONTAINER)).ok();
     String privileged = "{'name':'d','image':'i','securityContext':{'privileged':true}}";
-    assertThat(debug(pods + "/a", privileged).refused(403)).contains("PodSecurity");
+    assertThat(debug(pods + "/a", privileged).rejected(403)).contains("PodSecurity");
 
     hooks.on(
         "/images",
         review ->
-            review.toString().contains("banned") ? TestHooks.denied("image") : TestHooks.allowed());
+            review.toString().contains("banned")
+                ? TestWebhookServer.denied("image")
+                : TestWebhookServer.allowed());
     register("images", "pods/ephemeralcontainers");
-    assertThat(debug(pods + "/a", "{'name':'d','image':'banned'}").refused(403))
+    assertThat(debug(pods + "/a", "{'name':'d','image':'banned'}").rejected(403))
         .contains("images.example.com");
   }
 
   /** CVE-2021-25735 (the old object) and CVE-2016-1905 (patches). */
   @Test
-  void aWebhookSeesTheStoredObjectAndTheResultOfEveryPatch() throws Exception {
+  void webhookSeesStoredObjectAndPatchResult() throws Exception {
     String path = "/api/v1/nodes/guarded";
     String labels = "'labels':{'hook':'nodes','zone':'%s'}";
     admin
@@ -119,7 +123,7 @@ class AdmissionCoverageTest extends SharedServer {
             "/api/v1/nodes",
             "{'metadata':{'name':'guarded',%s}}".formatted(labels.formatted("old")))
         .ok();
-    hooks.on("/nodes", _ -> TestHooks.denied("no"));
+    hooks.on("/nodes", _ -> TestWebhookServer.denied("no"));
     register("nodes", "nodes/*");
     String change =
         "{'apiVersion':'v1','kind':'Node','metadata':{'name':'guarded',%s}}"
@@ -127,7 +131,7 @@ class AdmissionCoverageTest extends SharedServer {
     JsonObject whole = admin.get(path).ok();
     whole.ensureObject("metadata").ensureObject("labels").put("zone", "new");
     String replace = "[{'op':'replace','path':'/metadata/labels/zone','value':'new'}]";
-    List<Callable<TestClient.Answer>> writes =
+    List<Callable<TestClient.Response>> writes =
         List.of(
             () -> admin.put(path, whole),
             () -> admin.put(path + "/status", whole),
@@ -135,10 +139,10 @@ class AdmissionCoverageTest extends SharedServer {
             () -> admin.patch(path, "strategic-merge-patch", change),
             () -> admin.patch(path, "json-patch", replace),
             () -> admin.patch(path + "?fieldManager=a&force=true", "apply-patch", change));
-    for (Callable<TestClient.Answer> write : writes) {
-      write.call().refused(403);
+    for (Callable<TestClient.Response> write : writes) {
+      write.call().rejected(403);
     }
-    assertThat(hooks.asked("/nodes"))
+    assertThat(hooks.requests("/nodes"))
         .hasSizeGreaterThanOrEqualTo(writes.size())
         .allSatisfy(review -> {
           assertThat(review.stringAt("oldObject", "metadata", "labels", "zone")).isEqualTo("old");
@@ -148,8 +152,8 @@ class AdmissionCoverageTest extends SharedServer {
 
   /** CVE-2020-8561. */
   @Test
-  void aWebhooksRedirectIsNotFollowed() throws Exception {
-    hooks.on("/target", _ -> TestHooks.allowed());
+  void webhookRedirectIsNotFollowed() throws Exception {
+    hooks.on("/target", _ -> TestWebhookServer.allowed());
     hooks.onRaw(
         "/moved",
         exchange -> exchange.respond(307, Headers.of("location", "/target"), new byte[0]));
@@ -158,9 +162,9 @@ class AdmissionCoverageTest extends SharedServer {
     assertThat(
             admin
                 .patch(DEFAULT + "/configmaps/a", "merge-patch", "{'data':{'a':'b'}}")
-                .refused(500))
+                .rejected(500))
         .contains("307");
-    assertThat(hooks.asked("/target")).isEmpty();
+    assertThat(hooks.requests("/target")).isEmpty();
   }
 
   /**
@@ -168,22 +172,24 @@ class AdmissionCoverageTest extends SharedServer {
    * without taints.
    */
   @Test
-  void aNodeCannotGiveItselfAnOwner() throws Exception {
+  void nodeCannotSetOwnerReference() throws Exception {
     String patch = "{'metadata':{" + OWNER + "}}";
-    node.patch("/api/v1/nodes/kn1", "merge-patch", patch).refused(403);
+    node.patch("/api/v1/nodes/kn1", "merge-patch", patch).rejected(403);
     node.patch("/api/v1/nodes/kn1/status", "merge-patch", patch);
     assertThat(admin.get("/api/v1/nodes/kn1").ok().at("metadata", "ownerReferences")).isNull();
-    node.delete("/api/v1/nodes/kn1").refused(403);
+    node.delete("/api/v1/nodes/kn1").rejected(403);
 
     TestClient joining = admin.as("system:node:kn2", List.of("system:nodes"));
     assertThat(
-            joining.post("/api/v1/nodes", "{'metadata':{'name':'kn2'," + OWNER + "}}").refused(403))
+            joining
+                .post("/api/v1/nodes", "{'metadata':{'name':'kn2'," + OWNER + "}}")
+                .rejected(403))
         .contains("ownerReferences");
   }
 
   /** CVE-2025-4563. */
   @Test
-  void aMirrorPodCannotUseAResourceClaim() throws Exception {
+  void mirrorPodCannotUseResourceClaim() throws Exception {
     String mirror =
         """
         {'metadata':{'name':'mirror','annotations':{'kubernetes.io/config.mirror':'1'},
@@ -192,7 +198,7 @@ class AdmissionCoverageTest extends SharedServer {
          'resourceClaims':[{'name':'gpu','resourceClaimName':'theirs'}]}}
         """;
     String uid = admin.get("/api/v1/nodes/kn1").ok().stringAt("metadata", "uid");
-    assertThat(node.post(DEFAULT + "/pods", mirror.formatted(uid, CONTAINER)).refused(403))
+    assertThat(node.post(DEFAULT + "/pods", mirror.formatted(uid, CONTAINER)).rejected(403))
         .contains("reference resourceclaims");
   }
 
@@ -212,17 +218,17 @@ class AdmissionCoverageTest extends SharedServer {
     "IPv6, ::ffff:127.0.0.1",
     "IPv6, ::ffff:a9fe:101"
   })
-  void anEndpointCannotBeALocalAddressInAnySpelling(String type, String address) throws Exception {
+  void endpointCannotBeLocalAddressInAnyNotation(String type, String address) throws Exception {
     String slice =
         "{'metadata':{'name':'a'},'addressType':'%s','endpoints':[{'addresses':['%s']}]}";
     String slices = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?dryRun=All";
-    assertThat(admin.post(slices, slice.formatted(type, address)).refused(422))
+    assertThat(admin.post(slices, slice.formatted(type, address)).rejected(422))
         .contains("may not be");
     String endpoints = "{'metadata':{'name':'a'},'subsets':[{'addresses':[{'ip':'%s'}]}]}";
     assertThat(
             admin
                 .post(DEFAULT + "/endpoints?dryRun=All", endpoints.formatted(address))
-                .refused(422))
+                .rejected(422))
         .contains("may not be");
   }
 }

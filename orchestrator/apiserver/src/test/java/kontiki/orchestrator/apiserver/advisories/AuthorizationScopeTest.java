@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A request reaches only the objects that it was authorized for, however its path is written. */
-class AuthorizationScopeTest extends SharedServer {
+class AuthorizationScopeTest extends SharedApiServerTestBase {
   private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
   private static final String GROUP = "/apis/example.com/v1";
 
@@ -18,9 +18,9 @@ class AuthorizationScopeTest extends SharedServer {
 
   @BeforeAll
   void createObjects() throws Exception {
-    define("zones", "Zone", "Cluster");
-    define("notes", "Note", "Namespaced");
-    define("keys", "Key", "Namespaced");
+    createCrd("zones", "Zone", "Cluster");
+    createCrd("notes", "Note", "Namespaced");
+    createCrd("keys", "Key", "Namespaced");
     String object = "{'apiVersion':'example.com/v1','kind':'%s','metadata':{'name':'hidden'}}";
     admin.post(GROUP + "/zones", object.formatted("Zone")).ok();
     admin.post(GROUP + "/namespaces/default/keys", object.formatted("Key")).ok();
@@ -28,7 +28,7 @@ class AuthorizationScopeTest extends SharedServer {
     tenant = bind("tenant", "ClusterRole", "cluster-admin");
   }
 
-  private void define(String plural, String kind, String scope) throws Exception {
+  private void createCrd(String plural, String kind, String scope) throws Exception {
     String crd =
         """
         {'metadata':{'name':'%1$s.example.com'},'spec':{'group':'example.com','scope':'%3$s',
@@ -52,31 +52,31 @@ class AuthorizationScopeTest extends SharedServer {
         DEFAULT + "/namespaces/victim/status",
         DEFAULT + "/namespaces"
       })
-  void aRoleInANamespaceDoesNotReachClusterScopedObjects(String path) throws Exception {
-    tenant.get(path).refused(404);
-    tenant.patch(path, "merge-patch", "{'metadata':{'labels':{'a':'b'}}}").refused(404);
-    tenant.delete(path).refused(404);
+  void namespacedRoleDoesNotReachClusterScopedObjects(String path) throws Exception {
+    tenant.get(path).rejected(404);
+    tenant.patch(path, "merge-patch", "{'metadata':{'labels':{'a':'b'}}}").rejected(404);
+    tenant.delete(path).rejected(404);
   }
 
   /** CVE-2019-11247: the name in the path is authorized, and the one in the body is written. */
   @Test
-  void theNameInTheBodyCannotDifferFromTheAuthorizedOne() throws Exception {
+  void bodyNameMustMatchAuthorizedName() throws Exception {
     tenant.get(DEFAULT).ok();
-    tenant.post(DEFAULT, "{'metadata':{'name':'created'}}").refused(405);
-    tenant.post(DEFAULT + "/namespaces", "{'metadata':{'name':'created'}}").refused(404);
+    tenant.post(DEFAULT, "{'metadata':{'name':'created'}}").rejected(405);
+    tenant.post(DEFAULT + "/namespaces", "{'metadata':{'name':'created'}}").rejected(404);
     String created = "{'apiVersion':'v1','kind':'Namespace','metadata':{'name':'created'}}";
-    tenant.patch(DEFAULT + "?fieldManager=a", "apply-patch", created).refused(400);
-    tenant.patch(DEFAULT, "merge-patch", created).refused(422);
-    admin.get("/api/v1/namespaces/created").refused(404);
+    tenant.patch(DEFAULT + "?fieldManager=a", "apply-patch", created).rejected(400);
+    tenant.patch(DEFAULT, "merge-patch", created).rejected(422);
+    admin.get("/api/v1/namespaces/created").rejected(404);
   }
 
   /** CVE-2019-11247: the same for the namespace in the body. */
   @Test
-  void theNamespaceInTheBodyCannotDifferFromTheAuthorizedOne() throws Exception {
+  void bodyNamespaceMustMatchAuthorizedNamespace() throws Exception {
     String maps = DEFAULT + "/configmaps";
     String moved =
         "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'a','namespace':'victim'}}";
-    tenant.post(maps, moved).refused(400);
+    tenant.post(maps, moved).rejected(400);
     tenant.patch(maps + "/a?fieldManager=a", "apply-patch", moved);
     tenant.post(maps, "{'metadata':{'name':'b'}}").ok();
     tenant.patch(maps + "/b", "merge-patch", "{'metadata':{'namespace':'victim'}}");
@@ -88,7 +88,7 @@ class AuthorizationScopeTest extends SharedServer {
 
   /** CVE-2022-3162 for a watch: the name in the path must narrow it. */
   @Test
-  void aWatchOfOneNameShowsNoOtherObject() throws Exception {
+  void watchByNameReturnsNoOtherObject() throws Exception {
     admin.post(DEFAULT + "/secrets", "{'metadata':{'name':'a-secret'}}").ok();
     admin.post(DEFAULT + "/secrets", "{'metadata':{'name':'mine'}}").ok();
     admin.await(DEFAULT + "/secrets", event -> event.toString().contains("mine"));
@@ -114,7 +114,7 @@ class AuthorizationScopeTest extends SharedServer {
         "/namespaces/default/notes/..%2f..%2fkeys%2fdefault%2fhidden",
         "/notes?fieldSelector=metadata.namespace%3D..%2fkeys"
       })
-  void dotsInAPathDoNotReachAnotherResource(String path) throws Exception {
+  void dotsInPathDoNotReachAnotherResource(String path) throws Exception {
     assertThat(admin.get(GROUP + "/keys").ok().toString()).contains("\"uid\"");
     assertThat(admin.get(GROUP + path).body().toString()).doesNotContain("\"uid\"");
   }
@@ -122,16 +122,16 @@ class AuthorizationScopeTest extends SharedServer {
   /** CVE-2015-5305. */
   @ParameterizedTest
   @ValueSource(strings = {"..", "../victim/role", "a%2fb"})
-  void aNameIsOnePathSegment(String name) throws Exception {
+  void nameMustBeOnePathSegment(String name) throws Exception {
     String role = "{'metadata':{'name':'%s'}}".formatted(name);
-    assertThat(admin.post(RBAC + "/namespaces/default/roles", role).refused(422))
+    assertThat(admin.post(RBAC + "/namespaces/default/roles", role).rejected(422))
         .contains("metadata.name");
   }
 
   /** CVE-2021-25740: manually written endpoints could route a gateway into another namespace. */
   @ParameterizedTest
   @ValueSource(strings = {"edit", "admin"})
-  void theDefaultRolesCannotWriteEndpoints(String role) throws Exception {
+  void defaultRolesCannotWriteEndpoints(String role) throws Exception {
     String rules = admin.get(RBAC + "/clusterroles/system:aggregate-to-" + role).ok().toString();
     assertThat(rules).contains("create").doesNotContain("endpoint");
   }

@@ -16,7 +16,7 @@ import java.nio.file.Files;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import kontiki.orchestrator.apiserver.OtherServer;
+import kontiki.orchestrator.apiserver.TestBackendServer;
 import kontiki.orchestrator.apiserver.TestClient;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the API server as a proxy for a misbehaving kubelet and aggregated API server. */
-class ProxyingTest extends SharedServer {
+class ProxyingTest extends SharedApiServerTestBase {
   private static final String API_SERVICES = "/apis/apiregistration.k8s.io/v1/apiservices";
   private static final String GROUP = "/apis/sample.example.com/v1";
   private static final String NODE_PROXY = "/api/v1/nodes/kn1/proxy";
@@ -59,7 +59,7 @@ class ProxyingTest extends SharedServer {
                     pki.certificate(nodes, "kn1"), pki.key(nodes, "kn1"), pki.authority(nodes)))
             .http(this::serve)
             .start();
-    aggregated = OtherServer.with(pki).http(this::serve).start();
+    aggregated = TestBackendServer.with(pki).http(this::serve).start();
     https = HttpsClient.create(TestClient.admin(pki));
     node("kn1", "127.0.0.1", port(kubelet));
     pod("web", "kn1");
@@ -145,7 +145,7 @@ class ProxyingTest extends SharedServer {
   /** CVE-2018-1002105: the next request on the connection must not go straight to the backend. */
   @ParameterizedTest
   @ValueSource(strings = {EXEC + "refuse", NODE_PROXY + "/stream", GROUP + "/things"})
-  void aRefusedUpgradeLeavesNoTunnelToTheBackend(String path) throws IOException {
+  void rejectedUpgradeLeavesNoTunnelToBackend(String path) throws IOException {
     URI url = URI.create(server.url());
     var sockets = TestClient.admin(server.pki()).sslContext().getSocketFactory();
     try (Socket socket = sockets.createSocket(url.getHost(), url.getPort())) {
@@ -177,7 +177,7 @@ class ProxyingTest extends SharedServer {
   /** CVE-2018-1002102 (the server followed it) and CVE-2020-8559 (the client did). */
   @ParameterizedTest
   @ValueSource(strings = {EXEC, NODE_PROXY + "/stream?to=", GROUP + "/things?to="})
-  void aRedirectOfAnUpgradeIsNeitherFollowedNorPassedOn(String path) throws IOException {
+  void upgradeRedirectIsNeitherFollowedNorForwarded(String path) throws IOException {
     URI uri = URI.create(server.url() + path + encoded("/exec/kube-system/other/c"));
     Headers upgrade = Headers.of("connection", "Upgrade", "upgrade", "SPDY/3.1");
     try (UpgradedConnection response =
@@ -190,7 +190,7 @@ class ProxyingTest extends SharedServer {
 
   /** CVE-2022-3172. */
   @Test
-  void aRedirectOfAnAggregatedServerIsNotPassedOn() throws Exception {
+  void aggregatedServerRedirectIsNotForwarded() throws Exception {
     HttpResponse<String> response = get(GROUP + "/things?to=" + encoded("https://other.invalid/"));
     assertThat(response.headers().firstValue("location")).isEmpty();
     assertThat(response.statusCode()).isEqualTo(502);
@@ -211,7 +211,7 @@ class ProxyingTest extends SharedServer {
         NODE_PROXY + "/../../../secrets",
         NODE_PROXY + "-other/pods"
       })
-  void aRedirectCannotLeaveTheProxy(String location) throws Exception {
+  void redirectCannotLeaveProxy(String location) throws Exception {
     HttpResponse<String> response = get(NODE_PROXY + "/a?to=" + encoded(location));
     assertThat(response.headers().firstValue("location")).isEmpty();
     assertThat(response.statusCode()).isEqualTo(502);
@@ -219,7 +219,7 @@ class ProxyingTest extends SharedServer {
 
   @ParameterizedTest
   @ValueSource(strings = {"/login?next=/../a", "login", "../b/", "?page={2}", NODE_PROXY + "/c"})
-  void aRedirectWithinTheProxyIsPassedOn(String location) throws Exception {
+  void redirectWithinProxyIsForwarded(String location) throws Exception {
     HttpResponse<String> response = get(NODE_PROXY + "/a/b?to=" + encoded(location));
     assertThat(response.statusCode()).isEqualTo(307);
     assertThat(response.headers().firstValue("location").orElseThrow()).endsWith(location);
@@ -228,7 +228,7 @@ class ProxyingTest extends SharedServer {
   /** CVE-2026-126533, as far as it is described: a backend obtained a credential. */
   @ParameterizedTest
   @ValueSource(strings = {NODE_PROXY + "/headers", GROUP + "/headers"})
-  void aBackendNeverSeesTheCallersToken(String path) throws Exception {
+  void backendNeverSeesCallersToken(String path) throws Exception {
     String token = "the-callers-token";
     String protocol = "base64url.bearer.authorization.k8s.io." + token + ", v4.channel.k8s.io";
     HttpResponse<String> response =
@@ -245,31 +245,31 @@ class ProxyingTest extends SharedServer {
 
   /** CVE-2022-3294: a node names the address of a server that is not a kubelet. */
   @Test
-  void onlyAServerWithAKubeletCertificateIsCalledAsAKubelet() throws Exception {
+  void kubeletMustPresentKubeletCertificate() throws Exception {
     node("redirected", "localhost", port(aggregated));
     pod("redirected", "redirected");
-    admin.get("/api/v1/nodes/redirected/proxy/a").refused(503);
-    admin.get(DEFAULT + "/pods/redirected/log").refused(500);
-    assertThat(admin.get("/api/v1/nodes/https:kn1:" + port(aggregated) + "/proxy/a").refused(400))
+    admin.get("/api/v1/nodes/redirected/proxy/a").rejected(503);
+    admin.get(DEFAULT + "/pods/redirected/log").rejected(500);
+    assertThat(admin.get("/api/v1/nodes/https:kn1:" + port(aggregated) + "/proxy/a").rejected(400))
         .isEqualTo("address not allowed");
     assertThat(received).isEmpty();
   }
 
   /** CVE-2022-3294: the address must not control the path that the API server requests. */
   @Test
-  void aNodeAddressIsOnlyAHost() throws Exception {
+  void nodeAddressIsOnlyUsedAsHost() throws Exception {
     node("forged", "::ffff:127.0.0.1]:" + port(kubelet) + "/chosen?rest=[", 1);
     pod("forged", "forged");
-    TestClient.Answer response = admin.get(DEFAULT + "/pods/forged/log");
+    TestClient.Response response = admin.get(DEFAULT + "/pods/forged/log");
     assertThat(received).isEmpty();
-    assertThat(response.refused(500)).contains("is not an IP address or a DNS name");
+    assertThat(response.rejected(500)).contains("is not an IP address or a DNS name");
   }
 
   /** CVE-2015-7528. */
   @Test
-  void aContainerNameCannotSelectAnotherPodsLog() throws Exception {
+  void containerNameCannotSelectAnotherPodsLog() throws Exception {
     String log = DEFAULT + "/pods/web/log?container=";
-    assertThat(admin.get(log + encoded("../../kube-system/other/c")).refused(400))
+    assertThat(admin.get(log + encoded("../../kube-system/other/c")).rejected(400))
         .contains("is not valid for pod web");
     admin.get(log + "c").ok();
     assertThat(received).containsExactly("/containerLogs/default/web/c");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A small request cannot cost the API server much CPU or memory. */
-class RequestCostTest extends SharedServer {
+class RequestCostTest extends SharedApiServerTestBase {
   private static final String MAPS = DEFAULT + "/configmaps";
   private static final String MAP = MAPS + "/target";
   private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
@@ -26,14 +26,14 @@ class RequestCostTest extends SharedServer {
 
   /** CVE-2019-1002100. */
   @Test
-  void aJsonPatchIsLimitedInOperationsAndInWhatTheyTouch() throws Exception {
+  void limitsJsonPatchOperationsAndSize() throws Exception {
     String many = times(10_001, "{'op':'test','path':'/data/a','value':'b'}");
-    assertThat(admin.patch(MAP, "json-patch", "[" + many + "]").refused(400))
+    assertThat(admin.patch(MAP, "json-patch", "[" + many + "]").rejected(400))
         .contains("maximum operations");
 
     String list = "{'op':'add','path':'/x','value':[" + times(50_000, "0") + "]},";
     String doubling = times(40, "{'op':'copy','from':'/x','path':'/x/-'}");
-    assertThat(admin.patch(MAP, "json-patch", "[" + list + doubling + "]").refused(422))
+    assertThat(admin.patch(MAP, "json-patch", "[" + list + doubling + "]").rejected(422))
         .contains("exceeding the limit");
 
     String thereAndBack =
@@ -41,13 +41,13 @@ class RequestCostTest extends SharedServer {
     assertThat(
             admin
                 .patch(MAP, "json-patch", "[" + list + times(100, thereAndBack) + "]")
-                .refused(422))
+                .rejected(422))
         .contains("exceeding the limit");
   }
 
   /** Like CVE-2019-1002100: the escalation check tries each combination in a rule. */
   @Test
-  void repeatingTheItemsOfARoleDoesNotMultiplyItsCheck() throws Exception {
+  void duplicateRuleItemsDoNotMultiplyEscalationCheck() throws Exception {
     TestClient user =
         userWith("owner", "{'apiGroups':['*'],'resources':['roles'],'verbs':['create']}");
     String role =
@@ -63,43 +63,43 @@ class RequestCostTest extends SharedServer {
     for (int level = 1; level <= 12; level++) {
       yaml.append("l%1$d: &l%1$d [%2$s]\n".formatted(level, times(8, "*l" + (level - 1))));
     }
-    assertYamlRefused(yaml.toString());
+    assertYamlRejected(yaml.toString());
   }
 
   /** CVE-2019-11254 and GHSA-74fp-r6jw-h4mp. */
   @Test
-  void nestingIsLimitedInYamlAndJson() throws Exception {
+  void limitsYamlAndJsonNesting() throws Exception {
     String brackets = "[".repeat(100_000) + "]".repeat(100_000);
-    assertYamlRefused("kind: ConfigMap\ndata: " + brackets);
-    assertYamlRefused("kind: ConfigMap\ndata:\n" + "- ".repeat(100_000) + "x");
-    assertThat(admin.post(MAPS, "{'data':" + brackets + "}").refused(400)).contains("deep");
-    assertThat(admin.patch(MAP, "json-patch", brackets).refused(400)).contains("deep");
+    assertYamlRejected("kind: ConfigMap\ndata: " + brackets);
+    assertYamlRejected("kind: ConfigMap\ndata:\n" + "- ".repeat(100_000) + "x");
+    assertThat(admin.post(MAPS, "{'data':" + brackets + "}").rejected(400)).contains("deep");
+    assertThat(admin.patch(MAP, "json-patch", brackets).rejected(400)).contains("deep");
   }
 
-  private void assertYamlRefused(String yaml) throws Exception {
+  private void assertYamlRejected(String yaml) throws Exception {
     String limit = "(?s).*(deep|alias|more than).*";
-    assertThat(admin.send("POST", MAPS, "application/yaml", yaml).refused(400)).matches(limit);
-    assertThat(admin.patch(MAP + "?fieldManager=a", "apply-patch", yaml).refused(400))
+    assertThat(admin.send("POST", MAPS, "application/yaml", yaml).rejected(400)).matches(limit);
+    assertThat(admin.patch(MAP + "?fieldManager=a", "apply-patch", yaml).rejected(400))
         .matches(limit);
   }
 
   /** CVE-2021-3121: a field's length is larger than the message. */
   @Test
-  void aProtobufLengthBeyondTheMessageIsRefused() throws Exception {
+  void rejectsProtobufLengthBeyondMessage() throws Exception {
     // Every byte of the two-byte character has its high bit set, so the length does not end there.
     for (int pairs = 0; pairs <= 5; pairs++) {
       String body = "k8s\0\022" + "\u07ff".repeat(pairs) + "\177";
-      admin.send("POST", MAPS, "application/vnd.kubernetes.protobuf", body).refused(400);
+      admin.send("POST", MAPS, "application/vnd.kubernetes.protobuf", body).rejected(400);
     }
   }
 
   /** CVE-2020-8552: RBAC ignores the version, so a user who may watch can invent versions. */
   @Test
-  void aClientCannotAddMetricSeries() throws Exception {
+  void clientCannotAddMetricSeries() throws Exception {
     TestClient user = userWith("viewer", "{'apiGroups':[''],'resources':['*'],'verbs':['*']}");
-    user.get("/api/made-up/namespaces/default/pods").refused(404);
-    user.get("/api/made-up/namespaces/default/pods?watch=true").refused(404);
-    user.get(DEFAULT + "/made-up/a/log").refused(404);
+    user.get("/api/made-up/namespaces/default/pods").rejected(404);
+    user.get("/api/made-up/namespaces/default/pods?watch=true").rejected(404);
+    user.get(DEFAULT + "/made-up/a/log").rejected(404);
     assertThat(admin.text("/metrics"))
         .contains("apiserver_request_total")
         .doesNotContain("made-up");
@@ -107,7 +107,7 @@ class RequestCostTest extends SharedServer {
 
   /** CVE-2026-124275, as far as it is described: a CRD crashed the API server. */
   @Test
-  void aCrdThatIsTooComplexIsRefused() throws Exception {
+  void rejectsOverlyComplexCrd() throws Exception {
     String rule = "{'type':'object','x-kubernetes-validations':[{'rule':'%s'}]}";
     String pattern = "{'type':'object','properties':{'a':{'type':'string','pattern':'%s'}}}";
     String[] schemas = {
@@ -134,12 +134,12 @@ class RequestCostTest extends SharedServer {
   }
 
   @Test
-  void manyWarningsAreCutOffSoThatClientsCanReadTheResponse() throws Exception {
+  void truncatesWarningsSoClientsCanReadResponse() throws Exception {
     String unknown =
         IntStream.range(0, 2000)
             .mapToObj(i -> "'field" + i + "':1")
             .collect(Collectors.joining(","));
-    TestClient.Answer response =
+    TestClient.Response response =
         admin.post(
             "/api/v1/namespaces/default/configmaps",
             "{'metadata':{'name':'warned'}," + unknown + "}");

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import kontiki.orchestrator.apiserver.audit.AuditPolicy.Level;
 import kontiki.orchestrator.apiserver.audit.AuditPolicy.Stage;
 import kontiki.orchestrator.apiserver.authentication.User;
-import kontiki.orchestrator.apiserver.authorization.Attributes;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import org.junit.jupiter.api.Test;
 
 class AuditPolicyTest {
@@ -39,10 +39,10 @@ class AuditPolicyTest {
     return AuditPolicy.parse(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static Attributes of(
+  private static AuthorizationAttributes of(
       User user, String verb, String group, String resource, String namespace) {
     String[] parts = resource.split("/");
-    return new Attributes(
+    return new AuthorizationAttributes(
         user,
         verb,
         true,
@@ -55,12 +55,12 @@ class AuditPolicyTest {
         "");
   }
 
-  private static Level level(Attributes request) {
-    return POLICY.verdict(request).level();
+  private static Level level(AuthorizationAttributes request) {
+    return POLICY.settings(request).level();
   }
 
   @Test
-  void theFirstRuleThatMatchesCounts() {
+  void firstMatchingRuleWins() {
     assertThat(level(of(User.of("system:kube-proxy"), "watch", "", "pods", "")))
         .isSameAs(Level.NONE);
     assertThat(level(of(User.of("system:kube-proxy"), "list", "", "pods", "")))
@@ -77,20 +77,21 @@ class AuditPolicyTest {
     assertThat(level(of(ALICE, "update", "apps", "deployments/scale", "a")))
         .isSameAs(Level.METADATA);
     assertThat(level(of(ALICE, "get", "batch", "jobs", "a"))).isSameAs(Level.NONE);
-    assertThat(level(Attributes.ofPath(ALICE, "get", "/healthz/etcd"))).isSameAs(Level.NONE);
+    assertThat(level(AuthorizationAttributes.ofPath(ALICE, "get", "/healthz/etcd")))
+        .isSameAs(Level.NONE);
   }
 
   @Test
-  void stagesAddUpAndTheRulesWordOnFieldsGoesBeforeThePolicys() {
-    var verdict = POLICY.verdict(of(ALICE, "update", "apps", "deployments/scale", "shop"));
+  void omitStagesAccumulateAndRuleOverridesOmitManagedFields() {
+    var verdict = POLICY.settings(of(ALICE, "update", "apps", "deployments/scale", "shop"));
     assertThat(verdict.omitted())
         .containsExactlyInAnyOrder(Stage.REQUEST_RECEIVED, Stage.RESPONSE_STARTED);
     assertThat(verdict.omitManagedFields()).isFalse();
-    assertThat(POLICY.verdict(of(ALICE, "get", "", "pods", "a")).omitManagedFields()).isTrue();
+    assertThat(POLICY.settings(of(ALICE, "get", "", "pods", "a")).omitManagedFields()).isTrue();
   }
 
   @Test
-  void saysWhatIsWrongWithAPolicy() {
+  void reportsInvalidPolicy() {
     String head = "apiVersion: audit.k8s.io/v1\nkind: Policy\n";
     assertThatThrownBy(() -> parse("kind: Policy")).hasMessageContaining("audit.k8s.io/v1");
     assertThatThrownBy(() -> parse(head)).hasMessageContaining("rules");

@@ -20,21 +20,21 @@ import org.junit.jupiter.api.io.TempDir;
 class RotatingFileTest {
   private static final byte[] LINE = "0123456789\n".getBytes(StandardCharsets.UTF_8);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final AtomicReference<Instant> now =
       new AtomicReference<>(Instant.parse("2030-01-01T00:00:00Z"));
   private final InstantSource clock = now::get;
 
   private List<String> files() throws IOException {
-    try (var all = Files.list(folder)) {
+    try (var all = Files.list(directory)) {
       return all.map(each -> String.valueOf(each.getFileName())).sorted().toList();
     }
   }
 
   @Test
-  void beginsAnewAndKeepsSomeOldOnes() throws IOException {
-    Path log = folder.resolve("audit.log");
-    Files.writeString(folder.resolve("audit-notes.log"), "somebody else's");
+  void rotatesAndKeepsMaxBackups() throws IOException {
+    Path log = directory.resolve("audit.log");
+    Files.writeString(directory.resolve("audit-notes.log"), "somebody else's");
     try (RotatingFile file = new RotatingFile(log, new Limits(25, 2, Duration.ZERO), clock)) {
       for (int i = 0; i < 9; i++) {
         file.write(LINE);
@@ -53,8 +53,8 @@ class RotatingFileTest {
   }
 
   @Test
-  void dropsWhatIsTooOld() throws IOException {
-    Path log = folder.resolve("audit");
+  void deletesExpiredBackups() throws IOException {
+    Path log = directory.resolve("audit");
     try (RotatingFile file = new RotatingFile(log, new Limits(11, 0, Duration.ofDays(2)), clock)) {
       for (int i = 0; i < 6; i++) {
         file.write(LINE);
@@ -70,8 +70,8 @@ class RotatingFileTest {
   }
 
   @Test
-  void goesOnWhereItEnded() throws IOException {
-    Path log = folder.resolve("audit.log");
+  void appendsToExistingFile() throws IOException {
+    Path log = directory.resolve("audit.log");
     for (int i = 0; i < 2; i++) {
       try (RotatingFile file = new RotatingFile(log, new Limits(100, 0, Duration.ZERO), clock)) {
         file.write(LINE);
@@ -81,7 +81,7 @@ class RotatingFileTest {
   }
 
   @Test
-  void aFullDiskIsAnErrorEachTime() throws IOException {
+  void everyWriteFailsOnFullDisk() throws IOException {
     Path full = Path.of("/dev/full");
     try (RotatingFile file = new RotatingFile(full, new Limits(100, 0, Duration.ZERO), clock)) {
       assertThatThrownBy(() -> file.write(LINE)).isInstanceOf(IOException.class);

@@ -11,8 +11,8 @@ class BootstrapPolicyTest {
 
   private boolean allows(String role, String verb, String group, String resource) {
     int slash = resource.indexOf('/');
-    Attributes attributes =
-        new Attributes(
+    AuthorizationAttributes attributes =
+        new AuthorizationAttributes(
             User.of("somebody"),
             verb,
             true,
@@ -27,7 +27,7 @@ class BootstrapPolicyTest {
   }
 
   @Test
-  void rolesThatAggregateHaveTheRulesOfThoseTheySelect() {
+  void aggregatedRolesIncludeSelectedRules() {
     assertThat(allows("view", "list", "", "pods")).isTrue();
     assertThat(allows("view", "list", "", "secrets")).isFalse();
     assertThat(allows("view", "delete", "", "pods")).isFalse();
@@ -39,7 +39,7 @@ class BootstrapPolicyTest {
   }
 
   @Test
-  void theSchedulerBindsPodsAndTheProxyReadsServices() {
+  void schedulerBindsPodsAndProxyReadsServices() {
     assertThat(allows("system:kube-scheduler", "create", "", "pods/binding")).isTrue();
     assertThat(allows("system:kube-scheduler", "create", "", "pods")).isFalse();
     assertThat(allows("system:node-proxier", "list", "discovery.k8s.io", "endpointslices"))
@@ -48,7 +48,7 @@ class BootstrapPolicyTest {
   }
 
   @Test
-  void everyBindingNamesARoleThatExists() {
+  void everyBindingReferencesExistingRole() {
     List<String> roles =
         policy.objects().stream()
             .filter(object -> object.string("kind", "").endsWith("Role"))
@@ -63,13 +63,14 @@ class BootstrapPolicyTest {
   }
 
   @Test
-  void aRuleCoversWhatIsNarrower() {
-    Rule wide =
-        new Rule(List.of("*"), List.of("apps"), List.of("deployments"), List.of(), List.of());
-    Rule narrow =
-        new Rule(List.of("get"), List.of("apps"), List.of("deployments"), List.of("d"), List.of());
-    assertThat(Rule.covers(List.of(wide), narrow)).isTrue();
-    assertThat(Rule.covers(List.of(narrow), wide)).isFalse();
-    assertThat(Rule.covers(List.of(), narrow)).isFalse();
+  void ruleCoversNarrowerRule() {
+    RbacRule wide =
+        new RbacRule(List.of("*"), List.of("apps"), List.of("deployments"), List.of(), List.of());
+    RbacRule narrow =
+        new RbacRule(
+            List.of("get"), List.of("apps"), List.of("deployments"), List.of("d"), List.of());
+    assertThat(RbacRule.covers(List.of(wide), narrow)).isTrue();
+    assertThat(RbacRule.covers(List.of(narrow), wide)).isFalse();
+    assertThat(RbacRule.covers(List.of(), narrow)).isFalse();
   }
 }

@@ -17,7 +17,7 @@ class CachedObjectTest {
           tree -> Map.of());
 
   @Test
-  void clientsSeeTheRevisionAndTheStoreDoesNot() {
+  void resourceVersionIsServedButNotStored() {
     assertThat(new String(object.json(), StandardCharsets.UTF_8))
         .isEqualTo(STORED.replace("{\"name\"", "{\"resourceVersion\":\"17\",\"name\""));
     assertThat(new String(object.stored().value(), StandardCharsets.UTF_8)).isEqualTo(STORED);

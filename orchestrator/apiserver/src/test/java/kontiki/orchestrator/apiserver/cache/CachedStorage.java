@@ -23,7 +23,7 @@ final class CachedStorage implements Storage {
   private final Storage store;
   private final String prefix;
   private WatchCache cache;
-  private StoreFeed feed;
+  private WatchCacheUpdater feed;
 
   CachedStorage(Storage store, String prefix) {
     this.store = store;
@@ -34,9 +34,9 @@ final class CachedStorage implements Storage {
   /** Waits for the cache to sync, or it would miss the first changes. */
   private void start() {
     cache = new WatchCache(prefix, _ -> Map.of());
-    feed = new StoreFeed(store, List.of(cache));
+    feed = new WatchCacheUpdater(store, List.of(cache));
     feed.start();
-    newest();
+    syncedCache();
   }
 
   private static byte[] wrap(String key, byte[] value) {
@@ -68,7 +68,7 @@ final class CachedStorage implements Storage {
   }
 
   /** Returns the cache once it has caught up with the datastore. */
-  private WatchCache newest() {
+  private WatchCache syncedCache() {
     try {
       assertThat(feed.await(store.currentRevision(), WAIT_MILLIS)).isTrue();
       return cache;
@@ -93,10 +93,10 @@ final class CachedStorage implements Storage {
   }
 
   @Override
-  public Lookup get(String key) {
-    WatchCache.Snapshot now = newest().snapshot("");
+  public GetResult get(String key) {
+    WatchCache.Snapshot now = syncedCache().snapshot("");
     CachedObject found = cache.get(key);
-    return new Lookup(found == null ? null : entry(found), now.revision());
+    return new GetResult(found == null ? null : entry(found), now.revision());
   }
 
   @Override
@@ -106,7 +106,7 @@ final class CachedStorage implements Storage {
       List<Entry> entries = page.entries().stream().map(CachedStorage::unwrap).toList();
       return new Page(entries, page.revision(), page.remaining());
     }
-    WatchCache.Snapshot now = newest().snapshot(below.substring(prefix.length()));
+    WatchCache.Snapshot now = syncedCache().snapshot(below.substring(prefix.length()));
     List<Entry> all =
         now.objects().stream()
             .filter(object -> object.key().compareTo(startAfter) > 0)
@@ -137,9 +137,9 @@ final class CachedStorage implements Storage {
     try {
       while (true) {
         switch (cursor.poll(POLL_MILLIS)) {
-          case WatchCache.Delivery.Changes(List<Change> changes, long revision) ->
+          case WatchCache.PollResult.Changes(List<WatchCacheEvent> changes, long revision) ->
               listener.changed(changes.stream().flatMap(CachedStorage::event).toList(), revision);
-          case WatchCache.Delivery.LeftBehind(long oldest) -> {
+          case WatchCache.PollResult.Expired(long oldest) -> {
             listener.ended(new WatchEnd.Compacted(oldest));
             return;
           }
@@ -150,9 +150,10 @@ final class CachedStorage implements Storage {
     }
   }
 
-  private static Stream<Event> event(Change change) {
+  private static Stream<Event> event(WatchCacheEvent change) {
     CachedObject now = change.object();
-    byte @Nullable [] value = change.type() == Change.Type.DELETED ? null : unwrap(now.json());
+    byte @Nullable [] value =
+        change.type() == WatchCacheEvent.Type.DELETED ? null : unwrap(now.json());
     return Stream.of(new Event(now.key(), value, change.revision()));
   }
 
@@ -164,7 +165,7 @@ final class CachedStorage implements Storage {
     store.compact(revision);
     feed.close();
     start();
-    newest();
+    syncedCache();
   }
 
   @Override

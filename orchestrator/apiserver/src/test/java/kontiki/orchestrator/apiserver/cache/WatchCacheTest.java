@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import kontiki.orchestrator.apiserver.cache.WatchCache.Delivery;
+import kontiki.orchestrator.apiserver.cache.WatchCache.PollResult;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +35,7 @@ class WatchCacheTest {
 
   private static List<String> seen(WatchCache.Cursor cursor) throws InterruptedException {
     List<String> seen = new ArrayList<>();
-    if (cursor.poll(0) instanceof Delivery.Changes changes) {
+    if (cursor.poll(0) instanceof PollResult.Changes changes) {
       changes
           .changes()
           .forEach(each -> seen.add(each.type() + " " + each.object().name() + each.revision()));
@@ -44,7 +44,7 @@ class WatchCacheTest {
   }
 
   @Test
-  void anObjectCarriesItsRevision() {
+  void objectCarriesItsRevision() {
     cache.reset(List.of(), 10);
     apply(event("a", 11, false));
     CachedObject object = cache.snapshot("x/").objects().getFirst();
@@ -57,7 +57,7 @@ class WatchCacheTest {
   }
 
   @Test
-  void aDeletedObjectIsItsLastStateWithTheRevisionOfItsDeletion() {
+  void deletedObjectHasLastStateAndDeletionRevision() {
     cache.reset(List.of(), 9);
     apply(event("a", 10, false));
     CachedObject last = cache.snapshot("x/").objects().getFirst();
@@ -71,7 +71,7 @@ class WatchCacheTest {
   }
 
   @Test
-  void aCursorSeesEveryChangeAfterItsRevisionOnce() throws InterruptedException {
+  void cursorSeesEachLaterChangeOnce() throws InterruptedException {
     cache.reset(List.of(), 10);
     apply(event("a", 11, false));
     WatchCache.Cursor fromStart = cache.cursorAfter(10);
@@ -84,7 +84,7 @@ class WatchCacheTest {
   }
 
   @Test
-  void aCursorAheadOfTheCacheSeesNothingFromBeforeItsRevision() throws InterruptedException {
+  void cursorAheadOfCacheSkipsEarlierChanges() throws InterruptedException {
     cache.reset(List.of(), 10);
     WatchCache.Cursor cursor = cache.cursorAfter(12);
     apply(event("a", 11, false));
@@ -95,28 +95,28 @@ class WatchCacheTest {
   }
 
   @Test
-  void whatTheHistoryDoesNotHoldCannotBeWatched() throws InterruptedException {
+  void cannotWatchFromBeforeHistory() throws InterruptedException {
     cache.reset(List.of(), 10);
     assertThat(cache.cursorAfter(9)).isNull();
     WatchCache.Cursor slow = cache.cursorAfter(10);
-    for (int i = 0; i <= History.LIMIT; i++) {
+    for (int i = 0; i <= EventRingBuffer.MAX_CAPACITY; i++) {
       apply(event("a", 11 + i, false));
     }
-    assertThat(slow.poll(0)).isInstanceOf(Delivery.LeftBehind.class);
+    assertThat(slow.poll(0)).isInstanceOf(PollResult.Expired.class);
     assertThat(cache.cursorAfter(10)).isNull();
     assertThat(cache.cursorAfter(11)).isNotNull();
   }
 
   @Test
-  void aResetEndsEveryCursor() throws InterruptedException {
+  void resetExpiresAllCursors() throws InterruptedException {
     cache.reset(List.of(), 10);
     WatchCache.Cursor cursor = cache.cursorAfter(10);
     cache.reset(List.of(), 20);
-    assertThat(cursor.poll(0)).isInstanceOf(Delivery.LeftBehind.class);
+    assertThat(cursor.poll(0)).isInstanceOf(PollResult.Expired.class);
   }
 
   @Test
-  void changesThatAreAlreadyThereAreNotTakenTwice() throws InterruptedException {
+  void ignoresDuplicateEvents() throws InterruptedException {
     cache.reset(List.of(), 10);
     WatchCache.Cursor cursor = cache.cursorAfter(10);
     cache.apply(List.of(event("old", 9, false), event("a", 11, false)), 11);
@@ -125,13 +125,13 @@ class WatchCacheTest {
   }
 
   @Test
-  void largeObjectsHaveAShorterPast() {
-    History history = new History(0, 1_000);
+  void largeObjectsShortenHistory() {
+    EventRingBuffer history = new EventRingBuffer(0, 1_000);
     for (int i = 1; i <= 100; i++) {
       byte[] value = event("a", i, false).value();
       CachedObject object =
           CachedObject.of(new Storage.Entry(PREFIX + "x/a", value, i), each -> Map.of());
-      history.add(new Change(Change.Type.MODIFIED, object, null));
+      history.add(new WatchCacheEvent(WatchCacheEvent.Type.MODIFIED, object, null));
       assertThat(history.firstAfter(i - 1)).as("the newest is always there").isEqualTo(i - 1);
     }
     assertThat(history.next() - history.first()).isBetween(5L, 15L);

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the kinds whose conformance test only exercises every verb. */
-@ExtendWith(ConformanceServer.class)
+@ExtendWith(ApiServerExtension.class)
 class ApiOperationsTest {
   private static final String CONDITION =
       "'conditions':[{'type':'Patched','status':'False','reason':'PatchStatus',"
@@ -23,35 +23,35 @@ class ApiOperationsTest {
 
   @Test
   @DisplayName("API priority and fairness should support FlowSchema API operations")
-  void flowSchemas(Api api) throws Exception {
-    Operations.of(
+  void flowSchemas(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "flowcontrol.apiserver.k8s.io/v1/flowschemas",
             "'spec':{'matchingPrecedence':10000,'priorityLevelConfiguration':{'name':'global-default'},"
                 + "'distinguisherMethod':{'type':'ByUser'},'rules':[{"
                 + "'subjects':[{'kind':'User','user':{'name':'example-e2e-non-existent'}}],"
                 + "'nonResourceRules':[{'verbs':['get'],'nonResourceURLs':['*']}]}]}")
-        .withStatusAlone(CONDITION)
+        .withStatusOnly(CONDITION)
         .check(api);
   }
 
   @Test
   @DisplayName("API priority and fairness should support PriorityLevelConfiguration API operations")
-  void priorityLevels(Api api) throws Exception {
-    Operations.of(
+  void priorityLevels(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "flowcontrol.apiserver.k8s.io/v1/prioritylevelconfigurations",
             "'spec':{'type':'Limited','limited':{'nominalConcurrencyShares':2,"
                 + "'limitResponse':{'type':'Reject'}}}")
-        .withStatusAlone(CONDITION)
+        .withStatusOnly(CONDITION)
         .check(api);
   }
 
   @Test
   @DisplayName("MutatingAdmissionPolicy should support MutatingAdmissionPolicy API operations")
-  void mutatingPolicies(Api api) throws Exception {
+  void mutatingPolicies(ApiFixture api) throws Exception {
     String mutations =
         "'reinvocationPolicy':'Never','mutations':[{'patchType':'ApplyConfiguration',"
             + "'applyConfiguration':{'expression':'Object{spec: Object.spec{replicas: 1}}'}}]";
-    Operations.of(
+    ApiOperationsCheck.of(
             "admissionregistration.k8s.io/v1/mutatingadmissionpolicies",
             POLICY.formatted(mutations))
         .check(api);
@@ -60,8 +60,8 @@ class ApiOperationsTest {
   @Test
   @DisplayName(
       "MutatingAdmissionPolicy should support MutatingAdmissionPolicyBinding API operations")
-  void mutatingPolicyBindings(Api api) throws Exception {
-    Operations.of(
+  void mutatingPolicyBindings(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings",
             BINDING.formatted(""))
         .check(api);
@@ -69,20 +69,20 @@ class ApiOperationsTest {
 
   @Test
   @DisplayName("ValidatingAdmissionPolicy should support ValidatingAdmissionPolicy API operations")
-  void validatingPolicies(Api api) throws Exception {
-    Operations.of(
+  void validatingPolicies(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "admissionregistration.k8s.io/v1/validatingadmissionpolicies",
             POLICY.formatted("'validations':[{'expression':'object.spec.replicas <= 100'}]"))
-        .withStatusAlone(CONDITION)
-        .thatAreObserved()
+        .withStatusOnly(CONDITION)
+        .withObservedStatus()
         .check(api);
   }
 
   @Test
   @DisplayName(
       "ValidatingAdmissionPolicy should support ValidatingAdmissionPolicyBinding API operations")
-  void validatingPolicyBindings(Api api) throws Exception {
-    Operations.of(
+  void validatingPolicyBindings(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "admissionregistration.k8s.io/v1/validatingadmissionpolicybindings",
             BINDING.formatted(",'validationActions':['Deny']"))
         .check(api);
@@ -90,8 +90,8 @@ class ApiOperationsTest {
 
   @Test
   @DisplayName("CronJob should support CronJob API operations")
-  void cronJobs(Api api) throws Exception {
-    Operations.of(
+  void cronJobs(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "batch/v1/cronjobs",
             "'spec':{'schedule':'*/1 * * * *','concurrencyPolicy':'Allow',"
                 + "'jobTemplate':{'spec':{"
@@ -103,15 +103,15 @@ class ApiOperationsTest {
 
   @Test
   @DisplayName("Certificates API should support CSR API operations")
-  void signingRequests(Api api) throws Exception {
-    SigningRequests.operations(api).check(api);
-    SigningRequests.approve(api);
+  void certificateSigningRequests(ApiFixture api) throws Exception {
+    TestCsrs.operations(api).check(api);
+    TestCsrs.approve(api);
   }
 
   @Test
   @DisplayName("EndpointSlice should support creating EndpointSlice API operations")
-  void endpointSlices(Api api) throws Exception {
-    Operations.of(
+  void endpointSlices(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "discovery.k8s.io/v1/endpointslices",
             "'addressType':'IPv4','endpoints':[{'addresses':['1.2.3.4'],'conditions':{'ready':true}}],"
                 + "'ports':[{'name':'http','port':80}]")
@@ -120,8 +120,8 @@ class ApiOperationsTest {
 
   @Test
   @DisplayName("Ingress API should support creating Ingress API operations")
-  void ingresses(Api api) throws Exception {
-    Operations.of(
+  void ingresses(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "networking.k8s.io/v1/ingresses",
             "'spec':{'defaultBackend':{'service':{'name':'default-backend','port':{'number':80}}}}")
         .withStatus("'loadBalancer':{'ingress':[{'ip':'169.1.1.1'}]}")
@@ -130,16 +130,16 @@ class ApiOperationsTest {
 
   @Test
   @DisplayName("IngressClass API should support creating IngressClass API operations")
-  void ingressClasses(Api api) throws Exception {
-    Operations.of(
+  void ingressClasses(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "networking.k8s.io/v1/ingressclasses", "'spec':{'controller':'example.com/controller'}")
         .check(api);
   }
 
   @Test
   @DisplayName("ServiceCIDR and IPAddress API should support IPAddress API operations")
-  void addresses(Api api) throws Exception {
-    Operations.of(
+  void ipAddresses(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "networking.k8s.io/v1/ipaddresses",
             "'spec':{'parentRef':{'group':'','resource':'services','namespace':'default','name':'a'}}")
         .named("192.168.2.1", "192.168.2.2", "192.168.2.3")
@@ -148,16 +148,16 @@ class ApiOperationsTest {
 
   @Test
   @DisplayName("ServiceCIDR and IPAddress API should support ServiceCIDR API operations")
-  void serviceRanges(Api api) throws Exception {
-    Operations.of("networking.k8s.io/v1/servicecidrs", "'spec':{'cidrs':['10.51.0.0/24']}")
-        .withStatusAlone(CONDITION)
+  void serviceCidrs(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("networking.k8s.io/v1/servicecidrs", "'spec':{'cidrs':['10.51.0.0/24']}")
+        .withStatusOnly(CONDITION)
         .check(api);
   }
 
   @Test
   @DisplayName("Lease lease API should be available")
-  void leases(Api api) throws Exception {
-    Operations.of(
+  void leases(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "coordination.k8s.io/v1/leases",
             "'spec':{'holderIdentity':'holder','leaseDurationSeconds':30,'leaseTransitions':0,"
                 + "'acquireTime':'2030-01-01T00:00:00.000000Z','renewTime':'2030-01-01T00:00:05.000000Z'}")
@@ -166,14 +166,14 @@ class ApiOperationsTest {
 
   @Test
   @DisplayName("RuntimeClass should support RuntimeClasses API operations")
-  void runtimeClasses(Api api) throws Exception {
-    Operations.of("node.k8s.io/v1/runtimeclasses", "'handler':'conformance'").check(api);
+  void runtimeClasses(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("node.k8s.io/v1/runtimeclasses", "'handler':'conformance'").check(api);
   }
 
   @Test
   @DisplayName("[DRA] CRUD Tests resource.k8s.io/v1 DeviceClass")
-  void deviceClasses(Api api) throws Exception {
-    Operations.of(
+  void deviceClasses(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "resource.k8s.io/v1/deviceclasses",
             "'spec':{'selectors':[{'cel':{'expression':'device.driver == \\'example.com\\''}}]}")
         .check(api);
@@ -184,23 +184,24 @@ class ApiOperationsTest {
 
   @Test
   @DisplayName("[DRA] CRUD Tests resource.k8s.io/v1 ResourceClaim")
-  void claims(Api api) throws Exception {
-    Operations.of("resource.k8s.io/v1/resourceclaims", "'spec':{" + CLAIM + "}")
-        .withStatusAlone("'allocation':{'devices':{}}")
+  void resourceClaims(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("resource.k8s.io/v1/resourceclaims", "'spec':{" + CLAIM + "}")
+        .withStatusOnly("'allocation':{'devices':{}}")
         .check(api);
   }
 
   @Test
   @DisplayName("[DRA] CRUD Tests resource.k8s.io/v1 ResourceClaimTemplate")
-  void claimTemplates(Api api) throws Exception {
-    Operations.of("resource.k8s.io/v1/resourceclaimtemplates", "'spec':{'spec':{" + CLAIM + "}}")
+  void resourceClaimTemplates(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
+            "resource.k8s.io/v1/resourceclaimtemplates", "'spec':{'spec':{" + CLAIM + "}}")
         .check(api);
   }
 
   @Test
   @DisplayName("[DRA] CRUD Tests resource.k8s.io/v1 ResourceSlice")
-  void slices(Api api) throws Exception {
-    Operations.of(
+  void resourceSlices(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "resource.k8s.io/v1/resourceslices",
             "'spec':{'driver':'example.com','nodeName':'node-1','pool':{'name':'pool',"
                 + "'generation':1,'resourceSliceCount':1},'devices':[{'name':'device-1'}]}")
@@ -209,8 +210,8 @@ class ApiOperationsTest {
 
   @Test
   @DisplayName("CSIStorageCapacity should support CSIStorageCapacities API operations")
-  void storageCapacities(Api api) throws Exception {
-    Operations.of(
+  void storageCapacities(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "storage.k8s.io/v1/csistoragecapacities",
             "'storageClassName':'fast','capacity':'1Gi','nodeTopology':{'matchLabels':{'a':'b'}}")
         .check(api);

@@ -54,7 +54,7 @@ class ConformanceListTest {
   }
 
   @Test
-  void thePageSaysWhatIsShown() throws Exception {
+  void docsListCoveredTests() throws Exception {
     Map<String, String> tests = tests();
     StringBuilder table =
         new StringBuilder("| area | conformance test | shown by |\n|---|---|---|\n");
@@ -77,7 +77,10 @@ class ConformanceListTest {
     String counts =
         "%d of %d conformance tests, %d of %d endpoints.\n\n"
             .formatted(
-                shown, rows.size(), EndpointsTest.ALL - EndpointsTest.MISSING, EndpointsTest.ALL);
+                shown,
+                rows.size(),
+                ApiEndpointCoverageTest.ALL - ApiEndpointCoverageTest.MISSING,
+                ApiEndpointCoverageTest.ALL);
     String page = Files.readString(PAGE);
     String wanted = page.substring(0, page.indexOf(BEGIN) + BEGIN.length()) + counts + table;
     if (Boolean.getBoolean("golden.rewrite")) {

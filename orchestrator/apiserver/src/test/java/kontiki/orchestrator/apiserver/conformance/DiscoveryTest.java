@@ -9,18 +9,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests API discovery. */
-@ExtendWith(ConformanceServer.class)
+@ExtendWith(ApiServerExtension.class)
 class DiscoveryTest {
   private static final String AGGREGATED =
       "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
-  private static JsonObject aggregated(Api api, String path) throws Exception {
+  private static JsonObject aggregated(ApiFixture api, String path) throws Exception {
     return api.client().send("GET", path, "application/json", "", AGGREGATED).ok();
   }
 
   @Test
   @DisplayName("AggregatedDiscovery should support aggregated discovery interface")
-  void aggregatedDiscoveryHasAllResources(Api api) throws Exception {
+  void aggregatedDiscoveryHasAllResources(ApiFixture api) throws Exception {
     for (JsonObject group : api.get("/apis").objects("groups")) {
       String preferred = group.stringAt("preferredVersion", "version");
       JsonObject found = group(aggregated(api, "/apis"), group.string("name"));
@@ -41,16 +41,16 @@ class DiscoveryTest {
 
   private static JsonObject group(JsonObject list, String name) {
     return list.objects("items").stream()
-        .filter(each -> Api.name(each) != null && name.equals(Api.name(each)))
+        .filter(each -> ApiFixture.name(each) != null && name.equals(ApiFixture.name(each)))
         .findFirst()
         .orElseThrow(() -> new AssertionError(name + " is not in " + list));
   }
 
   @Test
   @DisplayName("AggregatedDiscovery should support aggregated discovery interface for CRDs")
-  void aggregatedDiscoveryHasCustomResources(Api api) throws Exception {
-    String schema = CustomKind.ANYTHING;
-    CustomKind kind = CustomKind.of(api, "Foo").define(CustomKind.version("v1", true, schema));
+  void aggregatedDiscoveryHasCustomResources(ApiFixture api) throws Exception {
+    String schema = TestCrd.PERMISSIVE_SCHEMA;
+    TestCrd kind = TestCrd.of(api, "Foo").create(TestCrd.version("v1", true, schema));
     JsonObject version =
         group(aggregated(api, "/apis"), kind.group()).objects("versions").getFirst();
     JsonObject resource = version.objects("resources").getFirst();
@@ -63,7 +63,7 @@ class DiscoveryTest {
   @Test
   @DisplayName(
       "AggregatedDiscovery should support raw aggregated discovery endpoint Accept headers")
-  void aggregatedDiscoveryIsAskedForByHeaders(Api api) throws Exception {
+  void aggregatedDiscoveryIsNegotiatedByAcceptHeader(ApiFixture api) throws Exception {
     for (String path : List.of("/api", "/apis")) {
       JsonObject aggregated = aggregated(api, path);
       assertThat(aggregated.string("kind")).isEqualTo("APIGroupDiscoveryList");
@@ -77,7 +77,7 @@ class DiscoveryTest {
 
   @Test
   @DisplayName("Discovery should locate the groupVersion and a resource within each APIGroup")
-  void everyGroupHasResources(Api api) throws Exception {
+  void everyGroupHasResources(ApiFixture api) throws Exception {
     for (JsonObject group : api.get("/apis").objects("groups")) {
       for (JsonObject version : group.objects("versions")) {
         String groupVersion = version.string("groupVersion");
@@ -93,7 +93,7 @@ class DiscoveryTest {
 
   @Test
   @DisplayName("Discovery should validate PreferredVersion for each APIGroup")
-  void everyGroupPrefersAVersionThatItHas(Api api) throws Exception {
+  void preferredVersionOfEveryGroupIsServed(ApiFixture api) throws Exception {
     List<JsonObject> groups = api.get("/apis").objects("groups");
     assertThat(groups).hasSizeGreaterThan(15);
     for (JsonObject listed : groups) {
@@ -106,11 +106,11 @@ class DiscoveryTest {
   @DisplayName(
       "Servers with support for Table transformation should return a 406 for a backend which does"
           + " not implement metadata")
-  void whatIsNoObjectCannotBeATable(Api api) throws Exception {
+  void rejectsTableForNonObjects(ApiFixture api) throws Exception {
     String table = "application/json;as=Table;v=v1;g=meta.k8s.io";
     String review = "{\"spec\":{\"resourceAttributes\":{\"verb\":\"get\",\"resource\":\"pods\"}}}";
-    String path = Api.all("authorization.k8s.io/v1/selfsubjectaccessreviews");
-    assertThat(api.client().send("POST", path, "application/json", review, table).refused(406))
+    String path = ApiFixture.clusterPath("authorization.k8s.io/v1/selfsubjectaccessreviews");
+    assertThat(api.client().send("POST", path, "application/json", review, table).rejected(406))
         .isEqualTo(
             "only the following media types are accepted: application/json, application/yaml,"
                 + " application/vnd.kubernetes.protobuf");
@@ -118,7 +118,7 @@ class DiscoveryTest {
 
   @Test
   @DisplayName("server version should find the server version")
-  void theVersionIsTwoNumbers(Api api) throws Exception {
+  void versionHasNumericMajorAndMinor(ApiFixture api) throws Exception {
     JsonObject version = api.get("/version");
     assertThat(version.string("major")).matches("[0-9]+");
     assertThat(version.string("minor")).matches("[0-9]+");

@@ -8,15 +8,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests events in both API groups, which serve the same objects. */
-@ExtendWith(ConformanceServer.class)
+@ExtendWith(ApiServerExtension.class)
 class EventsTest {
-  private static String core(Api api) {
+  private static String core(ApiFixture api) {
     return "'message':'This is a test event','reason':'Test','type':'Normal','count':1,"
         + "'source':{'component':'test'},'involvedObject':{'namespace':'%s','kind':'Pod','name':'a'}"
             .formatted(api.namespace());
   }
 
-  private static String events(Api api) {
+  private static String events(ApiFixture api) {
     return "'note':'This is a test event','reason':'Test','action':'Do','type':'Normal',"
         + "'eventTime':'2030-01-01T00:00:00.000000Z','reportingController':'test-controller',"
         + "'reportingInstance':'test-node','regarding':{'namespace':'%s','kind':'Pod','name':'a'}"
@@ -25,22 +25,22 @@ class EventsTest {
 
   @Test
   @DisplayName("Events should manage the lifecycle of an event")
-  void ofTheCoreGroup(Api api) throws Exception {
-    Operations.of("v1/events", core(api)).check(api);
+  void coreEventLifecycle(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("v1/events", core(api)).check(api);
   }
 
   @Test
   @DisplayName("Events should delete a collection of events")
-  void ofTheCoreGroupTogether(Api api) throws Exception {
-    api.deletesTogether("v1/events", core(api));
+  void deletesCoreEventCollection(ApiFixture api) throws Exception {
+    api.assertDeleteCollection("v1/events", core(api));
   }
 
   @Test
   @DisplayName(
       "Events API should ensure that an event can be fetched, patched, deleted, and listed")
-  void ofTheirOwnGroup(Api api) throws Exception {
-    Operations.of("events.k8s.io/v1/events", events(api)).check(api);
-    String path = api.in("events.k8s.io/v1/events");
+  void eventsApiLifecycle(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("events.k8s.io/v1/events", events(api)).check(api);
+    String path = api.namespacedPath("events.k8s.io/v1/events");
     api.create(path, "'metadata':{'name':'a'}," + events(api));
     String series = "'series':{'count':2,'lastObservedTime':'2030-01-01T00:00:01.000000Z'}";
     JsonObject patched =
@@ -49,13 +49,13 @@ class EventsTest {
     patched.ensureObject("series").put("count", 100L);
     assertThat(api.client().put(path + "/a", patched).ok().integerAt("series", "count"))
         .isEqualTo(100);
-    assertThat(api.get(api.in("v1/events") + "/a").string("message"))
+    assertThat(api.get(api.namespacedPath("v1/events") + "/a").string("message"))
         .isEqualTo("This is a test event");
   }
 
   @Test
   @DisplayName("Events API should delete a collection of events")
-  void ofTheirOwnGroupTogether(Api api) throws Exception {
-    api.deletesTogether("events.k8s.io/v1/events", events(api));
+  void deletesEventsApiCollection(ApiFixture api) throws Exception {
+    api.assertDeleteCollection("events.k8s.io/v1/events", events(api));
   }
 }

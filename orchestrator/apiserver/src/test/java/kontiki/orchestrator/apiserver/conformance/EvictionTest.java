@@ -17,13 +17,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Tests evictions against PodDisruptionBudgets. The tests write the budget status in place of the
  * controller.
  */
-@ExtendWith(ConformanceServer.class)
+@ExtendWith(ApiServerExtension.class)
 class EvictionTest {
   private static final String BUDGETS = "policy/v1/poddisruptionbudgets";
 
   /** Creates a running pod, which stays until its grace period expires. */
-  private static String running(Api api, String name, boolean ready) throws Exception {
-    String path = api.in("v1/pods");
+  private static String running(ApiFixture api, String name, boolean ready) throws Exception {
+    String path = api.namespacedPath("v1/pods");
     api.create(
         path,
         "'metadata':{'name':'%s','labels':{'app':'web'}},'spec':{'nodeName':'n1','containers':[{'name':'c','image':'example.com/c:1'}]}"
@@ -38,8 +38,8 @@ class EvictionTest {
     return path + "/" + name;
   }
 
-  private static String budget(Api api, String spec, String status) throws Exception {
-    String path = api.in(BUDGETS);
+  private static String budget(ApiFixture api, String spec, String status) throws Exception {
+    String path = api.namespacedPath(BUDGETS);
     api.create(
         path,
         "'metadata':{'name':'web'},'spec':{%s'selector':{'matchLabels':{'app':'web'}}}"
@@ -48,13 +48,16 @@ class EvictionTest {
     return path + "/web";
   }
 
-  private static void status(Api api, String status) throws Exception {
+  private static void status(ApiFixture api, String status) throws Exception {
     api.client()
-        .patch(api.in(BUDGETS) + "/web/status", "merge-patch", "{'status':{%s}}".formatted(status))
+        .patch(
+            api.namespacedPath(BUDGETS) + "/web/status",
+            "merge-patch",
+            "{'status':{%s}}".formatted(status))
         .ok();
   }
 
-  private static TestClient.Answer evict(Api api, String pod, String options)
+  private static TestClient.Response evict(ApiFixture api, String pod, String options)
       throws IOException, InterruptedException {
     String name = pod.substring(pod.lastIndexOf('/') + 1);
     return api.client()
@@ -64,15 +67,15 @@ class EvictionTest {
                 .formatted(name, options));
   }
 
-  private static String cause(TestClient.Answer answer) {
-    assertThat(answer.code()).isEqualTo(429);
-    assertThat(answer.body().string("message", ""))
+  private static String cause(TestClient.Response response) {
+    assertThat(response.code()).isEqualTo(429);
+    assertThat(response.body().string("message", ""))
         .isEqualTo("Cannot evict pod as it would violate the pod's disruption budget.");
-    return answer.body().objectAt("details").objects("causes").getFirst().string("message", "");
+    return response.body().objectAt("details").objects("causes").getFirst().string("message", "");
   }
 
   @Test
-  void takesOneFromTheBudgetAndSaysWhyThePodGoes(Api api) throws Exception {
+  void decrementsBudgetAndSetsDisruptionCondition(ApiFixture api) throws Exception {
     String first = running(api, "first", true);
     String second = running(api, "second", true);
     String budget =
@@ -101,19 +104,19 @@ class EvictionTest {
   }
 
   @Test
-  void waitsForTheBudgetToBeCounted(Api api) throws Exception {
+  void waitsForBudgetToBeObserved(ApiFixture api) throws Exception {
     String pod = running(api, "a", true);
     budget(api, "'minAvailable':0,", "'disruptionsAllowed':1");
-    TestClient.Answer answer = evict(api, pod, "");
-    assertThat(cause(answer))
+    TestClient.Response response = evict(api, pod, "");
+    assertThat(cause(response))
         .isEqualTo("The disruption budget web is still being processed by the server.");
-    assertThat(answer.body().at("details", "retryAfterSeconds")).isEqualTo(10L);
+    assertThat(response.body().at("details", "retryAfterSeconds")).isEqualTo(10L);
     status(api, "'observedGeneration':1");
     evict(api, pod, "").ok();
   }
 
   @Test
-  void aPodThatDoesNotWorkGoesWhereEnoughOthersDo(Api api) throws Exception {
+  void evictsUnhealthyPodIfBudgetIsHealthy(ApiFixture api) throws Exception {
     String none =
         "'observedGeneration':1,'disruptionsAllowed':0,'desiredHealthy':2,'currentHealthy':";
     budget(api, "'minAvailable':2,", none + "1");
@@ -124,58 +127,59 @@ class EvictionTest {
   }
 
   @Test
-  void aPodThatDoesNotWorkAlwaysGoesWhereTheBudgetSaysSo(Api api) throws Exception {
+  void evictsUnhealthyPodWithAlwaysAllowPolicy(ApiFixture api) throws Exception {
     budget(
         api,
         "'minAvailable':2,'unhealthyPodEvictionPolicy':'AlwaysAllow',",
         "'observedGeneration':1,'disruptionsAllowed':0,'desiredHealthy':2,'currentHealthy':0");
     evict(api, running(api, "broken", false), "").ok();
-    evict(api, running(api, "works", true), "").refused(429);
+    evict(api, running(api, "works", true), "").rejected(429);
   }
 
   @Test
-  void twoBudgetsForAPodAreRefused(Api api) throws Exception {
+  void rejectsPodWithTwoBudgets(ApiFixture api) throws Exception {
     String pod = running(api, "a", true);
     budget(api, "'minAvailable':0,", "'observedGeneration':1,'disruptionsAllowed':1");
     api.create(
-        api.in(BUDGETS), "'metadata':{'name':'all'},'spec':{'maxUnavailable':1,'selector':{}}");
-    assertThat(evict(api, pod, "").refused(500)).contains("more than one PodDisruptionBudget");
+        api.namespacedPath(BUDGETS),
+        "'metadata':{'name':'all'},'spec':{'maxUnavailable':1,'selector':{}}");
+    assertThat(evict(api, pod, "").rejected(500)).contains("more than one PodDisruptionBudget");
   }
 
   @Test
-  void theVersionThatTheClientSawMustBeThePresentOne(Api api) throws Exception {
+  void enforcesResourceVersionPrecondition(ApiFixture api) throws Exception {
     String pod = running(api, "a", true);
     String seen = ",'deleteOptions':{'preconditions':{'resourceVersion':'%s'}}";
-    evict(api, pod, seen.formatted("1")).refused(409);
-    evict(api, pod, seen.formatted(Api.version(api.get(pod)))).ok();
+    evict(api, pod, seen.formatted("1")).rejected(409);
+    evict(api, pod, seen.formatted(ApiFixture.version(api.get(pod)))).ok();
   }
 
   @Test
-  void preconditionsHoldForAPodThatHasNotStartedToo(Api api) throws Exception {
-    String path = api.in("v1/pods");
+  void enforcesPreconditionsForPendingPod(ApiFixture api) throws Exception {
+    String path = api.namespacedPath("v1/pods");
     api.create(
         path,
         "'metadata':{'name':'new'},'spec':{'containers':[{'name':'c','image':'example.com/c:1'}]}");
     String seen = ",'deleteOptions':{'preconditions':{'%s':'%s'}}";
-    evict(api, path + "/new", seen.formatted("resourceVersion", "1")).refused(409);
-    evict(api, path + "/new", seen.formatted("uid", "another")).refused(409);
+    evict(api, path + "/new", seen.formatted("resourceVersion", "1")).rejected(409);
+    evict(api, path + "/new", seen.formatted("uid", "another")).rejected(409);
     assertThat(api.get(path + "/new").objectAt("status").objects("conditions")).isEmpty();
     evict(api, path + "/new", "").ok();
   }
 
   @Test
-  void anotherPodOfTheNameCostsTheBudgetNothing(Api api) throws Exception {
+  void uidMismatchDoesNotConsumeBudget(ApiFixture api) throws Exception {
     String pod = running(api, "a", true);
     String budget =
         budget(api, "'minAvailable':0,", "'observedGeneration':1,'disruptionsAllowed':1");
-    evict(api, pod, ",'deleteOptions':{'preconditions':{'uid':'another'}}").refused(409);
+    evict(api, pod, ",'deleteOptions':{'preconditions':{'uid':'another'}}").rejected(409);
     assertThat(api.get(budget).at("status", "disruptionsAllowed")).isEqualTo(1L);
   }
 
   /** The scheduler and others update pending pods, which must not make a drain fail. */
   @Test
-  void aPodThatChangesBeforeItStartsIsEvictedAllTheSame(Api api) throws Exception {
-    String path = api.in("v1/pods");
+  void evictsPendingPodDespiteConcurrentUpdates(ApiFixture api) throws Exception {
+    String path = api.namespacedPath("v1/pods");
     try (ExecutorService others = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < 20; i++) {
         String pod = path + "/busy" + i;
@@ -192,18 +196,18 @@ class EvictionTest {
               }
               return count;
             });
-        TestClient.Answer answer = evict(api, pod, "");
+        TestClient.Response response = evict(api, pod, "");
         // There is nothing left to update, whatever the response was.
         api.client().delete(pod);
         changes.get();
-        answer.ok();
+        response.ok();
       }
     }
   }
 
   /** Concurrent evictions must not exceed the budget. */
   @Test
-  void neverGrantsMoreThanThereIs(Api api) throws Exception {
+  void neverExceedsBudget(ApiFixture api) throws Exception {
     int granted = 3;
     List<String> pods = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
@@ -214,16 +218,16 @@ class EvictionTest {
         "'maxUnavailable':3,",
         "'observedGeneration':1,'disruptionsAllowed':3,'currentHealthy':12,'desiredHealthy':9");
     try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Future<Integer>> answers =
+      List<Future<Integer>> responses =
           pods.stream().map(pod -> clients.submit(() -> evict(api, pod, "").code())).toList();
       int done = 0;
-      for (Future<Integer> answer : answers) {
-        assertThat(answer.get()).isIn(201, 429);
-        done += answer.get() == 201 ? 1 : 0;
+      for (Future<Integer> response : responses) {
+        assertThat(response.get()).isIn(201, 429);
+        done += response.get() == 201 ? 1 : 0;
       }
       assertThat(done).isEqualTo(granted);
     }
-    assertThat(api.get(api.in("v1/pods")).objects("items"))
+    assertThat(api.get(api.namespacedPath("v1/pods")).objects("items"))
         .filteredOn(pod -> pod.at("metadata", "deletionTimestamp") != null)
         .hasSize(granted);
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the errors and warnings for unknown and duplicate fields. */
-@ExtendWith(ConformanceServer.class)
+@ExtendWith(ApiServerExtension.class)
 class FieldValidationTest {
   private static final String STRICT = "?fieldManager=test&fieldValidation=Strict";
 
@@ -34,12 +34,12 @@ class FieldValidationTest {
           protocol: TCP
       """;
 
-  private static CustomKind define(Api api, String schema) throws Exception {
-    return CustomKind.of(api, "Foo").define(CustomKind.version("v1", true, schema));
+  private static TestCrd createCrd(ApiFixture api, String schema) throws Exception {
+    return TestCrd.of(api, "Foo").create(TestCrd.version("v1", true, schema));
   }
 
   /** Applies an object in YAML with additional metadata and fields. */
-  private static TestClient.Answer apply(CustomKind kind, String metadata, String fields)
+  private static TestClient.Response apply(TestCrd kind, String metadata, String fields)
       throws Exception {
     String head = "\napiVersion: %s/v1\nkind: %s\nmetadata:\n  name: mytest\n%sspec:\n%s";
     return kind.api()
@@ -52,32 +52,38 @@ class FieldValidationTest {
 
   @Test
   @DisplayName("FieldValidation should detect unknown and duplicate fields of a typed object")
-  void ofABuiltInKind(Api api) throws Exception {
+  void validatesBuiltInKind(ApiFixture api) throws Exception {
     String fields = "'unknownField':'foo','unknownField':'bar','replicas':2,'replicas':3,";
     String body = DEPLOYMENT.formatted("", fields);
     String problems = "unknown field \"spec.unknownField\", duplicate field \"spec.replicas\"";
-    assertThat(api.client().post(api.in("apps/v1/deployments") + STRICT, body).refused(400))
+    assertThat(
+            api.client()
+                .post(api.namespacedPath("apps/v1/deployments") + STRICT, body)
+                .rejected(400))
         .isEqualTo(
             "Deployment in version \"v1\" cannot be handled as a Deployment: strict decoding error:"
                 + " "
                 + problems);
-    TestClient.Answer warned = api.client().post(api.in("apps/v1/deployments"), body);
+    TestClient.Response warned = api.client().post(api.namespacedPath("apps/v1/deployments"), body);
     assertThat(warned.ok().integerAt("spec", "replicas")).isEqualTo(3);
     assertThat(warned.warnings().lines()).hasSize(2);
   }
 
   @Test
   @DisplayName("FieldValidation should detect unknown metadata fields of a typed object")
-  void ofTheMetadataOfABuiltInKind(Api api) throws Exception {
+  void validatesBuiltInMetadata(ApiFixture api) throws Exception {
     String body = DEPLOYMENT.formatted(",'unknownMeta':'foo'", "");
-    assertThat(api.client().post(api.in("apps/v1/deployments") + STRICT, body).refused(400))
+    assertThat(
+            api.client()
+                .post(api.namespacedPath("apps/v1/deployments") + STRICT, body)
+                .rejected(400))
         .endsWith("strict decoding error: unknown field \"metadata.unknownMeta\"");
   }
 
   @Test
   @DisplayName("FieldValidation should create/apply a valid CR for CRD with validation schema")
-  void ofAValidCustomObject(Api api) throws Exception {
-    CustomKind kind = define(api, SCHEMA.formatted(""));
+  void acceptsValidCustomResource(ApiFixture api) throws Exception {
+    TestCrd kind = createCrd(api, SCHEMA.formatted(""));
     assertThat(apply(kind, "", "  foo: foo1\n").ok().stringAt("spec", "foo")).isEqualTo("foo1");
   }
 
@@ -85,8 +91,8 @@ class FieldValidationTest {
   @DisplayName(
       "FieldValidation should create/apply a CR with unknown fields for CRD with no validation"
           + " schema")
-  void withoutASchema(Api api) throws Exception {
-    CustomKind kind = define(api, CustomKind.ANYTHING);
+  void acceptsCustomResourceWithoutSchema(ApiFixture api) throws Exception {
+    TestCrd kind = createCrd(api, TestCrd.PERMISSIVE_SCHEMA);
     assertThat(apply(kind, "", "  unknown: uk1\n").ok().stringAt("spec", "unknown"))
         .isEqualTo("uk1");
   }
@@ -95,14 +101,14 @@ class FieldValidationTest {
   @DisplayName(
       "FieldValidation should create/apply an invalid CR with extra properties for CRD with"
           + " validation schema")
-  void ofAnInvalidCustomObject(Api api) throws Exception {
-    CustomKind kind = define(api, SCHEMA.formatted(""));
-    assertThat(apply(kind, "", "  foo: foo1\n  unknownField: a\n").refused(500))
+  void rejectsInvalidCustomResource(ApiFixture api) throws Exception {
+    TestCrd kind = createCrd(api, SCHEMA.formatted(""));
+    assertThat(apply(kind, "", "  foo: foo1\n  unknownField: a\n").rejected(500))
         .isEqualTo(
             "failed to create typed patch object (%s/mytest; %s/v1, Kind=%s): .spec.unknownField: field not declared in schema"
                 .formatted(api.namespace(), kind.group(), kind.name()));
     String twice = kind.object("v1", "a", ",'spec':{'foo':'1','foo':'2','bar':'3'}");
-    assertThat(api.client().post(kind.path("v1") + STRICT, twice).refused(400))
+    assertThat(api.client().post(kind.path("v1") + STRICT, twice).rejected(400))
         .endsWith(
             "strict decoding error: duplicate field \"spec.foo\", unknown field \"spec.bar\"");
   }
@@ -111,21 +117,21 @@ class FieldValidationTest {
   @DisplayName(
       "FieldValidation should detect unknown metadata fields in both the root and embedded object"
           + " of a CR")
-  void ofMetadataWithinACustomObject(Api api) throws Exception {
-    CustomKind kind = define(api, SCHEMA.formatted("'x-kubernetes-preserve-unknown-fields':true,"));
+  void validatesCustomResourceMetadata(ApiFixture api) throws Exception {
+    TestCrd kind = createCrd(api, SCHEMA.formatted("'x-kubernetes-preserve-unknown-fields':true,"));
     String template =
         "  template:\n    apiVersion: foo/v1\n    kind: Sub\n    metadata:\n"
             + "      unknownSubMeta: unknown\n      name: subobject\n";
-    assertThat(apply(kind, "  unknownMeta: unknown\n", template).refused(500))
+    assertThat(apply(kind, "  unknownMeta: unknown\n", template).rejected(500))
         .contains(".metadata.unknownMeta: field not declared in schema")
         .contains(".spec.template.metadata.unknownSubMeta: field not declared in schema");
   }
 
   @Test
   @DisplayName("FieldValidation should detect duplicates in a CR when preserving unknown fields")
-  void ofWhatIsThereTwice(Api api) throws Exception {
-    CustomKind kind = define(api, SCHEMA.formatted("'x-kubernetes-preserve-unknown-fields':true,"));
-    assertThat(apply(kind, "", "  unknown: uk1\n  foo: foo1\n  foo: foo2\n").refused(400))
+  void detectsDuplicateFields(ApiFixture api) throws Exception {
+    TestCrd kind = createCrd(api, SCHEMA.formatted("'x-kubernetes-preserve-unknown-fields':true,"));
+    assertThat(apply(kind, "", "  unknown: uk1\n  foo: foo1\n  foo: foo2\n").rejected(400))
         .endsWith("line 9: key \"foo\" already set in map");
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A pod on the node "home" impersonates other identities, as far as its service account's role
  * allows.
  */
-@ExtendWith(ConformanceServer.class)
+@ExtendWith(ApiServerExtension.class)
 class ImpersonationTest {
   private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/";
 
@@ -56,25 +56,25 @@ class ImpersonationTest {
           associated-node | nodes           | associated-node:create | user=system:node:far |
           associated-node | *               | associated-node:create | user=system:node:home group=g |
           """)
-  void itTakesARightToTheOtherAndOneToTheRequest(
-      String mode, String whom, String action, String headers, String group, Api api)
+  void requiresPermissionForIdentityAndAction(
+      String mode, String whom, String action, String headers, String group, ApiFixture api)
       throws Exception {
     grant(api, mode, List.of(whom.split(" ")), action);
-    TestClient.Answer answer = whoAmI(api, token(api), headers);
+    TestClient.Response response = whoAmI(api, token(api), headers);
     api.client().delete(RBAC + "clusterrolebindings/" + api.namespace()).ok();
     api.client().delete(RBAC + "clusterroles/" + api.namespace()).ok();
-    api.client().delete(api.in("v1/pods") + "/p?gracePeriodSeconds=0").ok();
-    api.client().delete(Api.all("v1/nodes") + "/home").ok();
+    api.client().delete(api.namespacedPath("v1/pods") + "/p?gracePeriodSeconds=0").ok();
+    api.client().delete(ApiFixture.clusterPath("v1/nodes") + "/home").ok();
     if (group == null) {
-      assertThat(answer.refused(403)).contains("cannot impersonate");
+      assertThat(response.rejected(403)).contains("cannot impersonate");
     } else {
-      JsonObject user = answer.ok().objectAt("status", "userInfo");
+      JsonObject user = response.ok().objectAt("status", "userInfo");
       assertThat(headers).startsWith("user=" + user.string("username"));
       assertThat(user.strings("groups")).contains(group);
     }
   }
 
-  private static void grant(Api api, String mode, List<String> whom, String action)
+  private static void grant(ApiFixture api, String mode, List<String> whom, String action)
       throws Exception {
     String rule =
         "{'apiGroups':['authentication.k8s.io'],'verbs':['%s'],'resources':['%s'],'resourceNames':%s}";
@@ -94,19 +94,21 @@ class ImpersonationTest {
   }
 
   /** Returns once the pod, and so everything created before it, is in the server's caches. */
-  private static String token(Api api) throws Exception {
-    api.create(Api.all("v1/nodes"), "'metadata':{'name':'home'}");
+  private static String token(ApiFixture api) throws Exception {
+    api.create(ApiFixture.clusterPath("v1/nodes"), "'metadata':{'name':'home'}");
     api.create(
-        api.in("v1/pods"),
+        api.namespacedPath("v1/pods"),
         "'metadata':{'name':'p'},'spec':{'nodeName':'home','containers':[{'name':'c','image':'i'}]}");
-    api.client().await(api.in("v1/pods"), event -> "ADDED".equals(event.string("type")));
+    api.client()
+        .await(api.namespacedPath("v1/pods"), event -> "ADDED".equals(event.string("type")));
     return api.create(
-            api.in("v1/serviceaccounts") + "/default/token",
+            api.namespacedPath("v1/serviceaccounts") + "/default/token",
             "'spec':{'boundObjectRef':{'apiVersion':'v1','kind':'Pod','name':'p'}}")
         .stringAt("status", "token");
   }
 
-  private static TestClient.Answer whoAmI(Api api, String token, String headers) throws Exception {
+  private static TestClient.Response whoAmI(ApiFixture api, String token, String headers)
+      throws Exception {
     URI reviews =
         URI.create(api.server().url() + "/apis/authentication.k8s.io/v1/selfsubjectreviews");
     HttpRequest.Builder request =
@@ -121,9 +123,9 @@ class ImpersonationTest {
     try (HttpsClient https =
         HttpsClient.create(
             TlsIdentity.trusting(api.server().pki().authority(CertificateSet.API_SERVER)))) {
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           https.send(request.build(), HttpResponse.BodyHandlers.ofString());
-      return new TestClient.Answer(answer.statusCode(), Json.parseObject(answer.body()), "");
+      return new TestClient.Response(response.statusCode(), Json.parseObject(response.body()), "");
     }
   }
 }

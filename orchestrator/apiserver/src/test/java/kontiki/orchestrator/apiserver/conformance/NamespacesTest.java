@@ -8,17 +8,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Operations on Namespace objects. */
-@ExtendWith(ConformanceServer.class)
+@ExtendWith(ApiServerExtension.class)
 class NamespacesTest {
   private static final String FINALIZER = "e2e.example.com/fakeFinalizer";
 
-  private static String path(Api api) {
+  private static String path(ApiFixture api) {
     return "/api/v1/namespaces/" + api.namespace();
   }
 
   @Test
   @DisplayName("Namespaces should apply a finalizer to a Namespace")
-  void hasFinalizers(Api api) throws Exception {
+  void hasFinalizers(ApiFixture api) throws Exception {
     JsonObject namespace = api.get(path(api));
     namespace.ensureObject("spec").ensureList("finalizers").add(FINALIZER);
     JsonObject held = api.client().put(path(api) + "/finalize", namespace).ok();
@@ -31,7 +31,7 @@ class NamespacesTest {
 
   @Test
   @DisplayName("Namespaces should apply an update to a Namespace")
-  void isUpdated(Api api) throws Exception {
+  void supportsUpdate(ApiFixture api) throws Exception {
     JsonObject namespace = api.get(path(api));
     namespace.ensureObject("metadata").ensureObject("labels").put(api.namespace(), "updated");
     api.client().put(path(api), namespace).ok();
@@ -41,7 +41,7 @@ class NamespacesTest {
 
   @Test
   @DisplayName("Namespaces should apply changes to a namespace status")
-  void hasAStatus(Api api) throws Exception {
+  void supportsStatus(ApiFixture api) throws Exception {
     String status = path(api) + "/status";
     assertThat(api.get(status).stringAt("status", "phase")).isEqualTo("Active");
     String condition = "{'type':'StatusPatch','status':'True','reason':'E2E'}";
@@ -54,7 +54,7 @@ class NamespacesTest {
                     + condition
                     + "]}}")
             .ok();
-    assertThat(Api.annotation(patched, "e2e-patched")).isEqualTo("yes");
+    assertThat(ApiFixture.annotation(patched, "e2e-patched")).isEqualTo("yes");
     patched
         .ensureObject("status")
         .ensureList("conditions")
@@ -68,7 +68,7 @@ class NamespacesTest {
 
   @Test
   @DisplayName("Namespaces should patch a Namespace")
-  void isPatched(Api api) throws Exception {
+  void supportsPatch(ApiFixture api) throws Exception {
     String label = "{'metadata':{'labels':{'testLabel':'testValue'}}}";
     api.client().patch(path(api), "strategic-merge-patch", label).ok();
     JsonObject namespace = api.get(path(api));

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Admission of updates to existing pods, and of pods being bound to a node. */
-@ExtendWith(ConformanceServer.class)
+@ExtendWith(ApiServerExtension.class)
 class PodAdmissionTest {
   private static final String SPEC =
       "'serviceAccountName':'default','automountServiceAccountToken':false,'containers':[{'name':'c','image':'i'}]";
   private static final String POD = "{'metadata':{'name':'%s'},'spec':{%s" + SPEC + "}}";
 
   /** Creates a node in a zone, named after the test. */
-  private static String node(Api api) throws Exception {
+  private static String node(ApiFixture api) throws Exception {
     api.create(
         "/api/v1/nodes",
         "'metadata':{'name':'%s','labels':{'topology.kubernetes.io/zone':'z','other':'o'}}"
@@ -28,8 +28,8 @@ class PodAdmissionTest {
   }
 
   @Test
-  void aPodHasTheZoneOfItsNode(Api api) throws Exception {
-    String pods = api.in("v1/pods");
+  void podGetsZoneLabelOfItsNode(ApiFixture api) throws Exception {
+    String pods = api.namespacedPath("v1/pods");
     String node = node(api);
     api.client().post(pods, POD.formatted("a", "")).ok();
     api.client()
@@ -45,15 +45,15 @@ class PodAdmissionTest {
   }
 
   @Test
-  void aRunningPodChangesAsItsNodeCan(Api api) throws Exception {
-    String pods = api.in("v1/pods");
+  void resizeRequiresNodeSupport(ApiFixture api) throws Exception {
+    String pods = api.namespacedPath("v1/pods");
     String node = node(api);
     String resources = "'resources':{'requests':{'cpu':'%s'},'limits':{'cpu':'1'}}";
     api.client()
         .post(pods, POD.formatted("a", resources.formatted("1m") + ",'nodeName':'" + node + "',"))
         .ok();
     String more = "{'spec':{" + resources.formatted("2m") + "}}";
-    assertThat(api.client().patch(pods + "/a/resize", "merge-patch", more).refused(403))
+    assertThat(api.client().patch(pods + "/a/resize", "merge-patch", more).rejected(403))
         .contains("InPlacePodLevelResourcesVerticalScaling");
     String declared = "{'status':{'declaredFeatures':['InPlacePodLevelResourcesVerticalScaling']}}";
     api.client().patch("/api/v1/nodes/" + node + "/status", "merge-patch", declared).ok();
@@ -64,8 +64,8 @@ class PodAdmissionTest {
   }
 
   @Test
-  void aPodCanBeReplacedByItsManifest(Api api) throws Exception {
-    String pods = api.in("v1/pods");
+  void replacesPodWithItsOriginalManifest(ApiFixture api) throws Exception {
+    String pods = api.namespacedPath("v1/pods");
     String manifest = POD.formatted("a", "").replace('\'', '"');
     JsonObject made = api.client().post(pods, manifest).ok();
     api.client().put(pods + "/a", Json.parseObject(manifest)).ok();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Validation and defaulting of pods. */
-@ExtendWith(ConformanceServer.class)
+@ExtendWith(ApiServerExtension.class)
 class PodRulesTest {
   /** Returns a pod with extra spec and container fields. */
   private static String pod(String name, String spec, String container) {
@@ -19,41 +19,42 @@ class PodRulesTest {
 
   @Test
   @DisplayName("RuntimeClass should reject a Pod requesting a non-existent RuntimeClass")
-  void aRuntimeClassMustExist(Api api) throws Exception {
+  void rejectsUnknownRuntimeClass(ApiFixture api) throws Exception {
     assertThat(
             api.client()
-                .post(api.in("v1/pods"), pod("a", "'runtimeClassName':'nowhere',", ""))
-                .refused(403))
+                .post(api.namespacedPath("v1/pods"), pod("a", "'runtimeClassName':'nowhere',", ""))
+                .rejected(403))
         .contains("RuntimeClass \"nowhere\" not found");
   }
 
   @Test
   @DisplayName("RuntimeClass should reject a Pod requesting a deleted RuntimeClass")
-  void aRuntimeClassMustStillExist(Api api) throws Exception {
-    String classes = Api.all("node.k8s.io/v1/runtimeclasses");
+  void rejectsDeletedRuntimeClass(ApiFixture api) throws Exception {
+    String classes = ApiFixture.clusterPath("node.k8s.io/v1/runtimeclasses");
     String wanted = pod("%s", "'runtimeClassName':'gone-soon',", "");
     api.create(classes, "'metadata':{'name':'gone-soon'},'handler':'runc'");
-    api.client().post(api.in("v1/pods"), wanted.formatted("a")).ok();
+    api.client().post(api.namespacedPath("v1/pods"), wanted.formatted("a")).ok();
     api.client().delete(classes + "/gone-soon").ok();
-    api.client().post(api.in("v1/pods"), wanted.formatted("b")).refused(403);
+    api.client().post(api.namespacedPath("v1/pods"), wanted.formatted("b")).rejected(403);
   }
 
   @Test
   @DisplayName("Sysctls should reject invalid sysctls")
-  void sysctlsHaveNames(Api api) throws Exception {
+  void rejectsInvalidSysctlNames(ApiFixture api) throws Exception {
     String sysctls =
         "'securityContext':{'sysctls':[{'name':'foo-','value':'bar'},"
             + "{'name':'kernel.shmmax','value':'100000000'},{'name':'safe-and-unsafe','value':'1'},"
             + "{'name':'bar..','value':'42'}]},";
-    assertThat(api.client().post(api.in("v1/pods"), pod("a", sysctls, "")).refused(422))
+    assertThat(
+            api.client().post(api.namespacedPath("v1/pods"), pod("a", sysctls, "")).rejected(422))
         .contains("Invalid value: \"foo-\"", "Invalid value: \"bar..\"")
         .doesNotContain("kernel.shmmax", "safe-and-unsafe");
   }
 
   @Test
-  void aPartOfAPodIsNoWayToTheRest(Api api) throws Exception {
-    String one = api.in("v1/pods") + "/a";
-    api.client().post(api.in("v1/pods"), pod("a", "", "")).ok();
+  void subresourceCannotChangeRestOfPod(ApiFixture api) throws Exception {
+    String one = api.namespacedPath("v1/pods") + "/a";
+    api.client().post(api.namespacedPath("v1/pods"), pod("a", "", "")).ok();
     String change =
         "{'metadata':{'labels':{'a':'b'}},'spec':{'nodeName':'n','containers':[{'name':'c','image':'other',%s}],%s}}";
     String debugger = "'ephemeralContainers':[{'name':'%s','image':'example.com/d:1'}]";
@@ -71,7 +72,7 @@ class PodRulesTest {
                     one + "/ephemeralcontainers",
                     "merge-patch",
                     "{'spec':{" + debugger.formatted("e") + "}}")
-                .refused(422))
+                .rejected(422))
         .contains("existing ephemeral containers \"d\" may not be removed");
     JsonObject resized =
         api.client()
@@ -89,7 +90,7 @@ class PodRulesTest {
     assertThat(resized.at("spec", "hostNetwork")).isNull();
     assertThat(resized.at("metadata", "labels")).isNull();
     String cpu = "{'spec':{'containers':[{'name':'c','resources':{'requests':{'cpu':'1'}}}]}}";
-    assertThat(api.client().patch(one + "/resize", "strategic-merge-patch", cpu).refused(422))
+    assertThat(api.client().patch(one + "/resize", "strategic-merge-patch", cpu).rejected(422))
         .contains("Pod QOS Class may not change as a result of resizing");
   }
 
@@ -106,9 +107,9 @@ class PodRulesTest {
   @DisplayName(
       "LimitRange should create a LimitRange with defaults and ensure pod has those defaults"
           + " applied.")
-  void limitsAreFilledInAndKept(Api api) throws Exception {
-    String limits = api.in("v1/limitranges");
-    String pods = api.in("v1/pods");
+  void defaultsAndEnforcesLimits(ApiFixture api) throws Exception {
+    String limits = api.namespacedPath("v1/limitranges");
+    String pods = api.namespacedPath("v1/pods");
     api.create(limits, "'metadata':{'name':'limits'}," + LIMITS);
     JsonObject none = api.client().post(pods, pod("none", "", "")).ok();
     assertThat(resources(none))
@@ -124,8 +125,8 @@ class PodRulesTest {
                 + "\"requests\":{\"cpu\":\"200m\",\"memory\":\"300Mi\"}}");
     String small = ",'resources':{'requests':{'cpu':'10m','memory':'50Mi'}}";
     String large = ",'resources':{'limits':{'cpu':'600m','memory':'600Mi'}}";
-    api.client().post(pods, pod("small", "", small)).refused(403);
-    api.client().post(pods, pod("large", "", large)).refused(403);
+    api.client().post(pods, pod("small", "", small)).rejected(403);
+    api.client().post(pods, pod("large", "", large)).rejected(403);
     JsonObject range = api.get(limits + "/limits");
     range
         .objectAt("spec")
@@ -136,35 +137,36 @@ class PodRulesTest {
         .put("memory", "49Mi");
     api.client().put(limits + "/limits", range).ok();
     api.client().post(pods, pod("small", "", small)).ok();
-    api.client().post(pods, pod("large", "", large)).refused(403);
+    api.client().post(pods, pod("large", "", large)).rejected(403);
   }
 
   @Test
   @DisplayName("LimitRange should list, patch and delete a LimitRange by collection")
-  void limitRanges(Api api) throws Exception {
-    Operations.of("v1/limitranges", LIMITS).check(api);
+  void limitRanges(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("v1/limitranges", LIMITS).check(api);
   }
 
   @Test
   @DisplayName("CSIInlineVolumes should support CSIVolumeSource in Pod API")
-  void podsHaveVolumesOfDrivers(Api api) throws Exception {
+  void podsSupportCsiVolumes(ApiFixture api) throws Exception {
     String volume = "'volumes':[{'name':'v','csi':{'driver':'e2e.example.com','readOnly':true}}],";
-    JsonObject made = api.client().post(api.in("v1/pods"), pod("a", volume, "")).ok();
+    JsonObject made = api.client().post(api.namespacedPath("v1/pods"), pod("a", volume, "")).ok();
     assertThat(made.objectAt("spec").objects("volumes"))
         .anyMatch(each -> "e2e.example.com".equals(each.stringAt("csi", "driver")));
-    assertThat(api.names(api.in("v1/pods"))).isEqualTo(List.of("a"));
-    api.client().delete(api.in("v1/pods") + "/a").ok();
+    assertThat(api.names(api.namespacedPath("v1/pods"))).isEqualTo(List.of("a"));
+    api.client().delete(api.namespacedPath("v1/pods") + "/a").ok();
   }
 
   @Test
   @DisplayName(
       "SchedulerPreemption PriorityClass endpoints verify PriorityClass endpoints can be operated"
           + " with different HTTP methods")
-  void priorityClasses(Api api) throws Exception {
-    Operations.of("scheduling.k8s.io/v1/priorityclasses", "'value':1,'description':'p'").check(api);
-    String path = Api.all("scheduling.k8s.io/v1/priorityclasses");
+  void priorityClasses(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("scheduling.k8s.io/v1/priorityclasses", "'value':1,'description':'p'")
+        .check(api);
+    String path = ApiFixture.clusterPath("scheduling.k8s.io/v1/priorityclasses");
     api.create(path, "'metadata':{'name':'p1'},'value':1");
-    assertThat(api.client().patch(path + "/p1", "merge-patch", "{'value':2}").refused(422))
+    assertThat(api.client().patch(path + "/p1", "merge-patch", "{'value':2}").rejected(422))
         .contains("value: Forbidden: may not be changed in an update.");
     api.client().delete(path + "/p1").ok();
   }
@@ -173,8 +175,8 @@ class PodRulesTest {
   @DisplayName(
       "DisruptionController Listing PodDisruptionBudgets for all namespaces should list and delete"
           + " a collection of PodDisruptionBudgets")
-  void disruptionBudgets(Api api) throws Exception {
-    Operations.of(
+  void disruptionBudgets(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "policy/v1/poddisruptionbudgets",
             "'spec':{'minAvailable':1,'selector':{'matchLabels':{'foo':'bar'}}}")
         .withStatus("'currentHealthy':1,'desiredHealthy':1,'disruptionsAllowed':0,'expectedPods':1")
@@ -183,15 +185,15 @@ class PodRulesTest {
 
   @Test
   @DisplayName("Node Lifecycle should run through the lifecycle of a node")
-  void nodes(Api api) throws Exception {
-    Operations.of("v1/nodes", "'spec':{'unschedulable':true}")
+  void nodes(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("v1/nodes", "'spec':{'unschedulable':true}")
         .withStatus("'phase':'Pending'")
         .check(api);
   }
 
   @Test
-  void whatAPodStatesForAllItsContainersDecidesItsClass(Api api) throws Exception {
-    String pods = api.in("v1/pods");
+  void podLevelResourcesDetermineQosClass(ApiFixture api) throws Exception {
+    String pods = api.namespacedPath("v1/pods");
     String container = ",'resources':{'requests':{'cpu':'500m'},'limits':{'cpu':'%s'}}";
     String equal = "'resources':{'limits':{'cpu':'1','memory':'1Gi'},'requests':{%s}},";
     assertThat(
@@ -207,7 +209,7 @@ class PodRulesTest {
                 .string("qosClass"))
         .isEqualTo("Guaranteed");
     String less = equal.formatted("'cpu':'400m'");
-    assertThat(api.client().post(pods, pod("less", less, container.formatted("2"))).refused(422))
+    assertThat(api.client().post(pods, pod("less", less, container.formatted("2"))).rejected(422))
         .contains(
             "spec.resources.requests[cpu]: Invalid value: \"400m\": must be greater than or equal"
                 + " to aggregate container requests of 500m",

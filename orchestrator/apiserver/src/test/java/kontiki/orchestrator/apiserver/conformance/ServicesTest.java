@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The Service and Endpoints APIs. */
-@ExtendWith(ConformanceServer.class)
+@ExtendWith(ApiServerExtension.class)
 class ServicesTest {
   private static final String PORTS =
       "'spec':{'ports':[{'name':'http','protocol':'TCP','port':80,'targetPort':80}]}";
@@ -17,7 +17,7 @@ class ServicesTest {
 
   @Test
   @DisplayName("API Server should provide secure master service")
-  void theServerHasAService(Api api) throws Exception {
+  void kubernetesServiceExists(ApiFixture api) throws Exception {
     JsonObject service = api.get(DEFAULT + "services/kubernetes");
     JsonObject port = service.objectAt("spec").objects("ports").getFirst();
     assertThat(port.integer("port")).isEqualTo(443);
@@ -26,7 +26,7 @@ class ServicesTest {
 
   @Test
   @DisplayName("API Server should have Endpoints and EndpointSlices pointing to API Server")
-  void theServerIsAnEndpoint(Api api) throws Exception {
+  void apiServerIsEndpointOfKubernetesService(ApiFixture api) throws Exception {
     JsonObject endpoints = api.get(DEFAULT + "endpoints/kubernetes");
     JsonObject slice =
         api.get("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes");
@@ -41,8 +41,8 @@ class ServicesTest {
 
   /** Its endpoints are managed externally and may be of either family. */
   @Test
-  void aHeadlessServiceWithoutSelectorHasBothFamilies(Api api) throws Exception {
-    String services = api.in("v1/services");
+  void headlessServiceWithoutSelectorIsDualStack(ApiFixture api) throws Exception {
+    String services = api.namespacedPath("v1/services");
     String service = "'metadata':{'name':'%s'},'spec':{'clusterIP':'None','ports':[{'port':1}]%s}";
     JsonObject open = api.create(services, service.formatted("open", "")).objectAt("spec");
     assertThat(open.strings("ipFamilies")).containsExactly("IPv4", "IPv6");
@@ -56,34 +56,35 @@ class ServicesTest {
     assertThat(own.strings("ipFamilies")).containsExactly("IPv4");
     assertThat(own.string("ipFamilyPolicy")).isEqualTo("SingleStack");
     String both = service.formatted("both", selector + ",'ipFamilyPolicy':'RequireDualStack'");
-    assertThat(api.client().post(services, "{" + both + "}").refused(422))
+    assertThat(api.client().post(services, "{" + both + "}").rejected(422))
         .contains("this cluster is not configured for dual-stack services");
   }
 
   @Test
   @DisplayName("Services should find a service from listing all namespaces")
-  void theServersServiceIsListed(Api api) throws Exception {
+  void listsKubernetesService(ApiFixture api) throws Exception {
     assertThat(api.names("/api/v1/services")).contains("kubernetes");
   }
 
   @Test
   @DisplayName("Services should complete a service status lifecycle")
-  void haveAStatus(Api api) throws Exception {
-    Operations.of("v1/services", PORTS.replace("'spec':{", "'spec':{'type':'LoadBalancer',"))
+  void supportsStatus(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
+            "v1/services", PORTS.replace("'spec':{", "'spec':{'type':'LoadBalancer',"))
         .withStatus("'loadBalancer':{'ingress':[{'ip':'203.0.113.1'}]}")
         .check(api);
   }
 
   @Test
   @DisplayName("Services should delete a collection of services")
-  void areDeletedTogether(Api api) throws Exception {
-    api.deletesTogether("v1/services", PORTS);
+  void supportsDeleteCollection(ApiFixture api) throws Exception {
+    api.assertDeleteCollection("v1/services", PORTS);
   }
 
   @Test
   @DisplayName("Endpoints should test the lifecycle of an Endpoint")
-  void endpoints(Api api) throws Exception {
-    Operations.of(
+  void endpoints(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "v1/endpoints",
             "'subsets':[{'addresses':[{'ip':'10.0.0.24'}],'ports':[{'name':'http','port':80,'protocol':'TCP'}]}]")
         .check(api);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The storage APIs. */
-@ExtendWith(ConformanceServer.class)
+@ExtendWith(ApiServerExtension.class)
 class StorageKindsTest {
   private static final String CONDITION = "{'type':'StatusUpdate','status':'True','reason':'E2E'}";
 
@@ -28,30 +28,32 @@ class StorageKindsTest {
   @Test
   @DisplayName(
       "PersistentVolumes CSI Conformance should run through the lifecycle of a PV and a PVC")
-  void volumesAndClaims(Api api) throws Exception {
-    Operations.of("v1/persistentvolumes", VOLUME).check(api);
-    Operations.of("v1/persistentvolumeclaims", CLAIM).check(api);
+  void pvsAndPvcs(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("v1/persistentvolumes", VOLUME).check(api);
+    ApiOperationsCheck.of("v1/persistentvolumeclaims", CLAIM).check(api);
   }
 
   @Test
   @DisplayName("PersistentVolumes CSI Conformance should apply changes to a pv/pvc status")
-  void theirStatus(Api api) throws Exception {
-    Operations.of("v1/persistentvolumes", VOLUME)
+  void pvAndPvcStatus(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("v1/persistentvolumes", VOLUME)
         .withStatus("'message':'StatusPatched','reason':'E2E'")
         .check(api);
-    Operations.of("v1/persistentvolumeclaims", CLAIM)
+    ApiOperationsCheck.of("v1/persistentvolumeclaims", CLAIM)
         .withStatus("'conditions':[" + CONDITION + "]")
         .check(api);
   }
 
   @Test
-  void aVolumeSaysSinceWhenItIsInItsPhase(Api api) throws Exception {
+  void pvRecordsPhaseTransitionTime(ApiFixture api) throws Exception {
     String name = "timed-" + api.namespace();
     JsonObject volume =
-        api.create(Api.all("v1/persistentvolumes"), "'metadata':{'name':'" + name + "'}," + VOLUME);
+        api.create(
+            ApiFixture.clusterPath("v1/persistentvolumes"),
+            "'metadata':{'name':'" + name + "'}," + VOLUME);
     assertThat(volume.stringAt("status", "lastPhaseTransitionTime"))
         .isEqualTo(volume.stringAt("metadata", "creationTimestamp"));
-    String status = Api.all("v1/persistentvolumes") + "/" + name + "/status";
+    String status = ApiFixture.clusterPath("v1/persistentvolumes") + "/" + name + "/status";
     String old = "2020-01-01T00:00:00Z";
     String given = "{'status':{'phase':'Available','lastPhaseTransitionTime':'" + old + "'}}";
     assertThat(since(api, status, given)).isEqualTo(old);
@@ -59,7 +61,7 @@ class StorageKindsTest {
     assertThat(since(api, status, "{'status':{'phase':'Released'}}")).isGreaterThan(old);
   }
 
-  private static String since(Api api, String path, String patch) throws Exception {
+  private static String since(ApiFixture api, String path, String patch) throws Exception {
     return api.client()
         .patch(path, "merge-patch", patch)
         .ok()
@@ -67,7 +69,7 @@ class StorageKindsTest {
   }
 
   @Test
-  void whatMayBeInUseIsHeldByAFinalizer(Api api) throws Exception {
+  void addsProtectionFinalizers(ApiFixture api) throws Exception {
     assertThat(finalizers(api, "v1/persistentvolumeclaims", CLAIM))
         .containsExactly("kubernetes.io/pvc-protection");
     assertThat(finalizers(api, "v1/persistentvolumes", VOLUME))
@@ -80,38 +82,40 @@ class StorageKindsTest {
         .containsExactly("kubernetes.io/vac-protection");
   }
 
-  private static List<String> finalizers(Api api, String resource, String fields) throws Exception {
+  private static List<String> finalizers(ApiFixture api, String resource, String fields)
+      throws Exception {
     boolean namespaced = resource.endsWith("claims");
-    String path = namespaced ? api.in(resource) : Api.all(resource);
+    String path = namespaced ? api.namespacedPath(resource) : ApiFixture.clusterPath(resource);
     String metadata = "'metadata':{'name':'held-" + api.namespace() + "'},";
     return api.create(path, metadata + fields).ensureObject("metadata").strings("finalizers");
   }
 
   @Test
   @DisplayName("StorageClasses CSI Conformance should run through the lifecycle of a StorageClass")
-  void storageClasses(Api api) throws Exception {
-    Operations.of("storage.k8s.io/v1/storageclasses", "'provisioner':'e2e.example.com'").check(api);
+  void storageClasses(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("storage.k8s.io/v1/storageclasses", "'provisioner':'e2e.example.com'")
+        .check(api);
   }
 
   @Test
   @DisplayName(
       "VolumeAttachment Conformance should run through the lifecycle of a VolumeAttachment")
-  void attachments(Api api) throws Exception {
-    Operations.of("storage.k8s.io/v1/volumeattachments", ATTACHMENT).check(api);
+  void volumeAttachments(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("storage.k8s.io/v1/volumeattachments", ATTACHMENT).check(api);
   }
 
   @Test
   @DisplayName("VolumeAttachment Conformance should apply changes to a volumeattachment status")
-  void theStatusOfAttachments(Api api) throws Exception {
-    Operations.of("storage.k8s.io/v1/volumeattachments", ATTACHMENT)
-        .withStatusAlone("'attached':true")
+  void volumeAttachmentStatus(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of("storage.k8s.io/v1/volumeattachments", ATTACHMENT)
+        .withStatusOnly("'attached':true")
         .check(api);
   }
 
   @Test
   @DisplayName("VolumeAttributesClass should run through the lifecycle of a VolumeAttributesClass")
-  void attributesClasses(Api api) throws Exception {
-    Operations.of(
+  void volumeAttributesClasses(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "storage.k8s.io/v1/volumeattributesclasses",
             "'driverName':'e2e.example.com','parameters':{'iops':'1'}")
         .check(api);
@@ -119,15 +123,16 @@ class StorageKindsTest {
 
   @Test
   @DisplayName("CSIInlineVolumes should run through the lifecycle of a CSIDriver")
-  void drivers(Api api) throws Exception {
-    Operations.of("storage.k8s.io/v1/csidrivers", "'spec':{'volumeLifecycleModes':['Ephemeral']}")
+  void csiDrivers(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
+            "storage.k8s.io/v1/csidrivers", "'spec':{'volumeLifecycleModes':['Ephemeral']}")
         .check(api);
   }
 
   @Test
   @DisplayName("CSINodes CSI Conformance should run through the lifecycle of a csinode")
-  void nodesOfDrivers(Api api) throws Exception {
-    Operations.of(
+  void csiNodes(ApiFixture api) throws Exception {
+    ApiOperationsCheck.of(
             "storage.k8s.io/v1/csinodes",
             "'spec':{'drivers':[{'name':'e2e.example.com','nodeID':'n1','topologyKeys':[]}]}")
         .check(api);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Watches of ConfigMaps. */
-@ExtendWith(ConformanceServer.class)
+@ExtendWith(ApiServerExtension.class)
 class WatchersTest {
   private static final String MERGE = "merge-patch";
 
@@ -24,30 +24,34 @@ class WatchersTest {
   }
 
   /** Returns the first events of a watch, each as its type, name and value of n. */
-  private static List<String> events(Api api, String query, int count) throws Exception {
+  private static List<String> events(ApiFixture api, String query, int count) throws Exception {
     List<String> events = new ArrayList<>();
     api.client()
         .await(
-            api.in("v1/configmaps") + "?" + query,
+            api.namespacedPath("v1/configmaps") + "?" + query,
             event -> {
               JsonObject map = event.object("object");
               events.add(
-                  event.string("type") + " " + Api.name(map) + " " + map.stringAt("data", "n"));
+                  event.string("type")
+                      + " "
+                      + ApiFixture.name(map)
+                      + " "
+                      + map.stringAt("data", "n"));
               return events.size() == count;
             });
     return events;
   }
 
-  private static JsonObject set(Api api, String name, int n) throws Exception {
-    String path = api.in("v1/configmaps") + "/" + name;
+  private static JsonObject set(ApiFixture api, String name, int n) throws Exception {
+    String path = api.namespacedPath("v1/configmaps") + "/" + name;
     return api.client().patch(path, MERGE, "{'data':{'n':'" + n + "'}}").ok();
   }
 
   @Test
   @DisplayName("Watchers should observe add, update, and delete watch notifications on configmaps")
-  void watchesTellWhatTheySelect(Api api) throws Exception {
-    String maps = api.in("v1/configmaps");
-    String begin = "&resourceVersion=" + Api.version(api.get(maps));
+  void watchReportsOnlySelectedObjects(ApiFixture api) throws Exception {
+    String maps = api.namespacedPath("v1/configmaps");
+    String begin = "&resourceVersion=" + ApiFixture.version(api.get(maps));
     api.create(maps, labelled("a", "A"));
     set(api, "a", 1);
     api.create(maps, labelled("b", "B"));
@@ -65,8 +69,8 @@ class WatchersTest {
   }
 
   @Test
-  void aWatchFromAnyMomentWithoutWhatIsThereBeginsNow(Api api) throws Exception {
-    String maps = api.in("v1/configmaps");
+  void watchFromVersionZeroWithoutInitialEventsStartsNow(ApiFixture api) throws Exception {
+    String maps = api.namespacedPath("v1/configmaps");
     api.create(maps, labelled("a", "A"));
     String query =
         "?watch=true&timeoutSeconds=1&allowWatchBookmarks=true&resourceVersion=0"
@@ -78,12 +82,12 @@ class WatchersTest {
 
   @Test
   @DisplayName("Watchers should be able to start watching from a specific resource version")
-  void aWatchStartsWhereItIsToldTo(Api api) throws Exception {
-    api.create(api.in("v1/configmaps"), labelled("a", "A"));
+  void watchStartsAtResourceVersion(ApiFixture api) throws Exception {
+    api.create(api.namespacedPath("v1/configmaps"), labelled("a", "A"));
     JsonObject first = set(api, "a", 1);
     set(api, "a", 2);
-    api.client().delete(api.in("v1/configmaps") + "/a").ok();
-    assertThat(events(api, "resourceVersion=" + Api.version(first), 2))
+    api.client().delete(api.namespacedPath("v1/configmaps") + "/a").ok();
+    assertThat(events(api, "resourceVersion=" + ApiFixture.version(first), 2))
         .containsExactly("MODIFIED a 2", "DELETED a 2");
   }
 
@@ -91,9 +95,9 @@ class WatchersTest {
   @DisplayName(
       "Watchers should be able to restart watching from the last resource version observed by the"
           + " previous watch")
-  void aWatchGoesOnWhereAnotherEnded(Api api) throws Exception {
-    String maps = api.in("v1/configmaps");
-    String begin = Api.version(api.get(maps));
+  void watchResumesFromLastResourceVersion(ApiFixture api) throws Exception {
+    String maps = api.namespacedPath("v1/configmaps");
+    String begin = ApiFixture.version(api.get(maps));
     api.create(maps, labelled("a", "A"));
     set(api, "a", 1);
     JsonObject last =
@@ -103,7 +107,7 @@ class WatchersTest {
                 event -> "MODIFIED".equals(event.string("type")));
     set(api, "a", 2);
     api.client().delete(maps + "/a").ok();
-    assertThat(events(api, "resourceVersion=" + Api.version(last.object("object")), 2))
+    assertThat(events(api, "resourceVersion=" + ApiFixture.version(last.object("object")), 2))
         .containsExactly("MODIFIED a 2", "DELETED a 2");
   }
 
@@ -111,9 +115,9 @@ class WatchersTest {
   @DisplayName(
       "Watchers should observe an object deletion if it stops meeting the requirements of the"
           + " selector")
-  void leavingTheSelectionLooksLikeADeletion(Api api) throws Exception {
-    String maps = api.in("v1/configmaps");
-    String query = "labelSelector=watch%3DA&resourceVersion=" + Api.version(api.get(maps));
+  void reportsDeletionWhenObjectStopsMatching(ApiFixture api) throws Exception {
+    String maps = api.namespacedPath("v1/configmaps");
+    String query = "labelSelector=watch%3DA&resourceVersion=" + ApiFixture.version(api.get(maps));
     api.create(maps, labelled("a", "A"));
     String relabel = "{'metadata':{'labels':{'watch':'%s'}}}";
     api.client().patch(maps + "/a", MERGE, relabel.formatted("other")).ok();
@@ -127,10 +131,10 @@ class WatchersTest {
 
   @Test
   @DisplayName("Watchers should receive events on concurrent watches in same order")
-  void concurrentWatchesSeeOneOrder(Api api) throws Exception {
+  void concurrentWatchesSeeSameOrder(ApiFixture api) throws Exception {
     int changes = 60;
-    String maps = api.in("v1/configmaps");
-    String begin = Api.version(api.get(maps));
+    String maps = api.namespacedPath("v1/configmaps");
+    String begin = ApiFixture.version(api.get(maps));
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<List<String>> all =
           threads.submit(() -> events(api, "resourceVersion=" + begin, changes));
@@ -144,9 +148,9 @@ class WatchersTest {
       assertThat(order).doesNotHaveDuplicates().hasSize(changes);
       for (int i = 0; i < changes; i += 7) {
         JsonObject from = written.get(i).get();
-        int position = order.indexOf("ADDED " + Api.name(from) + " 0") + 1;
+        int position = order.indexOf("ADDED " + ApiFixture.name(from) + " 0") + 1;
         if (position < changes) {
-          assertThat(events(api, "resourceVersion=" + Api.version(from), changes - position))
+          assertThat(events(api, "resourceVersion=" + ApiFixture.version(from), changes - position))
               .isEqualTo(order.subList(position, changes));
         }
       }

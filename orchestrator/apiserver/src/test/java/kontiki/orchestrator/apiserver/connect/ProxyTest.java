@@ -13,8 +13,8 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;
-import kontiki.orchestrator.apiserver.Kubectl;
-import kontiki.orchestrator.apiserver.RealEtcd;
+import kontiki.orchestrator.apiserver.EtcdProcess;
+import kontiki.orchestrator.apiserver.KubectlRunner;
 import kontiki.orchestrator.apiserver.TestApiServer;
 import kontiki.orchestrator.apiserver.TestClient;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
@@ -35,22 +35,22 @@ class ProxyTest {
   private static final String NAMESPACE = "/api/v1/namespaces/default";
   private static final String POD = NAMESPACE + "/pods/web/proxy";
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static TestApiServer server;
   private static TestClient client;
   private static HttpsClient https;
-  private static TestNode node;
+  private static FakeKubelet node;
   private static HttpServer web;
 
   @BeforeAll
   static void start() throws Exception {
-    InetAddress address = TestPods.ownAddress();
+    InetAddress address = TestPods.hostAddress();
     web = HttpServer.create(new InetSocketAddress(address, 0), 0);
     web.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
     web.createContext("/", ProxyTest::serve);
     web.start();
-    server = TestApiServer.start(folder, RealEtcd.makePki(folder), new MemoryStorage());
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
     client = new TestClient(server);
     PkiDirectory pki = server.pki();
     https =
@@ -59,11 +59,11 @@ class ProxyTest {
                 pki.certificate(CertificateSet.API_SERVER, "admin"),
                 pki.key(CertificateSet.API_SERVER, "admin"),
                 pki.authority(CertificateSet.API_SERVER)));
-    node = new TestNode(pki);
+    node = new FakeKubelet(pki);
     node.register(client);
     TestPods pods = TestPods.inDefault(client);
-    pods.make("web", address.getHostAddress(), web.getAddress().getPort(), "]");
-    pods.make("near", "127.0.0.1", web.getAddress().getPort(), "]");
+    pods.create("web", address.getHostAddress(), web.getAddress().getPort(), "]");
+    pods.create("near", "127.0.0.1", web.getAddress().getPort(), "]");
     service(address.getHostAddress());
   }
 
@@ -125,16 +125,16 @@ class ProxyTest {
         };
     exchange.getResponseHeaders().set("access-control-allow-origin", "*");
     exchange.getResponseHeaders().set("x-own", "yes");
-    byte[] answer = text.getBytes(StandardCharsets.UTF_8);
+    byte[] response = text.getBytes(StandardCharsets.UTF_8);
     boolean head = exchange.getRequestMethod().equals("HEAD");
-    exchange.sendResponseHeaders(path.equals("/moved") ? 302 : 200, head ? -1 : answer.length);
+    exchange.sendResponseHeaders(path.equals("/moved") ? 302 : 200, head ? -1 : response.length);
     if (!head) {
-      exchange.getResponseBody().write(answer);
+      exchange.getResponseBody().write(response);
     }
     exchange.close();
   }
 
-  private static HttpResponse<String> ask(String method, String path, String... headers)
+  private static HttpResponse<String> request(String method, String path, String... headers)
       throws Exception {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(server.url() + path))
@@ -151,20 +151,20 @@ class ProxyTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"})
-  void everyMethodGoesThrough(String method) throws Exception {
-    HttpResponse<String> answer = ask(method, POD + "/a%20b/?c=d%26");
-    assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(answer.body())
+  void proxiesEveryMethod(String method) throws Exception {
+    HttpResponse<String> response = request(method, POD + "/a%20b/?c=d%26");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.body())
         .isEqualTo(method + " /a%20b/?c=d%26 " + (method.equals("GET") ? "" : "some"));
-    assertThat(answer.headers().firstValue("x-own")).contains("yes");
-    assertThat(answer.headers().firstValue("access-control-allow-origin")).isEmpty();
+    assertThat(response.headers().firstValue("x-own")).contains("yes");
+    assertThat(response.headers().firstValue("access-control-allow-origin")).isEmpty();
   }
 
   @Test
-  void aHeadHasNoBody() throws Exception {
-    HttpResponse<String> answer = ask("HEAD", POD + "/a");
-    assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(answer.body()).isEmpty();
+  void headResponseHasNoBody() throws Exception {
+    HttpResponse<String> response = request("HEAD", POD + "/a");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.body()).isEmpty();
   }
 
   @ParameterizedTest
@@ -175,9 +175,9 @@ class ProxyTest {
     "/services/site:80/proxy/x",
     "/services/http:site:http/proxy/x"
   })
-  void aPortMayBeNamed(String path) throws Exception {
+  void resolvesNamedPort(String path) throws Exception {
     String named = path.formatted(web.getAddress().getPort());
-    assertThat(ask("GET", NAMESPACE + named).body()).isEqualTo("GET /x ");
+    assertThat(request("GET", NAMESPACE + named).body()).isEqualTo("GET /x ");
   }
 
   @ParameterizedTest
@@ -192,53 +192,55 @@ class ProxyTest {
         "/services/site:none/proxy/|503|no endpoints available for service \"site\"",
         "/pods/web/proxy/?dryRun=All|400|dryRun is not supported"
       })
-  void whatIsRefusedSaysWhy(String path, int code, String words) throws Exception {
-    assertThat(client.get(NAMESPACE + path).refused(code)).startsWith(words);
+  void rejectionsIncludeReason(String path, int code, String words) throws Exception {
+    assertThat(client.get(NAMESPACE + path).rejected(code)).startsWith(words);
   }
 
   @Test
-  void theServerIsNotToldWhoAsks() throws Exception {
-    HttpResponse<String> answer =
-        ask("GET", POD + "/who", "x-remote-user", "somebody", "cookie", "a=b");
-    assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(answer.body())
+  void hidesClientIdentityFromBackend() throws Exception {
+    HttpResponse<String> response =
+        request("GET", POD + "/who", "x-remote-user", "somebody", "cookie", "a=b");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.body())
         .isEqualTo("authorization=null impersonate=null remote=null cookie=a=b");
   }
 
   @Test
-  void linksLeadThroughTheProxy() throws Exception {
-    assertThat(ask("GET", POD + "/page").body())
+  void rewritesLinksThroughProxy() throws Exception {
+    assertThat(request("GET", POD + "/page").body())
         .isEqualTo(
             "<a href=\""
                 + POD
                 + "/b?c=d\">ü</a><a href='next'></a><script>'<a href=\"/b\">'</script>");
-    assertThat(ask("GET", POD + "/moved").headers().firstValue("location"))
+    assertThat(request("GET", POD + "/moved").headers().firstValue("location"))
         .contains(POD + "/there");
-    HttpResponse<String> bare = ask("GET", POD + "?a=b");
+    HttpResponse<String> bare = request("GET", POD + "?a=b");
     assertThat(bare.statusCode()).isEqualTo(301);
     assertThat(bare.headers().firstValue("location")).contains(POD + "/?a=b");
   }
 
   @Test
-  void aNodesKubeletIsAsked() throws Exception {
-    assertThat(ask("GET", "/api/v1/nodes/kn1/proxy/pods?a=b").body()).isEqualTo("GET /pods?a=b");
-    assertThat(ask("GET", "/api/v1/nodes/kn1:" + node.port() + "/proxy/pods").body())
+  void nodeProxyReachesKubelet() throws Exception {
+    assertThat(request("GET", "/api/v1/nodes/kn1/proxy/pods?a=b").body())
+        .isEqualTo("GET /pods?a=b");
+    assertThat(request("GET", "/api/v1/nodes/kn1:" + node.port() + "/proxy/pods").body())
         .isEqualTo("GET /pods");
     assertThat(node.headers.toString()).doesNotContain("authorization", "x-remote");
-    assertThat(client.get("/api/v1/nodes/kn1:1/proxy/").refused(400))
+    assertThat(client.get("/api/v1/nodes/kn1:1/proxy/").rejected(400))
         .isEqualTo("address not allowed");
   }
 
   @Test
-  void kubectlReadsThroughTheProxies() throws Exception {
-    for (Path each : Kubectl.oldestAndNewest()) {
-      Kubectl kubectl =
-          new Kubectl(each, server.kubeconfig(CertificateSet.API_SERVER, "admin"), folder, "");
+  void kubectlReadsThroughProxies() throws Exception {
+    for (Path each : KubectlRunner.oldestAndNewest()) {
+      KubectlRunner kubectl =
+          new KubectlRunner(
+              each, server.kubeconfig(CertificateSet.API_SERVER, "admin"), directory, "");
       kubectl
           .run("get", "--raw", NAMESPACE + "/services/site:http/proxy/a?b=c")
           .ok()
-          .says("/a?b=c");
-      kubectl.run("get", "--raw", POD).ok().says("GET /");
+          .outputContains("/a?b=c");
+      kubectl.run("get", "--raw", POD).ok().outputContains("GET /");
     }
   }
 }

@@ -26,7 +26,7 @@ record TestPods(TestClient client, String namespace) {
   /**
    * @param more extra spec fields, with ' for "
    */
-  void make(String name, String address, int port, String more) throws Exception {
+  void create(String name, String address, int port, String more) throws Exception {
     client
         .post(
             path(),
@@ -44,7 +44,7 @@ record TestPods(TestClient client, String namespace) {
   }
 
   /** Returns a non-loopback address of this host, since the proxy rejects loopback. */
-  static InetAddress ownAddress() throws Exception {
+  static InetAddress hostAddress() throws Exception {
     List<InetAddress> addresses =
         NetworkInterface.networkInterfaces()
             .flatMap(NetworkInterface::inetAddresses)

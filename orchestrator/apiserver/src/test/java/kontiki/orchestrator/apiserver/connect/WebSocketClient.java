@@ -69,7 +69,7 @@ final class WebSocketClient implements AutoCloseable {
   }
 
   /** Sends a close frame but leaves the connection open. */
-  void leave() throws IOException {
+  void sendClose() throws IOException {
     send(new CloseWebSocketFrame());
   }
 

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
-import kontiki.orchestrator.apiserver.RealEtcd;
+import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.TestApiServer;
 import kontiki.orchestrator.apiserver.TestClient;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
@@ -26,21 +26,21 @@ class WebSocketsTest {
   private static final int CLOSE = 255;
   private static final int STDIN = 0;
   private static final int RESIZE = 4;
-  private static final int MUCH = 4_000;
+  private static final int LARGE_SIZE = 4_000;
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static TestApiServer server;
   private static TestClient client;
-  private static TestNode node;
+  private static FakeKubelet node;
 
   @BeforeAll
   static void start() throws Exception {
-    server = TestApiServer.start(folder, RealEtcd.makePki(folder), new MemoryStorage());
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
     client = new TestClient(server);
-    node = new TestNode(server.pki());
+    node = new FakeKubelet(server.pki());
     node.register(client);
-    TestPods.inDefault(client).make("p", "10.1.1.1", 7, "],'nodeName':'kn1'");
+    TestPods.inDefault(client).create("p", "10.1.1.1", 7, "],'nodeName':'kn1'");
   }
 
   @AfterAll
@@ -55,7 +55,7 @@ class WebSocketsTest {
   }
 
   @Test
-  void inputEndsWhereTheClientSaysSo() throws Exception {
+  void closeSignalClosesStdin() throws Exception {
     String path = EXEC + "cat&stdin=true&stdout=true";
     try (WebSocketClient exec = new WebSocketClient(server, path, "v4.channel.k8s.io, " + NEWEST)) {
       assertThat(exec.connection().headers().first("sec-websocket-protocol")).contains(NEWEST);
@@ -68,7 +68,7 @@ class WebSocketsTest {
   }
 
   @Test
-  void aTerminalChangesItsSize() throws Exception {
+  void resizesTerminal() throws Exception {
     String path = EXEC + "size&stdout=true&stderr=true&tty=true";
     try (WebSocketClient exec = new WebSocketClient(server, path, NEWEST)) {
       assertThat(text(exec.receive())).isEqualTo("1");
@@ -83,7 +83,7 @@ class WebSocketsTest {
 
   /** The JavaScript client offers exec-only subprotocols for port forwarding. */
   @Test
-  void portsAreTheEnginesBusiness() throws Exception {
+  void leavesPortForwardProtocolToRuntime() throws Exception {
     String path = "/api/v1/namespaces/default/pods/p/portforward?ports=80";
     try (WebSocketClient ports =
         new WebSocketClient(server, path, NEWEST + ", v4.channel.k8s.io, channel.k8s.io")) {
@@ -94,7 +94,7 @@ class WebSocketsTest {
   }
 
   @Test
-  void logsComeAsMessages() throws Exception {
+  void streamsLogsAsMessages() throws Exception {
     String path = "/api/v1/namespaces/default/pods/p/log?tailLines=1";
     String log = "GET /containerLogs/default/p/c?tailLines=1";
     try (WebSocketClient binary = new WebSocketClient(server, path, "binary.k8s.io")) {
@@ -108,19 +108,19 @@ class WebSocketsTest {
   }
 
   @Test
-  void aLogEndsWithItsReader() throws Exception {
+  void logStreamStopsWhenReaderDisconnects() throws Exception {
     String path = "/api/v1/namespaces/default/pods/p/log?follow=true";
     try (WebSocketClient reader = new WebSocketClient(server, path, "binary.k8s.io")) {
       assertThat(reader.receive()).isEmpty();
       assertThat(utf8(reader.receive())).isEqualTo("first");
-      reader.leave();
-      assertThat(node.followed.await(30, TimeUnit.SECONDS)).isTrue();
+      reader.sendClose();
+      assertThat(node.followClosed.await(30, TimeUnit.SECONDS)).isTrue();
     }
   }
 
   /** A browser can send neither a client certificate nor custom headers. */
   @Test
-  void aTokenMayBeOneOfTheProtocols() throws Exception {
+  void acceptsTokenAsSubprotocol() throws Exception {
     client.post("/api/v1/namespaces/default/serviceaccounts", "{'metadata':{'name':'web'}}").ok();
     client
         .post(
@@ -160,7 +160,7 @@ class WebSocketsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"v4.channel.k8s.io", "channel.k8s.io", "base64.channel.k8s.io"})
-  void olderProtocolsAreTheEnginesBusiness(String protocol) throws Exception {
+  void leavesOlderProtocolsToRuntime(String protocol) throws Exception {
     try (WebSocketClient exec = new WebSocketClient(server, EXEC + "hello&stdout=1", protocol)) {
       assertThat(exec.connection().headers().first("sec-websocket-protocol")).contains(protocol);
       assertThat(text(exec.receive())).isEqualTo("1hello");
@@ -168,19 +168,19 @@ class WebSocketsTest {
   }
 
   @Test
-  void aCommandWaitsForWhoReadsIt() throws Exception {
-    String path = EXEC + "flood&command=" + MUCH + "&stdout=true";
+  void slowReaderAppliesBackpressure() throws Exception {
+    String path = EXEC + "flood&command=" + LARGE_SIZE + "&stdout=true";
     try (WebSocketClient exec = new WebSocketClient(server, path, NEWEST)) {
       int written = 0;
-      while (node.flooded.tryAcquire(1, TimeUnit.SECONDS)) {
+      while (node.floodChunks.tryAcquire(1, TimeUnit.SECONDS)) {
         written++;
       }
-      assertThat(written).as("pieces written that nobody has read").isBetween(1, MUCH / 2);
+      assertThat(written).as("pieces written that nobody has read").isBetween(1, LARGE_SIZE / 2);
       long read = 0;
       for (byte[] piece = exec.receive(); piece[0] == 1; piece = exec.receive()) {
         read += piece.length - 1;
       }
-      assertThat(read).isEqualTo((long) MUCH * TestNode.PIECE_BYTES);
+      assertThat(read).isEqualTo((long) LARGE_SIZE * FakeKubelet.PIECE_BYTES);
     }
   }
 }

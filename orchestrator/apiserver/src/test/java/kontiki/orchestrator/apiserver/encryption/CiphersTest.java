@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class CiphersTest {
-  private static final byte[] PLACE = bytes("/registry/core/secrets/default/a");
-  private static final byte[] ELSEWHERE = bytes("/registry/core/secrets/default/b");
+  private static final byte[] STORAGE_KEY = bytes("/registry/core/secrets/default/a");
+  private static final byte[] OTHER_STORAGE_KEY = bytes("/registry/core/secrets/default/b");
 
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
@@ -31,7 +31,7 @@ class CiphersTest {
     return Stream.of(
         new AesCipher(AesCipher.Mode.GCM, filled(32, 7)),
         new SecretboxCipher(filled(32, 7)),
-        new SeededCipher(filled(32, 7)));
+        new HkdfGcmCipher(filled(32, 7)));
   }
 
   static Stream<ValueCipher> all() throws GeneralSecurityException {
@@ -40,14 +40,14 @@ class CiphersTest {
 
   @ParameterizedTest
   @MethodSource("all")
-  void decryptsWhatItEncryptedAndNeverEncryptsTheSameTwice(ValueCipher cipher) throws Exception {
+  void roundTripsWithDistinctCiphertexts(ValueCipher cipher) throws Exception {
     for (int length : new int[] {0, 1, 15, 16, 17, 64, 100_000}) {
       byte[] value = filled(length, 'x');
-      byte[] encrypted = cipher.encrypt(value, PLACE);
-      assertThat(cipher.decrypt(encrypted, PLACE)).isEqualTo(value);
-      assertThat(cipher.encrypt(value, PLACE)).isNotEqualTo(encrypted);
+      byte[] encrypted = cipher.encrypt(value, STORAGE_KEY);
+      assertThat(cipher.decrypt(encrypted, STORAGE_KEY)).isEqualTo(value);
+      assertThat(cipher.encrypt(value, STORAGE_KEY)).isNotEqualTo(encrypted);
       for (int cut : new int[] {0, 1, encrypted.length / 2}) {
-        assertThatThrownBy(() -> cipher.decrypt(Arrays.copyOf(encrypted, cut), PLACE))
+        assertThatThrownBy(() -> cipher.decrypt(Arrays.copyOf(encrypted, cut), STORAGE_KEY))
             .isInstanceOf(GeneralSecurityException.class);
       }
     }
@@ -55,27 +55,27 @@ class CiphersTest {
 
   @ParameterizedTest
   @MethodSource("sealing")
-  void refusesWhatWasChanged(ValueCipher cipher) throws Exception {
-    byte[] encrypted = cipher.encrypt(bytes("value"), PLACE);
+  void rejectsModifiedCiphertext(ValueCipher cipher) throws Exception {
+    byte[] encrypted = cipher.encrypt(bytes("value"), STORAGE_KEY);
     for (int at = 0; at < encrypted.length; at++) {
       byte[] changed = encrypted.clone();
       changed[at] ^= 1;
-      assertThatThrownBy(() -> cipher.decrypt(changed, PLACE))
+      assertThatThrownBy(() -> cipher.decrypt(changed, STORAGE_KEY))
           .isInstanceOf(GeneralSecurityException.class);
     }
   }
 
   @Test
-  void valuesInTheModeGcmStayAtTheirPlace() throws Exception {
+  void gcmBindsValueToStorageKey() throws Exception {
     AesCipher cipher = new AesCipher(AesCipher.Mode.GCM, filled(32, 7));
-    byte[] encrypted = cipher.encrypt(bytes("value"), PLACE);
-    assertThatThrownBy(() -> cipher.decrypt(encrypted, ELSEWHERE))
+    byte[] encrypted = cipher.encrypt(bytes("value"), STORAGE_KEY);
+    assertThatThrownBy(() -> cipher.decrypt(encrypted, OTHER_STORAGE_KEY))
         .isInstanceOf(GeneralSecurityException.class);
   }
 
   /** The test vector of golang.org/x/crypto/nacl/secretbox, which Kubernetes uses. */
   @Test
-  void secretboxIsThatOfNaCl() {
+  void secretboxMatchesNaCl() {
     byte[] encrypted = new SecretboxCipher(filled(32, 1)).encryptWith(filled(24, 2), filled(64, 3));
     assertThat(HexFormat.of().formatHex(encrypted, 24, encrypted.length))
         .isEqualTo(

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
 class EncryptedStorageTest extends StorageContract {
   private static final String SECRET = "/registry/core/secrets/default/a";
 
-  private final MemoryStorage behind = new MemoryStorage();
+  private final MemoryStorage delegate = new MemoryStorage();
   private final EncryptedStorage storage =
-      new EncryptedStorage(behind, settings("things.test", keys(Algorithm.AESGCM, "one", 1)));
+      new EncryptedStorage(delegate, settings("things.test", keys(Algorithm.AESGCM, "one", 1)));
 
   @Override
   protected Storage storage() {
@@ -53,7 +53,7 @@ class EncryptedStorageTest extends StorageContract {
   }
 
   private void create(String key, String value) {
-    assertThat(storage.create(key, bytes(value), Storage.FOREVER))
+    assertThat(storage.create(key, bytes(value), Storage.NO_TTL))
         .isInstanceOf(Storage.WriteResult.Written.class);
   }
 
@@ -62,11 +62,11 @@ class EncryptedStorageTest extends StorageContract {
   }
 
   private String stored(String key) {
-    return new String(behind.get(key).entry().value(), StandardCharsets.UTF_8);
+    return new String(delegate.get(key).entry().value(), StandardCharsets.UTF_8);
   }
 
   @Test
-  void aResourceGoesByItsOwnNameThenItsGroupThenAll() {
+  void matchesResourceThenGroupThenWildcard() {
     storage.use(
         new EncryptionSettings(
             List.of(
@@ -91,7 +91,7 @@ class EncryptedStorageTest extends StorageContract {
   }
 
   @Test
-  void withAnotherFirstKeyValuesAreReadButNoLongerCurrent() {
+  void valuesAreReadableButStaleAfterKeyRotation() {
     LocalKeys old = keys(Algorithm.AESCBC, "k", 1);
     // The new key reuses the name, as happens in practice.
     LocalKeys next = keys(Algorithm.AESCBC, "k", 2);
@@ -101,7 +101,7 @@ class EncryptedStorageTest extends StorageContract {
     storage.use(settings("secrets", next, old));
     assertThat(found(SECRET)).isEqualTo("{}");
     assertThat(storage.isCurrent(SECRET)).isFalse();
-    storage.replace(SECRET, bytes("{}"), storage.get(SECRET).entry().revision(), Storage.FOREVER);
+    storage.replace(SECRET, bytes("{}"), storage.get(SECRET).entry().revision(), Storage.NO_TTL);
     assertThat(storage.isCurrent(SECRET)).isTrue();
     storage.use(settings("secrets", next));
     assertThat(found(SECRET)).isEqualTo("{}");
@@ -111,7 +111,7 @@ class EncryptedStorageTest extends StorageContract {
   }
 
   @Test
-  void aValueThatNoKeyFitsIsAnErrorThatSaysWhichWouldBeNeeded() {
+  void decryptionErrorNamesMissingKey() {
     storage.use(settings("secrets", keys(Algorithm.AESGCM, "one", 1)));
     create(SECRET, "{}");
     storage.use(settings("secrets", keys(Algorithm.AESGCM, "two", 2)));
@@ -123,16 +123,17 @@ class EncryptedStorageTest extends StorageContract {
     assertThatThrownBy(() -> storage.scan("/registry/", entry -> {}))
         .hasMessageContaining("has no key for");
     List<Storage.WatchEnd> ends = new ArrayList<>();
-    try (var _ = storage.watch("/registry/", storage.currentRevision(), new Ends(ends))) {
-      byte[] value = behind.get(SECRET).entry().value();
-      behind.replace(SECRET, value, behind.get(SECRET).entry().revision(), Storage.FOREVER);
-      behind.delete(SECRET, behind.get(SECRET).entry().revision());
+    try (var _ =
+        storage.watch("/registry/", storage.currentRevision(), new WatchEndCollector(ends))) {
+      byte[] value = delegate.get(SECRET).entry().value();
+      delegate.replace(SECRET, value, delegate.get(SECRET).entry().revision(), Storage.NO_TTL);
+      delegate.delete(SECRET, delegate.get(SECRET).entry().revision());
     }
     assertThat(ends).singleElement().isInstanceOf(Storage.WatchEnd.Failed.class);
   }
 
   @Test
-  void whatWasNotEncryptedIsReadOnlyWhereThatIsAllowed() {
+  void readsPlaintextOnlyWithIdentityProvider() {
     storage.use(EncryptionSettings.NONE);
     create(SECRET, "{}");
     storage.use(settings("secrets", keys(Algorithm.AESGCM, "one", 1)));
@@ -142,7 +143,7 @@ class EncryptedStorageTest extends StorageContract {
     assertThat(storage.isCurrent(SECRET)).isFalse();
   }
 
-  private record Ends(List<Storage.WatchEnd> ends) implements Storage.Listener {
+  private record WatchEndCollector(List<Storage.WatchEnd> ends) implements Storage.Listener {
     @Override
     public void changed(List<Storage.Event> events, long revision) {
       assertThat(events).as("events that could be decrypted").isEmpty();

@@ -10,9 +10,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import kontiki.orchestrator.apiserver.fairness.FairQueues.Shape;
-import kontiki.orchestrator.apiserver.fairness.PriorityLevel.Claim;
+import kontiki.orchestrator.apiserver.fairness.FairQueueSet.QueuingConfig;
 import kontiki.orchestrator.apiserver.fairness.PriorityLevel.Outcome;
+import kontiki.orchestrator.apiserver.fairness.PriorityLevel.SeatRequest;
 import org.junit.jupiter.api.Test;
 
 class PriorityLevelTest {
@@ -20,17 +20,17 @@ class PriorityLevelTest {
   private static final int SEATS = 4;
 
   private static PriorityLevel level(int queueLength) {
-    PriorityLevel level = new PriorityLevel(new Shape(8, 2, queueLength));
+    PriorityLevel level = new PriorityLevel(new QueuingConfig(8, 2, queueLength));
     level.limit(SEATS);
     return level;
   }
 
-  private static Outcome enter(Claim claim, long flow) throws InterruptedException {
+  private static Outcome enter(SeatRequest claim, long flow) throws InterruptedException {
     return claim.tryStart() ? Outcome.STARTED : claim.await(flow, LONG);
   }
 
   @Test
-  void neverHasMoreAtWorkThanSeatsAndForgetsNobody() throws Exception {
+  void respectsSeatLimitAndDispatchesEveryRequest() throws Exception {
     PriorityLevel level = level(10_000);
     AtomicInteger working = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
@@ -41,7 +41,7 @@ class PriorityLevelTest {
         long flow = i % 7;
         all.add(
             threads.submit(() -> {
-              Claim claim = level.claim(wanted);
+              SeatRequest claim = level.newRequest(wanted);
               Outcome outcome = enter(claim, flow);
               if (outcome == Outcome.STARTED) {
                 most.accumulateAndGet(working.addAndGet(wanted), Math::max);
@@ -61,32 +61,32 @@ class PriorityLevelTest {
   }
 
   @Test
-  void whoGivesUpLeavesNoSeatTaken() throws Exception {
+  void abandonedRequestLeaksNoSeat() throws Exception {
     PriorityLevel level = level(50);
-    Claim first = level.claim(SEATS);
+    SeatRequest first = level.newRequest(SEATS);
     assertThat(first.tryStart()).isTrue();
     CountDownLatch over = new CountDownLatch(1);
     Thread waiter =
         Thread.ofVirtual()
             .start(() -> {
               try {
-                var unused = level.claim(1).await(1, LONG);
+                var unused = level.newRequest(1).await(1, LONG);
               } catch (InterruptedException e) {
                 over.countDown();
               }
             });
     waiter.interrupt();
     assertThat(over.await(1, TimeUnit.MINUTES)).isTrue();
-    assertThat(level.claim(1).await(1, 1)).isEqualTo(Outcome.TIME_OUT);
+    assertThat(level.newRequest(1).await(1, 1)).isEqualTo(Outcome.TIME_OUT);
     first.close();
     assertThat(level.demand()).isZero();
   }
 
   @Test
-  void refusesWhereNobodyMayWait() throws Exception {
+  void rejectsWhenLevelHasNoQueues() throws Exception {
     PriorityLevel level = new PriorityLevel(null);
-    assertThat(level.claim(1).tryStart()).isTrue();
-    Claim second = level.claim(1);
+    assertThat(level.newRequest(1).tryStart()).isTrue();
+    SeatRequest second = level.newRequest(1);
     assertThat(second.tryStart()).isFalse();
     assertThat(second.await(1, LONG)).isEqualTo(Outcome.NO_SEAT);
   }

@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ListWriterTest {
   private static final ResourceType CONFIG_MAPS = type("", "v1", "configmaps");
 
-  private final Tables tables = new Tables(() -> Instant.parse("2026-01-02T03:04:05Z"));
+  private final TableConverter tables =
+      new TableConverter(() -> Instant.parse("2026-01-02T03:04:05Z"));
 
   private static ResourceType type(String group, String version, String plural) {
     ResourceType type = ResourceCatalog.builtin().byPlural(group, version, plural);
@@ -64,7 +65,7 @@ class ListWriterTest {
     return new ObjectList(items, 99, count > 1 ? "more" : "", null);
   }
 
-  private byte[] written(Format format, ObjectList list) throws IOException {
+  private byte[] written(ResponseFormat format, ObjectList list) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new ListWriter(CONFIG_MAPS, format, list).write(out, tables, "");
     return out.toByteArray();
@@ -84,11 +85,11 @@ class ListWriterTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 3})
-  void isWhatTheWholeTreeWouldBe(int count) throws IOException {
+  void matchesEncodingOfWholeTree(int count) throws IOException {
     ObjectList list = list(count);
-    for (Format.Media media : Format.Media.values()) {
+    for (ResponseFormat.Media media : ResponseFormat.Media.values()) {
       for (boolean pretty : List.of(false, true)) {
-        Format objects = new Format(media, Format.View.WHOLE, "", pretty);
+        ResponseFormat objects = new ResponseFormat(media, ResponseFormat.View.WHOLE, "", pretty);
         JsonObject tree =
             whole(
                 "ConfigMapList",
@@ -101,24 +102,26 @@ class ListWriterTest {
                 });
         assertThat(written(objects, list))
             .as("%s", objects)
-            .isEqualTo(Answers.encode(objects, tree));
-        Format partial = new Format(media, Format.View.PARTIAL, "v1", pretty);
+            .isEqualTo(ResponseWriter.encode(objects, tree));
+        ResponseFormat partial =
+            new ResponseFormat(media, ResponseFormat.View.PARTIAL, "v1", pretty);
         JsonObject partials =
             whole(
                 "PartialObjectMetadataList",
                 "meta.k8s.io/v1",
                 list,
-                item -> Answers.partial(item, partial));
+                item -> ResponseWriter.partial(item, partial));
         assertThat(written(partial, list))
             .as("%s", partial)
-            .isEqualTo(Answers.encode(partial, partials));
+            .isEqualTo(ResponseWriter.encode(partial, partials));
       }
     }
   }
 
   @Test
-  void aTableHasARowAnItem() throws IOException {
-    Format format = new Format(Format.Media.JSON, Format.View.TABLE, "v1", false);
+  void tableHasOneRowPerItem() throws IOException {
+    ResponseFormat format =
+        new ResponseFormat(ResponseFormat.Media.JSON, ResponseFormat.View.TABLE, "v1", false);
     JsonObject table = Json.parseObject(written(format, list(3)));
     assertThat(table.string("kind", "")).isEqualTo("Table");
     assertThat(table.ensureObject("metadata").string("continue", "")).isEqualTo("more");
@@ -134,11 +137,11 @@ class ListWriterTest {
   /** The bytes are already in the cache, so a long list must not copy them again. */
   @ParameterizedTest
   @EnumSource(
-      value = Format.Media.class,
+      value = ResponseFormat.Media.class,
       names = {"JSON", "PROTOBUF"})
-  void takesLittleMemory(Format.Media media) throws IOException {
+  void usesLittleMemory(ResponseFormat.Media media) throws IOException {
     ObjectList list = list(2_000);
-    Format format = new Format(media, Format.View.WHOLE, "", false);
+    ResponseFormat format = new ResponseFormat(media, ResponseFormat.View.WHOLE, "", false);
     int size = written(format, list).length;
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();

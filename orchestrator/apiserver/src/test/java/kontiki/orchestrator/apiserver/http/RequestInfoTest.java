@@ -25,8 +25,8 @@ class RequestInfoTest {
           POST   | /api/v1/namespaces/x/pods/p/exec          |             | create exec x pods p
           GET    | /api/v1/watch/namespaces/x/pods           |             | watch '' x pods ''
           """)
-  void readsWhatARequestIsAbout(String method, String path, String query, String expected) {
-    RequestInfo info = RequestInfo.parse(method, path, Query.parse(query));
+  void parsesResourceRequests(String method, String path, String query, String expected) {
+    RequestInfo info = RequestInfo.parse(method, path, QueryParameters.parse(query));
     assertThat(info.resourceRequest()).isTrue();
     String read =
         "%s %s %s %s %s"
@@ -45,8 +45,8 @@ class RequestInfoTest {
 
   @ParameterizedTest
   @CsvSource({"/healthz", "/api", "/api/v1", "/apis/apps", "/apis/apps/v1", "/"})
-  void otherPathsAreNoResources(String path) {
-    RequestInfo info = RequestInfo.parse("GET", path, Query.parse(""));
+  void parsesNonResourcePaths(String path) {
+    RequestInfo info = RequestInfo.parse("GET", path, QueryParameters.parse(""));
     assertThat(info.resourceRequest()).isFalse();
     assertThat(info.verb()).isEqualTo("get");
   }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import kontiki.orchestrator.apiserver.RealEtcd;
+import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
@@ -14,21 +14,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the storage contract on a real etcd. Skipped if none is installed. */
 class EtcdStorageTest extends StorageContract {
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static final AtomicInteger COUNT = new AtomicInteger();
-  private static RealEtcd etcd;
+  private static EtcdProcess etcd;
   private static EtcdStorage storage;
 
   private String prefix = "";
 
   @BeforeAll
   static void start() throws IOException {
-    Optional<Path> installed = RealEtcd.installed();
+    Optional<Path> installed = EtcdProcess.installed();
     Assumptions.assumeTrue(
         installed.isPresent(), "skipped: no etcd on the PATH (package etcd-server)");
-    PkiDirectory pki = RealEtcd.makePki(folder);
-    etcd = RealEtcd.start(installed.get(), folder.resolve("etcd"), pki);
+    PkiDirectory pki = EtcdProcess.createPki(directory);
+    etcd = EtcdProcess.start(installed.get(), directory.resolve("etcd"), pki);
     storage = etcd.connect(pki);
   }
 

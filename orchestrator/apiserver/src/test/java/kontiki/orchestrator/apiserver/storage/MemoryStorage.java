@@ -25,7 +25,7 @@ public final class MemoryStorage implements Storage {
       this.listener = listener;
     }
 
-    void tell(Event event) {
+    void deliver(Event event) {
       if (event.key().startsWith(prefix)) {
         listener.changed(List.of(event), event.revision());
       }
@@ -60,7 +60,7 @@ public final class MemoryStorage implements Storage {
     revision++;
     Event event = new Event(key, value, revision);
     log.put(revision, event);
-    List.copyOf(watches).forEach(watch -> watch.tell(event));
+    List.copyOf(watches).forEach(watch -> watch.deliver(event));
     return new WriteResult.Written(revision);
   }
 
@@ -81,8 +81,8 @@ public final class MemoryStorage implements Storage {
   }
 
   @Override
-  public synchronized Lookup get(String key) {
-    return new Lookup(stateAt(revision).get(key), revision);
+  public synchronized GetResult get(String key) {
+    return new GetResult(stateAt(revision).get(key), revision);
   }
 
   @Override
@@ -119,7 +119,7 @@ public final class MemoryStorage implements Storage {
       listener.ended(new WatchEnd.Compacted(compacted));
       return watch;
     }
-    List.copyOf(log.tailMap(afterRevision, false).values()).forEach(watch::tell);
+    List.copyOf(log.tailMap(afterRevision, false).values()).forEach(watch::deliver);
     watches.add(watch);
     return watch;
   }

@@ -41,13 +41,13 @@ public abstract class StorageContract {
   }
 
   private long create(String name, String value) {
-    return written(storage().create(prefix() + name, bytes(value), Storage.FOREVER));
+    return written(storage().create(prefix() + name, bytes(value), Storage.NO_TTL));
   }
 
   @Test
-  void aKeyIsCreatedOnce() {
+  void createsKeyOnlyOnce() {
     long revision = create("a", "1");
-    WriteResult again = storage().create(prefix() + "a", bytes("2"), Storage.FOREVER);
+    WriteResult again = storage().create(prefix() + "a", bytes("2"), Storage.NO_TTL);
     assertThat(again)
         .isInstanceOfSatisfying(
             WriteResult.Conflict.class,
@@ -55,23 +55,23 @@ public abstract class StorageContract {
               assertThat(text(conflict.current())).isEqualTo("1");
               assertThat(conflict.current().revision()).isEqualTo(revision);
             });
-    Storage.Lookup lookup = storage().get(prefix() + "a");
+    Storage.GetResult lookup = storage().get(prefix() + "a");
     assertThat(text(lookup.entry())).isEqualTo("1");
     assertThat(lookup.entry().revision()).isEqualTo(revision);
     assertThat(lookup.storeRevision()).isGreaterThanOrEqualTo(revision);
   }
 
   @Test
-  void whatIsNotThereIsNotFound() {
+  void missingKeyIsNotFound() {
     assertThat(storage().get(prefix() + "none").entry()).isNull();
     assertThat(storage().list(prefix(), "", 0, 0).entries()).isEmpty();
-    assertThat(storage().replace(prefix() + "none", bytes("x"), 7, Storage.FOREVER))
+    assertThat(storage().replace(prefix() + "none", bytes("x"), 7, Storage.NO_TTL))
         .isEqualTo(new WriteResult.Conflict(null));
     assertThat(storage().delete(prefix() + "none", 7)).isEqualTo(new WriteResult.Conflict(null));
   }
 
   @Test
-  void aScanHandsOverEveryKeyInOrderAndAtOneRevision() {
+  void scanReturnsAllKeysInOrderAtOneRevision() {
     int keys = Storage.SCAN_PAGE + 10; // More keys than fit in one page.
     for (int i = 0; i < keys; i++) {
       create("%05d".formatted(i), Integer.toString(i));
@@ -86,27 +86,27 @@ public abstract class StorageContract {
   }
 
   @Test
-  void aReplacementNeedsTheExpectedRevision() {
+  void replaceRequiresExpectedRevision() {
     long first = create("a", "1");
-    long second = written(storage().replace(prefix() + "a", bytes("2"), first, Storage.FOREVER));
+    long second = written(storage().replace(prefix() + "a", bytes("2"), first, Storage.NO_TTL));
     assertThat(second).isGreaterThan(first);
-    assertThat(storage().replace(prefix() + "a", bytes("3"), first, Storage.FOREVER))
+    assertThat(storage().replace(prefix() + "a", bytes("3"), first, Storage.NO_TTL))
         .isInstanceOfSatisfying(
             WriteResult.Conflict.class,
             conflict -> assertThat(conflict.current().revision()).isEqualTo(second));
   }
 
   @Test
-  void aDeletionNeedsTheExpectedRevision() {
+  void deleteRequiresExpectedRevision() {
     long first = create("a", "1");
-    long second = written(storage().replace(prefix() + "a", bytes("2"), first, Storage.FOREVER));
+    long second = written(storage().replace(prefix() + "a", bytes("2"), first, Storage.NO_TTL));
     assertThat(storage().delete(prefix() + "a", first)).isInstanceOf(WriteResult.Conflict.class);
     assertThat(written(storage().delete(prefix() + "a", second))).isGreaterThan(second);
     assertThat(storage().get(prefix() + "a").entry()).isNull();
   }
 
   @Test
-  void aListIsReadInPagesAtOneRevision() {
+  void listsPagesAtOneRevision() {
     for (int i = 0; i < 7; i++) {
       create("k" + i, "v" + i);
     }
@@ -125,7 +125,7 @@ public abstract class StorageContract {
   }
 
   @Test
-  void aPartOfAListEndsWithItsLastKeyAndCountsNoOther() {
+  void boundedListStopsAndCountsUpToLastKey() {
     for (int i = 0; i < 7; i++) {
       create("k" + i, "v" + i);
     }
@@ -135,14 +135,14 @@ public abstract class StorageContract {
   }
 
   @Test
-  void aRevisionAheadIsRefused() {
+  void rejectsFutureRevision() {
     long ahead = storage().currentRevision() + 1_000_000;
     assertThatThrownBy(() -> storage().list(prefix(), "", 0, ahead))
         .isInstanceOf(FutureRevisionException.class);
   }
 
   @Test
-  void anUpdateIsRepeatedUntilNobodyComesInBetween() {
+  void retriesUpdateOnConflict() {
     create("counter", "0");
     List<Integer> attempts = new ArrayList<>();
     Entry written =
@@ -150,13 +150,13 @@ public abstract class StorageContract {
             .guaranteedUpdate(
                 prefix() + "counter",
                 null,
-                Storage.FOREVER,
+                Storage.NO_TTL,
                 entry -> {
                   attempts.add(1);
                   if (attempts.size() == 1) {
                     written(
                         storage()
-                            .replace(entry.key(), bytes("5"), entry.revision(), Storage.FOREVER));
+                            .replace(entry.key(), bytes("5"), entry.revision(), Storage.NO_TTL));
                   }
                   int next = Integer.parseInt(text(entry)) + 1;
                   return new Entry(entry.key(), bytes("" + next), entry.revision());
@@ -187,9 +187,9 @@ public abstract class StorageContract {
   }
 
   @Test
-  void aWatchReportsEveryChangeAfterItsStart() throws InterruptedException {
+  void watchReportsEveryChangeAfterStartRevision() throws InterruptedException {
     long first = create("a", "1");
-    long second = written(storage().replace(prefix() + "a", bytes("2"), first, Storage.FOREVER));
+    long second = written(storage().replace(prefix() + "a", bytes("2"), first, Storage.NO_TTL));
     Collector collector = new Collector();
     Storage.Watch watch = storage().watch(prefix(), first, collector);
     try (watch) {
@@ -207,10 +207,10 @@ public abstract class StorageContract {
   }
 
   @Test
-  void whatWasCompactedCanNeitherBeReadNorWatched() throws InterruptedException {
+  void compactedRevisionCannotBeReadOrWatched() throws InterruptedException {
     long first = create("a", "1");
-    long second = written(storage().replace(prefix() + "a", bytes("2"), first, Storage.FOREVER));
-    long third = written(storage().replace(prefix() + "a", bytes("3"), second, Storage.FOREVER));
+    long second = written(storage().replace(prefix() + "a", bytes("2"), first, Storage.NO_TTL));
+    long third = written(storage().replace(prefix() + "a", bytes("3"), second, Storage.NO_TTL));
     storage().compact(third);
     assertThatThrownBy(() -> storage().list(prefix(), "", 0, first))
         .isInstanceOf(RevisionCompactedException.class);

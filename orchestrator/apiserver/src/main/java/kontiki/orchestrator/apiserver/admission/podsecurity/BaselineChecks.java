@@ -1,18 +1,18 @@
 package kontiki.orchestrator.apiserver.admission.podsecurity;
 
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.named;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.part;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.plural;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.quoted;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.security;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.uses;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.named;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.objectOrEmpty;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.plural;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.quoted;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.securityContext;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.uses;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.admission.podsecurity.Check.Violation;
+import kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityCheck.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,7 @@ final class BaselineChecks {
   private BaselineChecks() {}
 
   /** Returns all checks, in the order in which violations are reported. */
-  static List<Check> all() {
+  static List<PodSecurityCheck> all() {
     return List.of(
         check("appArmorProfile", 0, (pod, minor) -> appArmor(pod)),
         check("capabilities_baseline", 0, (pod, minor) -> capabilities(pod)),
@@ -53,18 +53,18 @@ final class BaselineChecks {
         check(
             "procMount",
             0,
-            (pod, minor) -> minor >= 35 && pod.hasOwnUsers() ? null : procMount(pod)),
+            (pod, minor) -> minor >= 35 && pod.usesUserNamespace() ? null : procMount(pod)),
         check("seLinuxOptions", 0, BaselineChecks::seLinux),
         check("seccompProfile_baseline", 0, SeccompChecks::baseline),
         check("sysctls", 0, BaselineChecks::sysctls),
-        check("windowsHostProcess", 0, (pod, minor) -> windowsHost(pod)));
+        check("windowsHostProcess", 0, (pod, minor) -> windowsHostProcess(pod)));
   }
 
-  private static Check check(String id, int since, Check.Rule rule) {
-    return new Check(id, Level.BASELINE, since, "", rule);
+  private static PodSecurityCheck check(String id, int since, PodSecurityCheck.Rule rule) {
+    return new PodSecurityCheck(id, PodSecurityLevel.BASELINE, since, "", rule);
   }
 
-  private static @Nullable Violation appArmor(PodView pod) {
+  private static @Nullable Violation appArmor(PodSecurityView pod) {
     List<String> setters = new ArrayList<>();
     String contexts = pod.setters(context -> !badAppArmor(context).isEmpty());
     if (!contexts.isEmpty()) {
@@ -72,7 +72,7 @@ final class BaselineChecks {
     }
     List<String> values = new ArrayList<>(pod.values(BaselineChecks::badAppArmor));
     Set<String> annotations = new TreeSet<>();
-    part(pod.metadata(), "annotations")
+    objectOrEmpty(pod.metadata(), "annotations")
         .forEach((key, value) -> {
           String profile = String.valueOf(value);
           boolean allowed =
@@ -102,21 +102,22 @@ final class BaselineChecks {
     return Set.of("RuntimeDefault", "Localhost").contains(type) ? List.of() : List.of(type);
   }
 
-  private static @Nullable Violation capabilities(PodView pod) {
-    return addedBeyond(pod, CAPABILITIES, "non-default capabilities");
+  private static @Nullable Violation capabilities(PodSecurityView pod) {
+    return disallowedCapabilities(pod, CAPABILITIES, "non-default capabilities");
   }
 
   /** Returns a violation if containers add capabilities outside the allowed set, otherwise null. */
-  static @Nullable Violation addedBeyond(PodView pod, Set<String> allowed, String reason) {
+  static @Nullable Violation disallowedCapabilities(
+      PodSecurityView pod, Set<String> allowed, String reason) {
     Set<String> added = new TreeSet<>();
     List<String> names =
-        pod.names(container -> {
-          List<String> more =
-              part(security(container), "capabilities").strings("add").stream()
+        pod.containerNames(container -> {
+          List<String> disallowed =
+              objectOrEmpty(securityContext(container), "capabilities").strings("add").stream()
                   .filter(each -> !allowed.contains(each))
                   .toList();
-          added.addAll(more);
-          return !more.isEmpty();
+          added.addAll(disallowed);
+          return !disallowed.isEmpty();
         });
     return names.isEmpty()
         ? null
@@ -128,7 +129,7 @@ final class BaselineChecks {
                 + " in securityContext.capabilities.add");
   }
 
-  private static @Nullable Violation hostNamespaces(PodView pod) {
+  private static @Nullable Violation hostNamespaces(PodSecurityView pod) {
     List<String> shared = new ArrayList<>();
     for (String field : List.of("hostNetwork", "hostPID", "hostIPC")) {
       if (pod.spec().bool(field)) {
@@ -138,7 +139,7 @@ final class BaselineChecks {
     return shared.isEmpty() ? null : new Violation("host namespaces", String.join(", ", shared));
   }
 
-  private static @Nullable Violation hostPaths(PodView pod) {
+  private static @Nullable Violation hostPaths(PodSecurityView pod) {
     List<String> names =
         pod.spec().objects("volumes").stream()
             .filter(volume -> volume.object("hostPath") != null)
@@ -147,10 +148,10 @@ final class BaselineChecks {
     return names.isEmpty() ? null : new Violation("hostPath volumes", named("volume", names));
   }
 
-  private static @Nullable Violation hostPorts(PodView pod) {
+  private static @Nullable Violation hostPorts(PodSecurityView pod) {
     Set<String> ports = new TreeSet<>();
     List<String> names =
-        pod.names(container -> {
+        pod.containerNames(container -> {
           List<String> used =
               container.objects("ports").stream()
                   .map(port -> port.integer("hostPort", 0))
@@ -172,14 +173,14 @@ final class BaselineChecks {
                 String.join(", ", ports)));
   }
 
-  private static @Nullable Violation hostProbes(PodView pod) {
+  private static @Nullable Violation hostProbes(PodSecurityView pod) {
     Set<String> hosts = new TreeSet<>();
     Set<String> names =
         new TreeSet<>(
-            pod.names(container -> {
-              List<String> asked = askedHosts(container);
-              hosts.addAll(asked);
-              return !asked.isEmpty();
+            pod.containerNames(container -> {
+              List<String> containerHosts = handlerHosts(container);
+              hosts.addAll(containerHosts);
+              return !containerHosts.isEmpty();
             }));
     return names.isEmpty()
         ? null
@@ -192,26 +193,27 @@ final class BaselineChecks {
                 named("probe or lifecycle host", hosts)));
   }
 
-  private static List<String> askedHosts(JsonObject container) {
-    JsonObject lifecycle = part(container, "lifecycle");
+  private static List<String> handlerHosts(JsonObject container) {
+    JsonObject lifecycle = objectOrEmpty(container, "lifecycle");
     List<JsonObject> handlers =
         List.of(
-            part(container, "livenessProbe"),
-            part(container, "readinessProbe"),
-            part(container, "startupProbe"),
-            part(lifecycle, "postStart"),
-            part(lifecycle, "preStop"));
+            objectOrEmpty(container, "livenessProbe"),
+            objectOrEmpty(container, "readinessProbe"),
+            objectOrEmpty(container, "startupProbe"),
+            objectOrEmpty(lifecycle, "postStart"),
+            objectOrEmpty(lifecycle, "preStop"));
     List<String> hosts = new ArrayList<>();
     for (JsonObject handler : handlers) {
-      hosts.add(part(handler, "httpGet").string("host", ""));
-      hosts.add(part(handler, "tcpSocket").string("host", ""));
+      hosts.add(objectOrEmpty(handler, "httpGet").string("host", ""));
+      hosts.add(objectOrEmpty(handler, "tcpSocket").string("host", ""));
     }
     hosts.removeIf(String::isEmpty);
     return hosts;
   }
 
-  private static @Nullable Violation privileged(PodView pod) {
-    List<String> names = pod.names(container -> security(container).bool("privileged"));
+  private static @Nullable Violation privileged(PodSecurityView pod) {
+    List<String> names =
+        pod.containerNames(container -> securityContext(container).bool("privileged"));
     return names.isEmpty()
         ? null
         : new Violation(
@@ -219,11 +221,11 @@ final class BaselineChecks {
             named("container", names) + " must not set securityContext.privileged=true");
   }
 
-  static @Nullable Violation procMount(PodView pod) {
+  static @Nullable Violation procMount(PodSecurityView pod) {
     Set<String> types = new TreeSet<>();
-    pod.containers().forEach(container -> types.add(mountOfProc(container)));
+    pod.containers().forEach(container -> types.add(procMountType(container)));
     types.remove("Default");
-    List<String> names = pod.names(container -> types.contains(mountOfProc(container)));
+    List<String> names = pod.containerNames(container -> types.contains(procMountType(container)));
     return names.isEmpty()
         ? null
         : new Violation(
@@ -233,11 +235,11 @@ final class BaselineChecks {
                 + quoted(types));
   }
 
-  private static String mountOfProc(JsonObject container) {
-    return security(container).string("procMount", "Default");
+  private static String procMountType(JsonObject container) {
+    return securityContext(container).string("procMount", "Default");
   }
 
-  private static @Nullable Violation seLinux(PodView pod, int minor) {
+  private static @Nullable Violation seLinux(PodSecurityView pod, int minor) {
     Set<String> allowed =
         new TreeSet<>(Set.of("container_t", "container_init_t", "container_kvm_t"));
     allowed.add("");
@@ -246,7 +248,7 @@ final class BaselineChecks {
     }
     String setters =
         pod.setters(context -> {
-          JsonObject options = part(context, "seLinuxOptions");
+          JsonObject options = objectOrEmpty(context, "seLinuxOptions");
           return !allowed.contains(options.string("type", ""))
               || !options.string("user", "").isEmpty()
               || !options.string("role", "").isEmpty();
@@ -254,30 +256,30 @@ final class BaselineChecks {
     if (setters.isEmpty()) {
       return null;
     }
-    List<String> wrong = new ArrayList<>();
+    List<String> problems = new ArrayList<>();
     Set<String> types = new TreeSet<>(pod.values(context -> option(context, "type")));
     types.removeAll(allowed);
     if (!types.isEmpty()) {
-      wrong.add(named("type", types));
+      problems.add(named("type", types));
     }
     for (String field : List.of("user", "role")) {
       if (!pod.values(context -> option(context, field)).isEmpty()) {
-        wrong.add(field + " may not be set");
+        problems.add(field + " may not be set");
       }
     }
     return new Violation(
         "seLinuxOptions",
-        setters + " set forbidden securityContext.seLinuxOptions: " + String.join("; ", wrong));
+        setters + " set forbidden securityContext.seLinuxOptions: " + String.join("; ", problems));
   }
 
   private static List<String> option(JsonObject context, String field) {
-    String value = part(context, "seLinuxOptions").string(field, "");
+    String value = objectOrEmpty(context, "seLinuxOptions").string(field, "");
     return value.isEmpty() ? List.of() : List.of(value);
   }
 
-  private static @Nullable Violation sysctls(PodView pod, int minor) {
+  private static @Nullable Violation sysctls(PodSecurityView pod, int minor) {
     List<String> names =
-        security(pod.spec()).objects("sysctls").stream()
+        securityContext(pod.spec()).objects("sysctls").stream()
             .map(sysctl -> sysctl.string("name", ""))
             .filter(name -> minor < sysctlSince(name))
             .toList();
@@ -305,8 +307,9 @@ final class BaselineChecks {
     };
   }
 
-  private static @Nullable Violation windowsHost(PodView pod) {
-    String setters = pod.setters(context -> part(context, "windowsOptions").bool("hostProcess"));
+  private static @Nullable Violation windowsHostProcess(PodSecurityView pod) {
+    String setters =
+        pod.setters(context -> objectOrEmpty(context, "windowsOptions").bool("hostProcess"));
     return setters.isEmpty()
         ? null
         : new Violation(

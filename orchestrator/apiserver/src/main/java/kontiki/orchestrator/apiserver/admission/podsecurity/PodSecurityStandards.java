@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import kontiki.orchestrator.apiserver.admission.podsecurity.Check.Violation;
+import kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityCheck.Violation;
 
 /**
  * Evaluates pods against any version of the Pod Security Standards
@@ -13,25 +13,25 @@ import kontiki.orchestrator.apiserver.admission.podsecurity.Check.Violation;
  * @param latest the minor version used for {@code latest} and for any newer version
  */
 record PodSecurityStandards(int latest) {
-  private static final List<Check> CHECKS = checks();
+  private static final List<PodSecurityCheck> CHECKS = checks();
 
-  private static List<Check> checks() {
-    List<Check> all = new ArrayList<>(BaselineChecks.all());
+  private static List<PodSecurityCheck> checks() {
+    List<PodSecurityCheck> all = new ArrayList<>(BaselineChecks.all());
     all.addAll(RestrictedChecks.all());
     return List.copyOf(all);
   }
 
   /** Returns the pod's violations of a policy, or an empty list if it is allowed. */
-  List<Violation> violations(Policy policy, PodView pod) {
+  List<Violation> violations(LevelVersion policy, PodSecurityView pod) {
     int minor = Math.min(policy.minor(), latest);
-    List<Check> counting =
+    List<PodSecurityCheck> applicable =
         CHECKS.stream()
             .filter(check -> check.level().compareTo(policy.level()) <= 0 && check.since() <= minor)
             .toList();
     Set<String> replaced = new HashSet<>();
-    counting.forEach(check -> replaced.add(check.replaces()));
+    applicable.forEach(check -> replaced.add(check.overrides()));
     List<Violation> violations = new ArrayList<>();
-    for (Check check : counting) {
+    for (PodSecurityCheck check : applicable) {
       Violation violation =
           replaced.contains(check.id()) ? null : check.rule().violation(pod, minor);
       if (violation != null) {

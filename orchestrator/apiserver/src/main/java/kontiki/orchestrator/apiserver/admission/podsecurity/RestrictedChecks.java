@@ -1,16 +1,16 @@
 package kontiki.orchestrator.apiserver.admission.podsecurity;
 
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.named;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.part;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.security;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.uses;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.named;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.objectOrEmpty;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.securityContext;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.uses;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.admission.podsecurity.Check.Violation;
+import kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityCheck.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,59 +31,63 @@ final class RestrictedChecks {
           "secret");
 
   /** From this minor version, Windows pods are exempt from Linux-only checks. */
-  private static final int KNOWS_WINDOWS = 25;
+  private static final int WINDOWS_EXEMPT_SINCE = 25;
 
   /** From this minor version, a pod in a user namespace may run as root. */
-  private static final int KNOWS_OWN_USERS = 35;
+  private static final int USER_NAMESPACE_EXEMPT_SINCE = 35;
 
   private RestrictedChecks() {}
 
   /** Returns the checks added to the baseline, in the order in which violations are reported. */
-  static List<Check> all() {
+  static List<PodSecurityCheck> all() {
     return List.of(
-        check("allowPrivilegeEscalation", 8, "", onLinux(RestrictedChecks::escalation)),
+        check("allowPrivilegeEscalation", 8, "", unlessWindows(RestrictedChecks::escalation)),
         check(
             "capabilities_restricted",
             22,
             "capabilities_baseline",
-            onLinux(RestrictedChecks::capabilities)),
+            unlessWindows(RestrictedChecks::capabilities)),
         check(
             "procMount_restricted",
-            KNOWS_OWN_USERS,
+            USER_NAMESPACE_EXEMPT_SINCE,
             "procMount",
             (pod, minor) -> BaselineChecks.procMount(pod)),
         check("restrictedVolumes", 0, "hostPathVolumes", (pod, minor) -> volumes(pod)),
-        check("runAsNonRoot", 0, "", onNodeUsers(RestrictedChecks::nonRoot)),
-        check("runAsUser", 23, "", onNodeUsers(RestrictedChecks::user)),
+        check("runAsNonRoot", 0, "", unlessUserNamespace(RestrictedChecks::nonRoot)),
+        check("runAsUser", 23, "", unlessUserNamespace(RestrictedChecks::user)),
         check(
             "seccompProfile_restricted",
             19,
             "seccompProfile_baseline",
-            onLinux(SeccompChecks::restricted)));
+            unlessWindows(SeccompChecks::restricted)));
   }
 
-  private static Check check(String id, int since, String replaces, Check.Rule rule) {
-    return new Check(id, Level.RESTRICTED, since, replaces, rule);
+  private static PodSecurityCheck check(
+      String id, int since, String replaces, PodSecurityCheck.Rule rule) {
+    return new PodSecurityCheck(id, PodSecurityLevel.RESTRICTED, since, replaces, rule);
   }
 
   /** A rule that is the same in every version. */
-  private interface PlainRule {
-    @Nullable Violation violation(PodView pod);
+  private interface UnversionedRule {
+    @Nullable Violation violation(PodSecurityView pod);
   }
 
-  private static Check.Rule onLinux(PlainRule rule) {
-    return (pod, minor) -> minor >= KNOWS_WINDOWS && pod.isWindows() ? null : rule.violation(pod);
-  }
-
-  private static Check.Rule onNodeUsers(PlainRule rule) {
+  private static PodSecurityCheck.Rule unlessWindows(UnversionedRule rule) {
     return (pod, minor) ->
-        minor >= KNOWS_OWN_USERS && pod.hasOwnUsers() ? null : rule.violation(pod);
+        minor >= WINDOWS_EXEMPT_SINCE && pod.isWindows() ? null : rule.violation(pod);
   }
 
-  private static @Nullable Violation escalation(PodView pod) {
+  private static PodSecurityCheck.Rule unlessUserNamespace(UnversionedRule rule) {
+    return (pod, minor) ->
+        minor >= USER_NAMESPACE_EXEMPT_SINCE && pod.usesUserNamespace()
+            ? null
+            : rule.violation(pod);
+  }
+
+  private static @Nullable Violation escalation(PodSecurityView pod) {
     List<String> names =
-        pod.names(container ->
-            !Boolean.FALSE.equals(security(container).get("allowPrivilegeEscalation")));
+        pod.containerNames(container ->
+            !Boolean.FALSE.equals(securityContext(container).get("allowPrivilegeEscalation")));
     return names.isEmpty()
         ? null
         : new Violation(
@@ -91,24 +95,28 @@ final class RestrictedChecks {
             named("container", names) + " must set securityContext.allowPrivilegeEscalation=false");
   }
 
-  private static @Nullable Violation capabilities(PodView pod) {
+  private static @Nullable Violation capabilities(PodSecurityView pod) {
     String reason = "unrestricted capabilities";
     List<String> details = new ArrayList<>();
-    List<String> keeping =
-        pod.names(container ->
-            !part(security(container), "capabilities").strings("drop").contains("ALL"));
-    if (!keeping.isEmpty()) {
+    List<String> notDropping =
+        pod.containerNames(container ->
+            !objectOrEmpty(securityContext(container), "capabilities")
+                .strings("drop")
+                .contains("ALL"));
+    if (!notDropping.isEmpty()) {
       details.add(
-          named("container", keeping) + " must set securityContext.capabilities.drop=[\"ALL\"]");
+          named("container", notDropping)
+              + " must set securityContext.capabilities.drop=[\"ALL\"]");
     }
-    Violation adding = BaselineChecks.addedBeyond(pod, Set.of("NET_BIND_SERVICE"), reason);
+    Violation adding =
+        BaselineChecks.disallowedCapabilities(pod, Set.of("NET_BIND_SERVICE"), reason);
     if (adding != null) {
       details.add(adding.detail());
     }
     return details.isEmpty() ? null : new Violation(reason, String.join("; ", details));
   }
 
-  private static @Nullable Violation volumes(PodView pod) {
+  private static @Nullable Violation volumes(PodSecurityView pod) {
     List<String> names = new ArrayList<>();
     Set<String> types = new TreeSet<>();
     for (JsonObject volume : pod.spec().objects("volumes")) {
@@ -127,25 +135,26 @@ final class RestrictedChecks {
                 " ", named("volume", names), uses(names), named("restricted volume type", types)));
   }
 
-  private static @Nullable Violation nonRoot(PodView pod) {
+  private static @Nullable Violation nonRoot(PodSecurityView pod) {
     String reason = "runAsNonRoot != true";
     String field = "runAsNonRoot";
     String setters = pod.setters(context -> Boolean.FALSE.equals(context.get(field)));
     if (!setters.isEmpty()) {
       return new Violation(reason, setters + " must not set securityContext.runAsNonRoot=false");
     }
-    if (security(pod.spec()).bool(field)) {
+    if (securityContext(pod.spec()).bool(field)) {
       return null;
     }
-    List<String> open = pod.names(container -> security(container).get(field) == null);
-    return open.isEmpty()
+    List<String> unset =
+        pod.containerNames(container -> securityContext(container).get(field) == null);
+    return unset.isEmpty()
         ? null
         : new Violation(
             reason,
-            "pod or " + named("container", open) + " must set securityContext.runAsNonRoot=true");
+            "pod or " + named("container", unset) + " must set securityContext.runAsNonRoot=true");
   }
 
-  private static @Nullable Violation user(PodView pod) {
+  private static @Nullable Violation user(PodSecurityView pod) {
     String setters = pod.setters(context -> context.integer("runAsUser", -1) == 0);
     return setters.isEmpty()
         ? null

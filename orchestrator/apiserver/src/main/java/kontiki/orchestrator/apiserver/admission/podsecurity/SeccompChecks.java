@@ -1,16 +1,16 @@
 package kontiki.orchestrator.apiserver.admission.podsecurity;
 
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.named;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.part;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.plural;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.quoted;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodView.security;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.named;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.objectOrEmpty;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.plural;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.quoted;
+import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.securityContext;
 
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.admission.podsecurity.Check.Violation;
+import kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityCheck.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,35 +19,37 @@ import org.jspecify.annotations.Nullable;
  */
 final class SeccompChecks {
   private static final Set<String> ALLOWED = Set.of("RuntimeDefault", "Localhost");
-  private static final String OF_POD = "seccomp.security.alpha.kubernetes.io/pod";
-  private static final String OF_CONTAINER = "container.seccomp.security.alpha.kubernetes.io/";
+  private static final String POD_ANNOTATION = "seccomp.security.alpha.kubernetes.io/pod";
+  private static final String CONTAINER_ANNOTATION_PREFIX =
+      "container.seccomp.security.alpha.kubernetes.io/";
   private static final String REASON = "seccompProfile";
 
   private SeccompChecks() {}
 
   /** Allows only RuntimeDefault and Localhost profiles. */
-  static @Nullable Violation baseline(PodView pod, int minor) {
+  static @Nullable Violation baseline(PodSecurityView pod, int minor) {
     return minor < 19 ? annotations(pod) : forbidden(pod);
   }
 
   /** Requires a RuntimeDefault or Localhost profile to be set. */
-  static @Nullable Violation restricted(PodView pod) {
+  static @Nullable Violation restricted(PodSecurityView pod) {
     Violation forbidden = forbidden(pod);
-    if (forbidden != null || security(pod.spec()).object(REASON) != null) {
+    if (forbidden != null || securityContext(pod.spec()).object(REASON) != null) {
       return forbidden;
     }
-    List<String> open = pod.names(container -> security(container).object(REASON) == null);
-    return open.isEmpty()
+    List<String> unset =
+        pod.containerNames(container -> securityContext(container).object(REASON) == null);
+    return unset.isEmpty()
         ? null
         : new Violation(
             REASON,
             "pod or "
-                + named("container", open)
+                + named("container", unset)
                 + " must set securityContext.seccompProfile.type to \"RuntimeDefault\" or"
                 + " \"Localhost\"");
   }
 
-  private static @Nullable Violation forbidden(PodView pod) {
+  private static @Nullable Violation forbidden(PodSecurityView pod) {
     String setters = pod.setters(context -> !badType(context).isEmpty());
     return setters.isEmpty()
         ? null
@@ -64,11 +66,12 @@ final class SeccompChecks {
     return ALLOWED.contains(type) ? List.of() : List.of(type);
   }
 
-  private static @Nullable Violation annotations(PodView pod) {
-    JsonObject annotations = part(pod.metadata(), "annotations");
+  private static @Nullable Violation annotations(PodSecurityView pod) {
+    JsonObject annotations = objectOrEmpty(pod.metadata(), "annotations");
     Set<String> keys = new TreeSet<>();
-    keys.add(OF_POD);
-    pod.names(container -> true).forEach(name -> keys.add(OF_CONTAINER + name));
+    keys.add(POD_ANNOTATION);
+    pod.containerNames(container -> true)
+        .forEach(name -> keys.add(CONTAINER_ANNOTATION_PREFIX + name));
     Set<String> forbidden = new TreeSet<>();
     for (String key : keys) {
       String value = annotations.string(key, "runtime/default");

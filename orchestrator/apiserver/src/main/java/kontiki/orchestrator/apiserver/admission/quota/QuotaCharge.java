@@ -9,16 +9,17 @@ import org.jspecify.annotations.Nullable;
  * The quota usage of one write. Immutable.
  *
  * @param resource such as {@code pods} or {@code deployments.apps}
- * @param now the new object
+ * @param updated the new object
  * @param before the stored object; null for a create
  * @param dryRun whether to check the quota without charging it
  */
-record QuotaCharge(String resource, Taken now, @Nullable Taken before, boolean dryRun) {
+record QuotaCharge(
+    String resource, ObjectUsage updated, @Nullable ObjectUsage before, boolean dryRun) {
   /** An object, which must not be modified, and its usage. */
-  record Taken(JsonObject object, Amounts amounts) {}
+  record ObjectUsage(JsonObject object, Amounts amounts) {}
 
   JsonObject object() {
-    return now.object();
+    return updated.object();
   }
 
   /**
@@ -27,7 +28,7 @@ record QuotaCharge(String resource, Taken now, @Nullable Taken before, boolean d
    */
   Amounts amounts(JsonObject quotaSpec) {
     return before != null && QuotaScopes.include(quotaSpec, resource, before.object())
-        ? now.amounts().growthSince(before.amounts())
-        : now.amounts();
+        ? updated.amounts().growthSince(before.amounts())
+        : updated.amounts();
   }
 }

@@ -8,11 +8,11 @@ import kontiki.orchestrator.api.quota.QuotaUsage;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionPlugin;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
-import kontiki.orchestrator.apiserver.admission.quota.QuotaCharge.Taken;
+import kontiki.orchestrator.apiserver.admission.quota.QuotaCharge.ObjectUsage;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
-import kontiki.orchestrator.apiserver.registry.Call;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.status.Failures;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.storage.Storage;
 
 /**
@@ -28,16 +28,17 @@ public final class ResourceQuotaAdmission implements AdmissionPlugin {
   private static final Set<String> NOT_COUNTED = Set.of("events", "events.events.k8s.io");
 
   /** Resources whose usage can increase on update. */
-  private static final Set<String> GROWING = Set.of(QuotaUsage.SERVICES, QuotaUsage.CLAIMS);
+  private static final Set<String> CHARGED_ON_UPDATE =
+      Set.of(QuotaUsage.SERVICES, QuotaUsage.CLAIMS);
 
   private final StoredResource quotas;
   private final InstantSource clock;
-  private final QuotaLedger ledger;
+  private final QuotaEvaluator evaluator;
 
   public ResourceQuotaAdmission(StoredResource quotas, Storage storage, InstantSource clock) {
     this.quotas = quotas;
     this.clock = clock;
-    this.ledger = new QuotaLedger(storage);
+    this.evaluator = new QuotaEvaluator(storage);
   }
 
   @Override
@@ -47,45 +48,47 @@ public final class ResourceQuotaAdmission implements AdmissionPlugin {
 
   @Override
   public void validate(AdmissionRequest request) {
-    Call call = request.call();
+    ResourceCall call = request.call();
     JsonObject object = request.object();
     String resource = call.resource().type().groupResource();
-    if (object == null || call.namespace().isEmpty() || !mayTakeMore(request, resource)) {
+    if (object == null || call.namespace().isEmpty() || !mayIncreaseUsage(request, resource)) {
       return;
     }
-    List<Quota> present = new ArrayList<>();
+    List<QuotaState> namespaceQuotas = new ArrayList<>();
     for (CachedObject each : quotas.cache().snapshot(call.namespace() + "/").objects()) {
-      present.add(Quota.of(each.key(), each.tree(), each.revision()));
+      namespaceQuotas.add(QuotaState.of(each.key(), each.tree(), each.revision()));
     }
-    if (present.isEmpty()) {
+    if (namespaceQuotas.isEmpty()) {
       return;
     }
     JsonObject old = request.old();
     QuotaCharge charge =
         new QuotaCharge(
             resource,
-            taken(resource, object),
-            old == null ? null : taken(resource, old),
+            usageOf(resource, object),
+            old == null ? null : usageOf(resource, old),
             call.options().dryRun());
-    String refusal = ledger.charge(call.namespace(), present, charge);
-    if (!refusal.isEmpty()) {
-      throw Failures.forbidden(call.type().group(), call.type().plural(), call.name(), refusal);
+    String denial = evaluator.charge(call.namespace(), namespaceQuotas, charge);
+    if (!denial.isEmpty()) {
+      throw ApiErrors.forbidden(call.type().group(), call.type().plural(), call.name(), denial);
     }
   }
 
-  private Taken taken(String resource, JsonObject object) {
-    return new Taken(object, QuotaUsage.of(resource, object, clock.instant()));
+  private ObjectUsage usageOf(String resource, JsonObject object) {
+    return new ObjectUsage(object, QuotaUsage.of(resource, object, clock.instant()));
   }
 
-  private static boolean mayTakeMore(AdmissionRequest request, String resource) {
-    String part = request.call().subresource();
+  private static boolean mayIncreaseUsage(AdmissionRequest request, String resource) {
+    String subresource = request.call().subresource();
     return switch (request.operation()) {
       case CREATE ->
-          part.isEmpty() && !NOT_COUNTED.contains(resource) && request.call().type().allows("get");
+          subresource.isEmpty()
+              && !NOT_COUNTED.contains(resource)
+              && request.call().type().allows("get");
       case UPDATE ->
-          part.isEmpty()
-              ? GROWING.contains(resource)
-              : part.equals("resize") && resource.equals(QuotaUsage.PODS);
+          subresource.isEmpty()
+              ? CHARGED_ON_UPDATE.contains(resource)
+              : subresource.equals("resize") && resource.equals(QuotaUsage.PODS);
       case DELETE, CONNECT -> false;
     };
   }

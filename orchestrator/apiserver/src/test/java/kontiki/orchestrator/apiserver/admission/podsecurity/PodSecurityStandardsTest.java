@@ -27,16 +27,16 @@ class PodSecurityStandardsTest {
         full.getBytes(StandardCharsets.UTF_8), JsonLimits.TRUSTED, duplicate -> {});
   }
 
-  private static Policy policy(String text) {
+  private static LevelVersion policy(String text) {
     String[] parts = text.split(":");
-    int minor = parts.length == 1 ? Policy.LATEST : Integer.parseInt(parts[1]);
-    return new Policy(Level.valueOf(parts[0].toUpperCase(Locale.ROOT)), minor);
+    int minor = parts.length == 1 ? LevelVersion.LATEST : Integer.parseInt(parts[1]);
+    return new LevelVersion(PodSecurityLevel.valueOf(parts[0].toUpperCase(Locale.ROOT)), minor);
   }
 
   private static String violations(String policy, JsonObject metadata, JsonObject spec) {
     return new PodSecurityStandards(LATEST)
-        .violations(policy(policy), new PodView(metadata, spec)).stream()
-            .map(Check.Violation::toString)
+        .violations(policy(policy), new PodSecurityView(metadata, spec)).stream()
+            .map(PodSecurityCheck.Violation::toString)
             .collect(Collectors.joining(", "));
   }
 
@@ -208,8 +208,8 @@ class PodSecurityStandardsTest {
   void labels(String given, String policies, String errors) {
     JsonObject labels = new JsonObject();
     tree(given).forEach((key, value) -> labels.put("pod-security.kubernetes.io/" + key, value));
-    NamespacePolicies read =
-        NamespacePolicies.of(JsonObject.of("metadata", JsonObject.of("labels", labels)));
+    NamespaceSecurityPolicies read =
+        NamespaceSecurityPolicies.of(JsonObject.of("metadata", JsonObject.of("labels", labels)));
     assertThat(read.enforce() + " " + read.audit() + " " + read.warn()).isEqualTo(policies);
     assertThat(read.errors().stream().map(error -> error.text()).collect(Collectors.joining("; ")))
         .isEqualTo(errors);

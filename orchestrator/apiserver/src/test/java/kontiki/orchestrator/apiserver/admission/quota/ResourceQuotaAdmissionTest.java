@@ -16,13 +16,13 @@ import java.util.concurrent.Future;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.custom.ObjectSchema;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.admission.Admission;
-import kontiki.orchestrator.apiserver.cache.StoreFeed;
-import kontiki.orchestrator.apiserver.registry.Call;
-import kontiki.orchestrator.apiserver.registry.HeapRoom;
+import kontiki.orchestrator.apiserver.admission.AdmissionChain;
+import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
+import kontiki.orchestrator.apiserver.registry.HeapGuard;
 import kontiki.orchestrator.apiserver.registry.ObjectWriter;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
-import kontiki.orchestrator.apiserver.registry.StoredForm;
+import kontiki.orchestrator.apiserver.registry.StorageCodec;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
@@ -32,14 +32,14 @@ import org.junit.jupiter.api.Test;
 
 /** Tests quota enforcement by several API servers that share one datastore. */
 class ResourceQuotaAdmissionTest {
-  private static final long FILLED_WITHIN_MILLIS = 60_000;
+  private static final long SYNC_TIMEOUT_MILLIS = 60_000;
 
   private final Storage storage = new MemoryStorage();
-  private final List<StoreFeed> feeds = new ArrayList<>();
+  private final List<WatchCacheUpdater> feeds = new ArrayList<>();
 
   @AfterEach
   void stop() {
-    feeds.forEach(StoreFeed::close);
+    feeds.forEach(WatchCacheUpdater::close);
     storage.close();
   }
 
@@ -54,28 +54,29 @@ class ResourceQuotaAdmissionTest {
 
     void create(String resource, JsonObject object) {
       String name = String.valueOf(object.stringAt("metadata", "name"));
-      Call call = Call.internal(resource(resource), "here", name);
+      ResourceCall call = ResourceCall.internal(resource(resource), "here", name);
       writer.create(call, ObjectSchema.of(call.type()).complete(object));
     }
   }
 
   private Server server() throws InterruptedException {
     List<StoredResource> resources = ResourceRegistry.stored(ResourceCatalog.builtin(), Map.of());
-    StoreFeed feed = new StoreFeed(storage, resources.stream().map(StoredResource::cache).toList());
+    WatchCacheUpdater feed =
+        new WatchCacheUpdater(storage, resources.stream().map(StoredResource::cache).toList());
     feeds.add(feed);
     feed.start();
-    assertThat(feed.await(0, FILLED_WITHIN_MILLIS)).isTrue();
+    assertThat(feed.await(0, SYNC_TIMEOUT_MILLIS)).isTrue();
     StoredResource quotas =
-        new Server(resources, writer(new Admission(List.of()))).resource("resourcequotas");
+        new Server(resources, writer(new AdmissionChain(List.of()))).resource("resourcequotas");
     InstantSource clock = () -> Instant.parse("2030-01-01T00:00:00Z");
     return new Server(
         resources,
-        writer(new Admission(List.of(new ResourceQuotaAdmission(quotas, storage, clock)))));
+        writer(new AdmissionChain(List.of(new ResourceQuotaAdmission(quotas, storage, clock)))));
   }
 
-  private ObjectWriter writer(Admission admission) {
+  private ObjectWriter writer(AdmissionChain admission) {
     return new ObjectWriter(
-        storage, admission, HeapRoom.ofThisProcess(), InstantSource.system(), new Random(1));
+        storage, admission, HeapGuard.ofThisProcess(), InstantSource.system(), new Random(1));
   }
 
   private String quota(String name, JsonObject hard, JsonObject used) {
@@ -92,14 +93,14 @@ class ResourceQuotaAdmissionTest {
             "spec", JsonObject.of("hard", hard),
             "status", JsonObject.of("hard", hard, "used", used));
     String key = quotas.key("here", name);
-    storage.create(key, StoredForm.encode(quota), Storage.FOREVER);
+    storage.create(key, StorageCodec.encode(quota), Storage.NO_TTL);
     return key;
   }
 
   private JsonObject used(String key) {
     Storage.Entry entry = storage.get(key).entry();
     assertThat(entry).isNotNull();
-    return StoredForm.decode(entry).ensureObject("status").ensureObject("used");
+    return StorageCodec.decode(entry).ensureObject("status").ensureObject("used");
   }
 
   private static JsonObject configMap(String name) {
@@ -110,7 +111,7 @@ class ResourceQuotaAdmissionTest {
   }
 
   @Test
-  void manyWritersOnTwoServersNeverPassTheLimit() throws Exception {
+  void concurrentWritersOnTwoServersNeverExceedLimit() throws Exception {
     int limit = 25;
     int each = 40;
     String one =
@@ -158,18 +159,18 @@ class ResourceQuotaAdmissionTest {
   }
 
   @Test
-  void aClaimThatComesUnderAQuotaIsChargedWhole() throws Exception {
+  void pvcEnteringQuotaScopeIsChargedInFull() throws Exception {
     JsonObject one = JsonObject.of("persistentvolumeclaims", "1");
     String key = quota("gold", one, JsonObject.of("persistentvolumeclaims", "0"));
     JsonObject gold =
         JsonObject.of(
             "scopeName", "VolumeAttributesClass", "operator", "In", "values", List.of("gold"));
     Storage.Entry entry = Objects.requireNonNull(storage.get(key).entry());
-    JsonObject scoped = StoredForm.decode(entry);
+    JsonObject scoped = StorageCodec.decode(entry);
     scoped
         .ensureObject("spec")
         .put("scopeSelector", JsonObject.of("matchExpressions", List.of(gold)));
-    storage.replace(key, StoredForm.encode(scoped), entry.revision(), Storage.FOREVER);
+    storage.replace(key, StorageCodec.encode(scoped), entry.revision(), Storage.NO_TTL);
     Server server = server();
     for (String name : List.of("first", "second")) {
       server.create("persistentvolumeclaims", claim(name));
@@ -198,10 +199,11 @@ class ResourceQuotaAdmissionTest {
 
   /** A PVC's class cannot change until it is bound. */
   private static void bind(Server server, String name) {
-    Call call = Call.internal(server.resource("persistentvolumeclaims"), "here", name);
+    ResourceCall call =
+        ResourceCall.internal(server.resource("persistentvolumeclaims"), "here", name);
     server
         .writer()
-        .change(
+        .guaranteedUpdate(
             call.ofSubresource("status"),
             null,
             old -> {
@@ -211,10 +213,11 @@ class ResourceQuotaAdmissionTest {
   }
 
   private static void changeClass(Server server, String name) {
-    Call call = Call.internal(server.resource("persistentvolumeclaims"), "here", name);
+    ResourceCall call =
+        ResourceCall.internal(server.resource("persistentvolumeclaims"), "here", name);
     server
         .writer()
-        .change(
+        .guaranteedUpdate(
             call,
             null,
             old -> {
@@ -224,7 +227,7 @@ class ResourceQuotaAdmissionTest {
   }
 
   @Test
-  void refusalsSayWhatIsMissing() throws Exception {
+  void denialsNameMissingResources() throws Exception {
     String key =
         quota("q", JsonObject.of("limits.cpu", "1", "pods", "5"), JsonObject.of("pods", "0"));
     Server server = server();

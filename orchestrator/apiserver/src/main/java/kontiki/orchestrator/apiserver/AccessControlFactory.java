@@ -1,0 +1,170 @@
+package kontiki.orchestrator.apiserver;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationMode;
+import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationWebhook;
+import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizerConfig;
+import kontiki.orchestrator.apiserver.admission.AdmissionChain;
+import kontiki.orchestrator.apiserver.admission.CertificateSigningAdmission;
+import kontiki.orchestrator.apiserver.admission.CreateOnUpdateAdmission;
+import kontiki.orchestrator.apiserver.admission.CsiTokenAudiences;
+import kontiki.orchestrator.apiserver.admission.DefaultClassAdmission;
+import kontiki.orchestrator.apiserver.admission.DefaultTolerationSeconds;
+import kontiki.orchestrator.apiserver.admission.LimitRanger;
+import kontiki.orchestrator.apiserver.admission.NamespaceLifecycle;
+import kontiki.orchestrator.apiserver.admission.NodeDeclaredFeatureValidator;
+import kontiki.orchestrator.apiserver.admission.NodeRestriction;
+import kontiki.orchestrator.apiserver.admission.ObjectLookup;
+import kontiki.orchestrator.apiserver.admission.PodTopologyLabels;
+import kontiki.orchestrator.apiserver.admission.PriorityAdmission;
+import kontiki.orchestrator.apiserver.admission.PvcResizeAdmission;
+import kontiki.orchestrator.apiserver.admission.RbacEscalationAdmission;
+import kontiki.orchestrator.apiserver.admission.RuntimeClassAdmission;
+import kontiki.orchestrator.apiserver.admission.ServiceAccountAdmission;
+import kontiki.orchestrator.apiserver.admission.StorageObjectInUseProtection;
+import kontiki.orchestrator.apiserver.admission.TaintNodesByCondition;
+import kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityAdmission;
+import kontiki.orchestrator.apiserver.admission.policy.PolicyPluginFactory;
+import kontiki.orchestrator.apiserver.admission.quota.ResourceQuotaAdmission;
+import kontiki.orchestrator.apiserver.admission.webhook.WebhookPluginFactory;
+import kontiki.orchestrator.apiserver.authorization.Authorizer;
+import kontiki.orchestrator.apiserver.authorization.BootstrapPolicy;
+import kontiki.orchestrator.apiserver.authorization.NodeAuthorizer;
+import kontiki.orchestrator.apiserver.authorization.NodeObjectGraph;
+import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
+import kontiki.orchestrator.apiserver.authorization.ReloadableAuthorizer.Chain;
+import kontiki.orchestrator.apiserver.authorization.WebhookAuthorizer;
+import kontiki.orchestrator.apiserver.cache.WatchCache;
+import kontiki.orchestrator.apiserver.health.ServerVersion;
+import kontiki.orchestrator.apiserver.outbound.WebhookClient;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.registry.StoredResource;
+import kontiki.orchestrator.apiserver.storage.Storage;
+
+/** Builds the authorizer chain and the admission chain, each in execution order. */
+final class AccessControlFactory {
+  private final List<StoredResource> resources;
+  private final Storage storage;
+
+  AccessControlFactory(List<StoredResource> resources, Storage storage) {
+    this.resources = resources;
+    this.storage = storage;
+  }
+
+  /**
+   * Builds the admission chain in Kubernetes' order. ResourceQuota is last because it charges for
+   * the final object.
+   */
+  AdmissionChain admission(
+      Authorizer authorizer,
+      RbacAuthorizer rbac,
+      Supplier<ResourceRegistry> registry,
+      WebhookClient webhookClient,
+      InstantSource clock) {
+    ObjectLookup namespaces = lookup("namespaces");
+    ObjectLookup nodes = lookup("nodes");
+    ObjectLookup storageClasses = lookup("storageclasses.storage.k8s.io");
+    WebhookPluginFactory webhooks =
+        new WebhookPluginFactory(
+            namespaces, () -> registry.get().catalog(), authorizer, webhookClient);
+    PolicyPluginFactory policies = new PolicyPluginFactory(namespaces, registry, authorizer);
+    return new AdmissionChain(
+        List.of(
+            new NamespaceLifecycle(namespaces),
+            new LimitRanger(resourceNamed("limitranges")),
+            new ServiceAccountAdmission(lookup("serviceaccounts")),
+            new NodeRestriction(
+                nodes,
+                lookup("pods"),
+                new CsiTokenAudiences(
+                    lookup("persistentvolumeclaims"),
+                    lookup("persistentvolumes"),
+                    lookup("csidrivers.storage.k8s.io")),
+                authorizer),
+            new CreateOnUpdateAdmission(authorizer),
+            new RbacEscalationAdmission(
+                authorizer,
+                rbac,
+                lookup("roles.rbac.authorization.k8s.io"),
+                lookup("clusterroles.rbac.authorization.k8s.io")),
+            new TaintNodesByCondition(),
+            new PodSecurityAdmission(
+                namespaces, resourceNamed("pods"), Integer.parseInt(ServerVersion.MINOR)),
+            new PriorityAdmission(resourceNamed("priorityclasses.scheduling.k8s.io")),
+            new DefaultTolerationSeconds(),
+            DefaultClassAdmission.ofStorage(storageClasses.resource()),
+            new StorageObjectInUseProtection(),
+            new PvcResizeAdmission(storageClasses),
+            new RuntimeClassAdmission(lookup("runtimeclasses.node.k8s.io")),
+            new CertificateSigningAdmission(authorizer),
+            DefaultClassAdmission.ofIngress(resourceNamed("ingressclasses.networking.k8s.io")),
+            new PodTopologyLabels(nodes),
+            new NodeDeclaredFeatureValidator(nodes),
+            policies.mutating(
+                cache("mutatingadmissionpolicies"), cache("mutatingadmissionpolicybindings")),
+            webhooks.mutating(cache("mutatingwebhookconfigurations")),
+            policies.validating(
+                cache("validatingadmissionpolicies"), cache("validatingadmissionpolicybindings")),
+            webhooks.validating(cache("validatingwebhookconfigurations")),
+            new ResourceQuotaAdmission(resourceNamed("resourcequotas"), storage, clock)));
+  }
+
+  /** Returns the cache of an admissionregistration.k8s.io resource. */
+  private WatchCache cache(String plural) {
+    return resourceNamed(plural + ".admissionregistration.k8s.io").cache();
+  }
+
+  private ObjectLookup lookup(String groupResource) {
+    return new ObjectLookup(resourceNamed(groupResource), storage);
+  }
+
+  /** Returns a resource by its qualified name, such as {@code leases.coordination.k8s.io}. */
+  StoredResource resourceNamed(String groupResource) {
+    return resources.stream()
+        .filter(each -> each.type().groupResource().equals(groupResource))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  RbacAuthorizer rbac() {
+    String group = ".rbac.authorization.k8s.io";
+    return new RbacAuthorizer(
+        resourceNamed("roles" + group).cache(),
+        resourceNamed("rolebindings" + group).cache(),
+        resourceNamed("clusterroles" + group).cache(),
+        resourceNamed("clusterrolebindings" + group).cache());
+  }
+
+  private NodeObjectGraph nodeGraph() {
+    return new NodeObjectGraph(
+        new NodeObjectGraph.Caches(
+            resourceNamed("pods").cache(),
+            resourceNamed("persistentvolumeclaims").cache(),
+            resourceNamed("persistentvolumes").cache(),
+            resourceNamed("volumeattachments.storage.k8s.io").cache(),
+            resourceNamed("resourceslices.resource.k8s.io").cache()));
+  }
+
+  /**
+   * @param configs the authorizers, in evaluation order
+   */
+  Chain authorizerChain(
+      List<AuthorizerConfig> configs, BootstrapPolicy policy, RbacAuthorizer rbac) {
+    List<Authorizer> all = new ArrayList<>();
+    all.add(Authorizer.masters());
+    for (AuthorizerConfig config : configs) {
+      all.add(
+          switch (config) {
+            case AuthorizationMode.NODE ->
+                new NodeAuthorizer(nodeGraph(), policy.clusterRole("system:node"));
+            case AuthorizationMode.RBAC -> rbac;
+            case AuthorizationMode.ALWAYS_ALLOW -> Authorizer.alwaysAllow();
+            case AuthorizationWebhook webhook -> new WebhookAuthorizer(webhook.settings());
+          });
+    }
+    return Chain.of(all);
+  }
+}

@@ -1,0 +1,30 @@
+package kontiki.orchestrator.apiserver.admission;
+
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.registry.StorageCodec;
+import kontiki.orchestrator.apiserver.registry.StoredResource;
+import kontiki.orchestrator.apiserver.storage.Storage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks up objects that admission depends on. Falls back to the datastore on a cache miss, because
+ * the object may just have been created. Thread-safe.
+ */
+public record ObjectLookup(StoredResource resource, Storage storage) {
+
+  /**
+   * Returns a copy of the object, or null if it does not exist.
+   *
+   * @param namespace empty for a cluster-scoped resource
+   */
+  public @Nullable JsonObject find(String namespace, String name) {
+    String key = resource.key(namespace, name);
+    CachedObject cached = resource.cache().get(key);
+    if (cached != null) {
+      return cached.tree();
+    }
+    Storage.Entry entry = storage.get(key).entry();
+    return entry == null ? null : StorageCodec.decode(entry);
+  }
+}

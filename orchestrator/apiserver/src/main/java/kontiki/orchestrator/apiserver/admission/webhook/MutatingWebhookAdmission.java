@@ -1,0 +1,96 @@
+package kontiki.orchestrator.apiserver.admission.webhook;
+
+import java.util.List;
+import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.patch.JsonPatch;
+import kontiki.orchestrator.api.patch.PatchException;
+import kontiki.orchestrator.api.schema.TypeMismatchException;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.admission.AdmissionPlugin;
+import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
+import kontiki.orchestrator.apiserver.admission.ReinvocationContext;
+import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
+import kontiki.orchestrator.apiserver.admission.matching.VersionedAttributes;
+import kontiki.orchestrator.apiserver.admission.webhook.AdmissionReviewCodec.AdmissionResponse;
+import kontiki.orchestrator.apiserver.cache.WatchCache;
+import kontiki.orchestrator.apiserver.outbound.WebhookClient;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+
+/**
+ * Calls the matching webhooks of all MutatingWebhookConfigurations in sequence. Each sees the
+ * output of the previous ones and can mutate or deny the object. Server-managed metadata cannot be
+ * changed. Thread-safe.
+ */
+public final class MutatingWebhookAdmission implements AdmissionPlugin {
+  private final WebhookSource webhooks;
+  private final WebhookMatcher matcher;
+  private final WebhookInvoker invoker;
+
+  private MutatingWebhookAdmission(
+      WebhookSource webhooks, WebhookMatcher matcher, WebhookInvoker invoker) {
+    this.webhooks = webhooks;
+    this.matcher = matcher;
+    this.invoker = invoker;
+  }
+
+  static MutatingWebhookAdmission of(
+      WatchCache configurations, WebhookMatcher matcher, WebhookClient client) {
+    return new MutatingWebhookAdmission(
+        new WebhookSource(configurations), matcher, new WebhookInvoker(client));
+  }
+
+  @Override
+  public String name() {
+    return "MutatingAdmissionWebhook";
+  }
+
+  @Override
+  public void admit(AdmissionRequest request) {
+    List<AdmissionWebhook> all = webhooks.all();
+    if (all.isEmpty() || AdmissionMatcher.isExempt(request)) {
+      return;
+    }
+    ReinvocationContext reinvocation = request.reinvocation();
+    reinvocation.beginWebhooks(request.object());
+    for (AdmissionWebhook webhook : all) {
+      ResourceType versionedType = matcher.match(webhook, request);
+      if (versionedType != null && reinvocation.shouldInvoke(webhook.id())) {
+        boolean changed = invoke(webhook, request, versionedType);
+        reinvocation.recordInvocation(webhook.id(), webhook.reinvokeIfNeeded(), changed);
+      }
+    }
+    reinvocation.endWebhooks(request.object());
+  }
+
+  /** Calls a webhook and returns whether it changed the object. */
+  private boolean invoke(
+      AdmissionWebhook webhook, AdmissionRequest request, ResourceType versionedType) {
+    VersionedAttributes versioned = new VersionedAttributes(request, versionedType);
+    AdmissionResponse response = invoker.invoke(webhook, versioned);
+    if (response == null) {
+      return false;
+    }
+    WebhookInvoker.applyResponse(webhook, request, response);
+    JsonArray patch = response.patch();
+    if (patch == null) {
+      return false;
+    }
+    JsonObject object = versioned.object();
+    if (object == null) {
+      throw ApiErrors.internal(
+          "admission webhook \""
+              + webhook.name()
+              + "\" attempted to modify the object, which is not supported for this operation");
+    }
+    try {
+      return versioned.replace(JsonPatch.apply(object, patch));
+    } catch (PatchException | TypeMismatchException e) {
+      throw ApiErrors.internal(
+          "the patch from admission webhook \""
+              + webhook.name()
+              + "\" cannot be applied to the object: "
+              + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package kontiki.orchestrator.apiserver.authentication;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
+import kontiki.orchestrator.apiserver.authorization.Authorizer;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+import kontiki.pki.transport.Headers;
+
+/**
+ * Handles the Impersonate-User, -Group, -Uid and -Extra-* headers. Each value must be authorized,
+ * either for this request ({@link ImpersonationMode}) or for all requests. Thread-safe.
+ */
+public final class Impersonator {
+  private static final String EXTRA = "impersonate-extra-";
+
+  private final Authorizer authorizer;
+
+  public Impersonator(Authorizer authorizer) {
+    this.authorizer = authorizer;
+  }
+
+  /**
+   * The impersonated user.
+   *
+   * @param constraint the constrained impersonation verb that allowed this request; empty if
+   *     unconstrained
+   */
+  public record Result(User user, String constraint) {}
+
+  /**
+   * Authorizes the requested impersonation. Returns empty if the request has no impersonation
+   * headers.
+   */
+  public Optional<Result> decide(AuthorizationAttributes request, Headers headers) {
+    return requestedUser(headers).map(target -> impersonate(request, target));
+  }
+
+  /** Returns the effective user, considering only the unconstrained impersonate verb. */
+  public User apply(User caller, Headers headers) {
+    return requestedUser(headers)
+        .map(target -> impersonateUnconstrained(caller, target))
+        .orElse(caller);
+  }
+
+  private Result impersonate(AuthorizationAttributes request, User target) {
+    for (ImpersonationMode mode : ImpersonationMode.values()) {
+      if (mode.appliesTo(request.user(), target)
+          && mode.requiredPermissions(request, target).stream().allMatch(this::allows)) {
+        return new Result(withImplicitGroups(mode.withImplicitGroups(target)), mode.verb());
+      }
+    }
+    return new Result(impersonateUnconstrained(request.user(), target), "");
+  }
+
+  private User impersonateUnconstrained(User caller, User target) {
+    for (AuthorizationAttributes permission :
+        new ImpersonationPermissions(caller, "impersonate", "").user(target)) {
+      if (!allows(permission)) {
+        throw ApiErrors.forbidden(
+            permission.group(),
+            permission.combinedResource(),
+            permission.name(),
+            permission.forbiddenMessage());
+      }
+    }
+    return withImplicitGroups(target);
+  }
+
+  /** Adds the groups that the user implicitly belongs to. */
+  private static User withImplicitGroups(User target) {
+    List<String> groups =
+        ImpersonationPermissions.ServiceAccountName.parse(target)
+            .filter(_ -> target.groups().isEmpty())
+            .map(one ->
+                List.of("system:serviceaccounts", "system:serviceaccounts:" + one.namespace()))
+            .orElse(target.groups());
+    return new User(target.name(), target.uid(), groups, target.extra()).authenticated();
+  }
+
+  private static Optional<User> requestedUser(Headers headers) {
+    String name = headers.first("impersonate-user").orElse("");
+    List<String> groups = headers.all("impersonate-group");
+    String uid = headers.first("impersonate-uid").orElse("");
+    Map<String, List<String>> extra = extra(headers);
+    if (!name.isEmpty()) {
+      return Optional.of(new User(name, uid, groups, extra));
+    }
+    if (!groups.isEmpty() || !uid.isEmpty() || !extra.isEmpty()) {
+      throw ApiErrors.badRequest("requested " + groups + " without impersonating a user name");
+    }
+    return Optional.empty();
+  }
+
+  private static Map<String, List<String>> extra(Headers headers) {
+    Map<String, List<String>> extra = new TreeMap<>();
+    headers.forEach((header, value) -> {
+      String lower = header.toLowerCase(Locale.ROOT);
+      if (lower.startsWith(EXTRA)) {
+        String key = URLDecoder.decode(lower.substring(EXTRA.length()), StandardCharsets.UTF_8);
+        extra.computeIfAbsent(key, k -> new ArrayList<>()).add(value);
+      }
+    });
+    return extra;
+  }
+
+  private boolean allows(AuthorizationAttributes permission) {
+    return authorizer.decide(permission) instanceof AuthorizationDecision.Allow;
+  }
+}

@@ -1,0 +1,331 @@
+package kontiki.orchestrator.apiserver.authentication;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSSigner;
+import com.nimbusds.jose.JWSVerifier;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.KeyUse;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.text.ParseException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Date;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Sha256;
+import kontiki.pki.ca.Pem;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signs and verifies service account tokens. These are JWTs bound to a service account and
+ * optionally to a pod, secret or node. A token is valid only while the objects it is bound to exist
+ * with the same uid. Thread-safe.
+ */
+public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
+  /** The key of the credential ID in a user's extras. */
+  public static final String CREDENTIAL_ID = "authentication.kubernetes.io/credential-id";
+
+  public static final String POD_NAME = "authentication.kubernetes.io/pod-name";
+  public static final String POD_UID = "authentication.kubernetes.io/pod-uid";
+  public static final String NODE_NAME = "authentication.kubernetes.io/node-name";
+  public static final String NODE_UID = "authentication.kubernetes.io/node-uid";
+
+  /** The expiration requested for a pod's default token, which legacy clients may never reload. */
+  public static final long WARN_ONLY_EXPIRATION_SECONDS = 3_607;
+
+  /** The actual lifetime of such a token. */
+  static final long EXTENDED_EXPIRATION_SECONDS = 365L * 24 * 3_600;
+
+  private static final String PRIVATE_CLAIM = "kubernetes.io";
+  private static final long LEEWAY_SECONDS = 10;
+
+  /** Looks up an object that a token is bound to. Returns null if it does not exist. */
+  @FunctionalInterface
+  public interface BoundObjectLookup {
+    /**
+     * @param resource serviceaccounts, pods, secrets or nodes
+     */
+    @Nullable JsonObject find(String resource, String namespace, String name);
+  }
+
+  /**
+   * An object that a token is bound to, in addition to its service account.
+   *
+   * @param kind Pod, Secret or Node
+   * @param node the pod's node; null for other kinds and for unscheduled pods
+   */
+  public record BoundObject(String kind, String name, String uid, @Nullable BoundObject node) {
+    Map<String, String> claim() {
+      return Map.of("name", name, "uid", uid);
+    }
+  }
+
+  private final String issuer;
+  private final @Nullable PrivateKey signingKey;
+  private final @Nullable String signingKeyId;
+  private final List<PublicKey> verifyingKeys;
+  private final InstantSource clock;
+  private final BoundObjectLookup lookup;
+
+  /**
+   * @param signingKey null if this server does not issue tokens
+   */
+  public ServiceAccountTokenIssuer(
+      String issuer,
+      @Nullable PrivateKey signingKey,
+      List<PublicKey> verifyingKeys,
+      InstantSource clock,
+      BoundObjectLookup lookup) {
+    this.issuer = issuer;
+    this.signingKey = signingKey;
+    this.signingKeyId = keyId(signingKey, verifyingKeys);
+    this.verifyingKeys = List.copyOf(verifyingKeys);
+    this.clock = clock;
+    this.lookup = lookup;
+  }
+
+  public String issuer() {
+    return issuer;
+  }
+
+  /** Returns the verification keys as a JSON Web Key Set. */
+  public String publicKeys() {
+    List<JWK> keys = new ArrayList<>();
+    for (PublicKey key : verifyingKeys) {
+      switch (key) {
+        case RSAPublicKey rsa ->
+            keys.add(
+                new RSAKey.Builder(rsa)
+                    .keyID(keyId(rsa))
+                    .keyUse(KeyUse.SIGNATURE)
+                    .algorithm(JWSAlgorithm.RS256)
+                    .build());
+        case ECPublicKey ec -> {
+          Curve curve = Curve.forECParameterSpec(ec.getParams());
+          keys.add(new ECKey.Builder(curve, ec).keyID(keyId(ec)).keyUse(KeyUse.SIGNATURE).build());
+        }
+        default -> throw new IllegalStateException("unsupported key type " + key.getAlgorithm());
+      }
+    }
+    return new JWKSet(keys).toString(true);
+  }
+
+  /** Returns the supported signing algorithms. */
+  public List<String> algorithms() {
+    return verifyingKeys.stream()
+        .map(key -> key instanceof RSAPublicKey ? "RS256" : "ES256")
+        .distinct()
+        .toList();
+  }
+
+  /** Derives the key ID as Kubernetes does, so that external verifiers see the same ID. */
+  private static String keyId(PublicKey key) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(Sha256.of(key.getEncoded()));
+  }
+
+  /** Returns the ID of the signing key, or null if no verification key matches it. */
+  private static @Nullable String keyId(@Nullable PrivateKey signing, List<PublicKey> verifying) {
+    for (PublicKey key : verifying) {
+      if (signing != null && Pem.matches(key, signing)) {
+        return keyId(key);
+      }
+    }
+    return null;
+  }
+
+  /** The parameters of {@link #sign}. */
+  public record TokenSpec(
+      String namespace,
+      String account,
+      String accountUid,
+      List<String> audiences,
+      long expirationSeconds,
+      @Nullable BoundObject binding) {}
+
+  /** A token and its expiration time. */
+  public record SignedToken(String token, Instant expires) {}
+
+  /** Issues a token. */
+  public SignedToken sign(TokenSpec requested) {
+    PrivateKey key = signingKey;
+    if (key == null) {
+      throw new IllegalStateException("no --service-account-signing-key-file was given");
+    }
+    Instant now = clock.instant();
+    Instant expires = now.plusSeconds(requested.expirationSeconds());
+    Map<String, Object> claim = new LinkedHashMap<>();
+    claim.put("namespace", requested.namespace());
+    BoundObject binding = requested.binding();
+    if (binding != null) {
+      claim.put(binding.kind().toLowerCase(Locale.ROOT), binding.claim());
+      if (binding.node() != null) {
+        claim.put("node", binding.node().claim());
+      }
+    }
+    claim.put("serviceaccount", Map.of("name", requested.account(), "uid", requested.accountUid()));
+    boolean extended = isExtended(requested);
+    if (extended) {
+      claim.put("warnafter", expires.getEpochSecond());
+    }
+    JWTClaimsSet claims =
+        new JWTClaimsSet.Builder()
+            .issuer(issuer)
+            .subject(
+                User.SERVICE_ACCOUNT_PREFIX + requested.namespace() + ":" + requested.account())
+            .audience(requested.audiences())
+            .issueTime(Date.from(now))
+            .notBeforeTime(Date.from(now))
+            .expirationTime(
+                Date.from(extended ? now.plusSeconds(EXTENDED_EXPIRATION_SECONDS) : expires))
+            .jwtID(UUID.randomUUID().toString())
+            .claim(PRIVATE_CLAIM, claim)
+            .build();
+    try {
+      boolean elliptic = key instanceof ECPrivateKey;
+      JWSSigner signer =
+          key instanceof ECPrivateKey ec ? new ECDSASigner(ec) : new RSASSASigner(key);
+      JWSAlgorithm algorithm =
+          elliptic ? signer.supportedJWSAlgorithms().iterator().next() : JWSAlgorithm.RS256;
+      SignedJWT token =
+          new SignedJWT(new JWSHeader.Builder(algorithm).keyID(signingKeyId).build(), claims);
+      token.sign(signer);
+      return new SignedToken(token.serialize(), expires);
+    } catch (JOSEException e) {
+      throw new IllegalStateException(
+          "failed to sign with the service account key: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns whether the request is for a pod's default API server token. */
+  private boolean isExtended(TokenSpec requested) {
+    return requested.binding() != null
+        && requested.binding().kind().equals("Pod")
+        && requested.expirationSeconds() == WARN_ONLY_EXPIRATION_SECONDS
+        && requested.audiences().equals(List.of(issuer));
+  }
+
+  @Override
+  public Optional<Result> authenticate(String token, List<String> audiences) {
+    try {
+      SignedJWT parsed = SignedJWT.parse(token);
+      if (!hasValidSignature(parsed)) {
+        return Optional.empty();
+      }
+      JWTClaimsSet claims = parsed.getJWTClaimsSet();
+      List<String> requested = audiences.isEmpty() ? List.of(issuer) : audiences;
+      List<String> matchedAudiences = new ArrayList<>(requested);
+      matchedAudiences.retainAll(claims.getAudience());
+      if (!issuer.equals(claims.getIssuer())
+          || matchedAudiences.isEmpty()
+          || !isWithinValidity(claims)) {
+        return Optional.empty();
+      }
+      return user(claims).map(user -> new Result(user, matchedAudiences));
+    } catch (ParseException | JOSEException e) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean hasValidSignature(SignedJWT token) throws JOSEException {
+    JWSAlgorithm algorithm = token.getHeader().getAlgorithm();
+    for (PublicKey key : verifyingKeys) {
+      JWSVerifier verifier =
+          switch (key) {
+            case ECPublicKey ec -> new ECDSAVerifier(ec);
+            case RSAPublicKey rsa -> new RSASSAVerifier(rsa);
+            default -> null;
+          };
+      if (verifier != null
+          && verifier.supportedJWSAlgorithms().contains(algorithm)
+          && token.verify(verifier)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isWithinValidity(JWTClaimsSet claims) {
+    Instant now = clock.instant();
+    Date expires = claims.getExpirationTime();
+    Date notBefore = claims.getNotBeforeTime();
+    return expires != null
+        && now.isBefore(expires.toInstant())
+        && (notBefore == null || !now.plusSeconds(LEEWAY_SECONDS).isBefore(notBefore.toInstant()));
+  }
+
+  private Optional<User> user(JWTClaimsSet claims) throws ParseException {
+    Map<String, Object> claim = claims.getJSONObjectClaim(PRIVATE_CLAIM);
+    if (claim == null || !(claim.get("namespace") instanceof String namespace)) {
+      return Optional.empty();
+    }
+    Reference account = Reference.of(claim.get("serviceaccount"));
+    if (account == null || !exists("serviceaccounts", namespace, account)) {
+      return Optional.empty();
+    }
+    Map<String, List<String>> extra = new LinkedHashMap<>();
+    if (claims.getJWTID() != null) {
+      extra.put(CREDENTIAL_ID, List.of("JTI=" + claims.getJWTID()));
+    }
+    Reference pod = Reference.of(claim.get("pod"));
+    Reference secret = Reference.of(claim.get("secret"));
+    Reference node = Reference.of(claim.get("node"));
+    if ((pod != null && !exists("pods", namespace, pod))
+        || (secret != null && !exists("secrets", namespace, secret))
+        || (node != null && pod == null && !exists("nodes", "", node))) {
+      return Optional.empty();
+    }
+    if (pod != null) {
+      extra.put(POD_NAME, List.of(pod.name()));
+      extra.put(POD_UID, List.of(pod.uid()));
+    }
+    if (node != null) {
+      extra.put(NODE_NAME, List.of(node.name()));
+      extra.put(NODE_UID, List.of(node.uid()));
+    }
+    return Optional.of(
+        new User(
+            User.SERVICE_ACCOUNT_PREFIX + namespace + ":" + account.name(),
+            account.uid(),
+            List.of("system:serviceaccounts", "system:serviceaccounts:" + namespace),
+            extra));
+  }
+
+  private boolean exists(String resource, String namespace, Reference reference) {
+    JsonObject found = lookup.find(resource, namespace, reference.name());
+    return found != null && Objects.equals(found.stringAt("metadata", "uid"), reference.uid());
+  }
+
+  private record Reference(String name, String uid) {
+    static @Nullable Reference of(@Nullable Object claim) {
+      return claim instanceof Map<?, ?> map
+              && map.get("name") instanceof String name
+              && map.get("uid") instanceof String uid
+          ? new Reference(name, uid)
+          : null;
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package kontiki.orchestrator.apiserver.bootstrap;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.authorization.BootstrapPolicy;
+import kontiki.orchestrator.apiserver.authorization.RbacRule;
+import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.registry.ServiceAllocator;
+import kontiki.orchestrator.apiserver.registry.StoredResource;
+import kontiki.orchestrator.apiserver.status.StatusException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the objects that every cluster needs: the system namespaces, priority classes, roles,
+ * bindings and the kubernetes service. Existing objects are kept, but missing rules and subjects
+ * are added unless autoupdate is disabled. Safe to run in several API servers at once.
+ */
+public final class SystemObjectsInitializer {
+  private static final Logger LOG = LoggerFactory.getLogger(SystemObjectsInitializer.class);
+
+  private static final String AUTOUPDATE = "rbac.authorization.kubernetes.io/autoupdate";
+  private static final List<String> NAMESPACES =
+      List.of("default", "kube-node-lease", "kube-public", "kube-system");
+  private static final long CLUSTER_CRITICAL = 2_000_000_000L;
+  private static final long NODE_CRITICAL = 2_000_001_000L;
+  private static final long HTTPS_PORT = 443;
+
+  private final ResourceRegistry registry;
+  private final BootstrapPolicy policy;
+  private final ServiceAllocator allocations;
+  private final ServiceCidrReconciler network;
+  private final Endpoint endpoint;
+
+  /** The address and port behind the kubernetes service for this API server. */
+  public record Endpoint(String address, int port) {}
+
+  public SystemObjectsInitializer(
+      ResourceRegistry registry,
+      BootstrapPolicy policy,
+      ServiceAllocator allocations,
+      ServiceCidrReconciler network,
+      Endpoint endpoint) {
+    this.registry = registry;
+    this.policy = policy;
+    this.allocations = allocations;
+    this.network = network;
+    this.endpoint = endpoint;
+  }
+
+  public void run() throws InterruptedException {
+    inParallel(NAMESPACES, this::ensureNamespace);
+    inParallel(policy.objects(), this::ensureRbacObject);
+    ensurePriorityClass("system-cluster-critical", CLUSTER_CRITICAL, "cluster");
+    ensurePriorityClass("system-node-critical", NODE_CRITICAL, "node");
+    allocations.repair(registry.reader().latest(registry.resource("services"), "").objects());
+    network.ensureDefaultServiceCidr();
+    ensureKubernetesService();
+    LOG.info("bootstrap objects are in place");
+  }
+
+  private static JsonObject named(String name) {
+    return JsonObject.of("name", name);
+  }
+
+  private boolean create(String groupResource, String namespace, JsonObject object) {
+    StoredResource resource = registry.resource(groupResource);
+    ResourceCall call = ResourceCall.internal(resource, namespace, ObjectMeta.name(object));
+    if (resource.cache().get(call.key()) != null) {
+      return false;
+    }
+    try {
+      registry.writer().create(call, registry.normalizer().normalizeInput(call, object, List.of()));
+      return true;
+    } catch (StatusException e) {
+      if (e.code() == 409) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Creates objects in parallel, so that the datastore batches them into a few log entries instead
+   * of committing each one separately.
+   */
+  private static <T> void inParallel(Collection<T> objects, Consumer<T> action)
+      throws InterruptedException {
+    List<Callable<Void>> tasks =
+        objects.stream()
+            .<Callable<Void>>map(object ->
+                () -> {
+                  action.accept(object);
+                  return null;
+                })
+            .toList();
+    try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<Void> done : executor.invokeAll(tasks)) {
+        done.get();
+      }
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+    }
+  }
+
+  private void ensureNamespace(String name) {
+    create("namespaces", "", JsonObject.of("metadata", named(name)));
+  }
+
+  private void ensureRbacObject(JsonObject object) {
+    String group = "rbac.authorization.k8s.io";
+    String plural =
+        switch (object.string("kind", "")) {
+          case "ClusterRole" -> "clusterroles.";
+          case "ClusterRoleBinding" -> "clusterrolebindings.";
+          case "Role" -> "roles.";
+          case "RoleBinding" -> "rolebindings.";
+          default -> throw new IllegalStateException("not a role: " + object);
+        };
+    String namespace = ObjectMeta.namespace(object);
+    if (!create(plural + group, namespace, object.deepCopy())) {
+      reconcile(plural + group, namespace, object);
+    }
+  }
+
+  /** Adds the rules and subjects that the default policy has and the stored object lacks. */
+  private void reconcile(String groupResource, String namespace, JsonObject desired) {
+    StoredResource resource = registry.resource(groupResource);
+    ResourceCall call = ResourceCall.internal(resource, namespace, ObjectMeta.name(desired));
+    var cached = resource.cache().get(call.key());
+    if (cached == null || isUpToDate(cached.tree(), desired)) {
+      return;
+    }
+    registry.writer().guaranteedUpdate(call, null, old -> merge(old, desired));
+  }
+
+  private static boolean isUpToDate(JsonObject existing, JsonObject desired) {
+    return ObjectMeta.annotation(existing, AUTOUPDATE).equals("false")
+        || (missingRules(existing, desired).isEmpty()
+            && missingSubjects(existing, desired).isEmpty());
+  }
+
+  /** An aggregated role gets its rules from a controller instead. */
+  private static List<RbacRule> missingRules(JsonObject existing, JsonObject desired) {
+    if (existing.has("aggregationRule")) {
+      return List.of();
+    }
+    List<RbacRule> owned = existing.objects("rules").stream().map(RbacRule::of).toList();
+    return desired.objects("rules").stream()
+        .map(RbacRule::of)
+        .filter(rule -> !RbacRule.covers(owned, rule))
+        .toList();
+  }
+
+  private static List<JsonObject> missingSubjects(JsonObject existing, JsonObject desired) {
+    return desired.objects("subjects").stream()
+        .filter(subject -> !existing.objects("subjects").contains(subject))
+        .toList();
+  }
+
+  private static JsonObject merge(JsonObject existing, JsonObject desired) {
+    List<RbacRule> rules = missingRules(existing, desired);
+    if (!rules.isEmpty()) {
+      JsonArray all = existing.ensureList("rules");
+      rules.forEach(rule -> all.append(rule.toObject()));
+    }
+    List<JsonObject> subjects = missingSubjects(existing, desired);
+    if (!subjects.isEmpty()) {
+      JsonArray all = existing.ensureList("subjects");
+      subjects.forEach(all::append);
+    }
+    return existing;
+  }
+
+  private void ensurePriorityClass(String name, long value, String scope) {
+    create(
+        "priorityclasses.scheduling.k8s.io",
+        "",
+        JsonObject.of(
+            "metadata",
+            named(name),
+            "value",
+            value,
+            "description",
+            "Used for system critical pods that must not be moved from their current "
+                + scope
+                + "."));
+  }
+
+  private void ensureKubernetesService() {
+    JsonObject labels = JsonObject.of("component", "apiserver", "provider", "kubernetes");
+    JsonObject port =
+        JsonObject.of(
+            "name",
+            "https",
+            "port",
+            HTTPS_PORT,
+            "protocol",
+            "TCP",
+            "targetPort",
+            (long) endpoint.port());
+    JsonObject spec =
+        JsonObject.of(
+            "type", "ClusterIP",
+            "clusterIP", allocations.configuredCidrs().getFirst().first(),
+            "ports", JsonArray.of(port));
+    create(
+        "services",
+        "default",
+        JsonObject.of(
+            "metadata", JsonObject.of("name", "kubernetes", "labels", labels), "spec", spec));
+  }
+}

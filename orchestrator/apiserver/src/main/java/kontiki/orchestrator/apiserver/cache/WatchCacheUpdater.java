@@ -1,0 +1,348 @@
+package kontiki.orchestrator.apiserver.cache;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import kontiki.orchestrator.apiserver.storage.ForeignStoreException;
+import kontiki.orchestrator.apiserver.storage.Storage;
+import kontiki.orchestrator.apiserver.storage.StorageException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps all watch caches up to date from a single watch on the whole registry. With one stream, a
+ * write to any resource advances the known revision of all, so consistent lists rarely wait and
+ * bookmarks stay fresh.
+ *
+ * <p>A dedicated thread populates the caches, and the watch's thread updates them. After a
+ * disconnect, the watch resumes from the last revision seen. If that revision has been compacted,
+ * the caches are reloaded and watchers must relist.
+ */
+public final class WatchCacheUpdater implements AutoCloseable {
+  public static final String ROOT = "/registry/";
+
+  static final long RETRY_MILLIS_MIN = 50;
+  static final long RETRY_MILLIS_MAX = 2_000;
+  private static final int FAILURES_PER_LOG_LINE = 10;
+
+  private static final Logger LOG = LoggerFactory.getLogger(WatchCacheUpdater.class);
+
+  private final Storage storage;
+  private final Map<String, List<WatchCache>> cachesByPrefix = new ConcurrentHashMap<>();
+  private final List<WatchCache> pendingCaches = new ArrayList<>();
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition advanced = lock.newCondition();
+  private final Condition wanted = lock.newCondition();
+  private final Thread thread;
+  private final CompletableFuture<ForeignStoreException> foreignStoreDetected =
+      new CompletableFuture<>();
+  private long revision;
+  private volatile boolean synced;
+  private volatile boolean closed;
+  private volatile @Nullable String problem = "the caches have not synced yet";
+
+  /** Takes the caches of all resources. Each cache's prefix is the root plus two path segments. */
+  public WatchCacheUpdater(Storage storage, Iterable<WatchCache> caches) {
+    this.storage = storage;
+    for (WatchCache cache : caches) {
+      register(cache);
+    }
+    this.thread = Thread.ofPlatform().name("store-feed").daemon().unstarted(this::run);
+  }
+
+  private void register(WatchCache cache) {
+    cachesByPrefix.merge(
+        cache.prefix(),
+        List.of(cache),
+        (known, more) ->
+            known.contains(cache) ? known : Stream.concat(known.stream(), more.stream()).toList());
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  /** Adds a cache and blocks until it has synced. */
+  public void add(WatchCache cache) throws InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      pendingCaches.add(cache);
+      wanted.signalAll();
+      while (!cache.hasSynced()) {
+        advanced.await();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Removes a cache and closes it. */
+  public void remove(WatchCache cache) {
+    cachesByPrefix.computeIfPresent(
+        cache.prefix(),
+        (prefix, known) -> {
+          List<WatchCache> left = known.stream().filter(each -> each != cache).toList();
+          return left.isEmpty() ? null : left;
+        });
+    cache.close();
+  }
+
+  /** Returns whether all caches have synced. */
+  public boolean hasSynced() {
+    return synced;
+  }
+
+  /** Returns the error that currently prevents the caches from following the datastore, or null. */
+  public @Nullable String problem() {
+    return problem;
+  }
+
+  /** Completes if the datastore belongs to kube-apiserver. The caches then stay empty. */
+  public CompletionStage<ForeignStoreException> foreignStoreDetected() {
+    return foreignStoreDetected;
+  }
+
+  /** Returns the revision up to which all caches are current. */
+  public long revision() {
+    lock.lock();
+    try {
+      return revision;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Waits until all caches have reached a revision.
+   *
+   * @return false on timeout
+   */
+  public boolean await(long wanted, long timeoutMillis) throws InterruptedException {
+    long left = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    lock.lockInterruptibly();
+    try {
+      while (revision < wanted || !synced) {
+        if (left <= 0) {
+          return false;
+        }
+        left = advanced.awaitNanos(left);
+      }
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void run() {
+    long retryMillis = RETRY_MILLIS_MIN;
+    boolean complete = false;
+    long failures = 0;
+    while (!closed) {
+      try {
+        if (!complete) {
+          ForeignStoreException.check(storage);
+          listAll();
+          complete = true;
+        }
+        retryMillis = RETRY_MILLIS_MIN;
+        complete = watch();
+        failures = 0;
+      } catch (StorageException e) {
+        problem = e.getMessage();
+        if (!closed && failures++ % FAILURES_PER_LOG_LINE == 0) {
+          LOG.warn("datastore watch failed retry_ms={} cause={}", retryMillis, e.getMessage());
+        }
+      } catch (ForeignStoreException e) {
+        problem = e.getMessage();
+        foreignStoreDetected.complete(e);
+        return;
+      } catch (InterruptedException e) {
+        return;
+      }
+      if (!backOff(retryMillis)) {
+        return;
+      }
+      retryMillis = Math.min(RETRY_MILLIS_MAX, retryMillis * 2);
+    }
+  }
+
+  private boolean backOff(long millis) {
+    lock.lock();
+    try {
+      long left = TimeUnit.MILLISECONDS.toNanos(millis);
+      while (left > 0 && !closed) {
+        left = advanced.awaitNanos(left);
+      }
+      return !closed;
+    } catch (InterruptedException e) {
+      return false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void listAll() {
+    List<WatchCache> caches = cachesByPrefix.values().stream().flatMap(List::stream).toList();
+    Map<WatchCache, List<CachedObject>> states = new HashMap<>();
+    long at =
+        storage.scan(
+            ROOT,
+            entry -> {
+              for (WatchCache cache : cachesOf(entry.key())) {
+                states
+                    .computeIfAbsent(cache, each -> new ArrayList<>())
+                    .add(CachedObject.of(entry, cache.index()));
+              }
+            });
+    for (WatchCache cache : caches) {
+      cache.reset(states.getOrDefault(cache, List.of()), at);
+    }
+    synced = true;
+    advanceTo(at);
+    LOG.info("caches synced revision={} resources={}", at, caches.size());
+  }
+
+  /** Syncs newly added caches one at a time until the watch ends. */
+  private void syncPendingUntil(CompletableFuture<Storage.WatchEnd> end)
+      throws InterruptedException {
+    for (WatchCache cache = nextPending(end); cache != null; cache = nextPending(end)) {
+      register(cache);
+      boolean complete;
+      do {
+        List<CachedObject> state = new ArrayList<>();
+        SelectorFieldExtractor index = cache.index();
+        long at = storage.scan(cache.prefix(), entry -> state.add(CachedObject.of(entry, index)));
+        complete = cache.initialize(state, at);
+      } while (!complete);
+    }
+  }
+
+  /** Waits for the next unsynced cache. Returns null when the watch has ended. */
+  private @Nullable WatchCache nextPending(CompletableFuture<Storage.WatchEnd> end)
+      throws InterruptedException {
+    lock.lockInterruptibly();
+    try {
+      while (true) {
+        if (pendingCaches.removeIf(WatchCache::hasSynced)) {
+          advanced.signalAll();
+        }
+        if (end.isDone()) {
+          return null;
+        }
+        if (!pendingCaches.isEmpty()) {
+          return pendingCaches.getFirst();
+        }
+        wanted.await();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void wake() {
+    lock.lock();
+    try {
+      wanted.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Watches the datastore until the watch ends. Returns false if the caches must be reloaded. */
+  private boolean watch() throws InterruptedException {
+    CompletableFuture<Storage.WatchEnd> end = new CompletableFuture<>();
+    Storage.Watch watch = storage.watch(ROOT, revision(), new EventApplier(end));
+    try (watch) {
+      problem = null;
+      syncPendingUntil(end);
+      return switch (end.get()) {
+        case Storage.WatchEnd.Compacted compacted -> {
+          LOG.warn(
+              "watch revision was compacted, reloading the caches oldest={}",
+              compacted.oldestRevision());
+          yield false;
+        }
+        case Storage.WatchEnd.Failed failed -> throw failed.cause();
+      };
+    } catch (ExecutionException e) {
+      throw new StorageException("failed to apply a datastore event: " + e.getCause(), e);
+    }
+  }
+
+  /**
+   * Applies events on the watch's thread, which reads nothing more from the datastore in the
+   * meantime.
+   */
+  private final class EventApplier implements Storage.Listener {
+    private final CompletableFuture<Storage.WatchEnd> end;
+
+    EventApplier(CompletableFuture<Storage.WatchEnd> end) {
+      this.end = end;
+    }
+
+    @Override
+    public void changed(List<Storage.Event> events, long revision) {
+      try {
+        apply(events, revision);
+      } catch (RuntimeException e) {
+        end.completeExceptionally(e);
+        wake();
+        throw e;
+      }
+    }
+
+    @Override
+    public void ended(Storage.WatchEnd cause) {
+      end.complete(cause);
+      wake();
+    }
+  }
+
+  private void apply(List<Storage.Event> events, long upTo) {
+    Map<WatchCache, List<Storage.Event>> byCache = new HashMap<>();
+    for (Storage.Event event : events) {
+      for (WatchCache cache : cachesOf(event.key())) {
+        byCache.computeIfAbsent(cache, each -> new ArrayList<>()).add(event);
+      }
+    }
+    byCache.forEach((cache, changes) -> cache.apply(changes, upTo));
+    advanceTo(upTo);
+  }
+
+  private void advanceTo(long upTo) {
+    for (List<WatchCache> caches : cachesByPrefix.values()) {
+      caches.forEach(cache -> cache.advance(upTo));
+    }
+    lock.lock();
+    try {
+      revision = Math.max(revision, upTo);
+      advanced.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private List<WatchCache> cachesOf(String key) {
+    int group = key.indexOf('/', ROOT.length());
+    int resource = group < 0 ? -1 : key.indexOf('/', group + 1);
+    return resource < 0
+        ? List.of()
+        : cachesByPrefix.getOrDefault(key.substring(0, resource + 1), List.of());
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+  }
+}

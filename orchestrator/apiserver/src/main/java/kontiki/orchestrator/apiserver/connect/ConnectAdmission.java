@@ -1,0 +1,81 @@
+package kontiki.orchestrator.apiserver.connect;
+
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.admission.AdmissionChain;
+import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
+import kontiki.orchestrator.apiserver.authorization.Authorizer;
+import kontiki.orchestrator.apiserver.http.ApiRequest;
+import kontiki.orchestrator.apiserver.http.RequestInfo;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
+import kontiki.orchestrator.apiserver.registry.WriteOptions;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+
+/**
+ * Runs the additional checks for an authorized connect request, such as exec or proxy. Thread-safe.
+ */
+final class ConnectAdmission {
+  private static final WriteOptions OPTIONS =
+      new WriteOptions(false, "", WriteOptions.FieldValidation.IGNORE, false, false, false, false);
+
+  private final AdmissionChain admission;
+  private final Authorizer authorizer;
+
+  ConnectAdmission(AdmissionChain admission, Authorizer authorizer) {
+    this.admission = admission;
+    this.authorizer = authorizer;
+  }
+
+  /**
+   * Runs admission with the connect options as the object of a CONNECT operation.
+   *
+   * @param options may be mutated
+   */
+  void admit(ApiRequest request, ResourceCall call, JsonObject options) {
+    if (request.query().has("dryRun")) {
+      throw ApiErrors.badRequest("dryRun is not supported");
+    }
+    ResourceCall connect =
+        new ResourceCall(
+            call.user(),
+            call.resource(),
+            call.type(),
+            call.namespace(),
+            call.name(),
+            call.subresource(),
+            OPTIONS,
+            call.warnings());
+    AdmissionRequest admissionRequest =
+        new AdmissionRequest(AdmissionRequest.Operation.CONNECT, connect, options, null);
+    admission.admit(admissionRequest);
+    admission.validate(admissionRequest);
+  }
+
+  /**
+   * Requires the create verb. A WebSocket starts with a GET, and read-only users must not be able
+   * to run commands through it.
+   */
+  void requireCreate(ApiRequest request) {
+    RequestInfo info = request.info();
+    if (info.verb().equals("create")) {
+      return;
+    }
+    AuthorizationAttributes create =
+        new AuthorizationAttributes(
+            request.user(),
+            "create",
+            true,
+            info.group(),
+            info.version(),
+            info.resource(),
+            info.subresource(),
+            info.namespace(),
+            info.name(),
+            info.path());
+    if (!(authorizer.decide(create) instanceof AuthorizationDecision.Allow)) {
+      throw ApiErrors.forbidden(
+          info.group(), info.resource(), info.name(), create.forbiddenMessage());
+    }
+  }
+}

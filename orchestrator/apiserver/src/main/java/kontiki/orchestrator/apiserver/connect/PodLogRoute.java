@@ -1,0 +1,97 @@
+package kontiki.orchestrator.apiserver.connect;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import kontiki.orchestrator.api.catalog.Subresource;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.http.ApiRequest;
+import kontiki.orchestrator.apiserver.http.QueryParameters;
+import kontiki.orchestrator.apiserver.http.SubresourceHandlers;
+import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
+import kontiki.orchestrator.apiserver.proxying.StreamCopier;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+import kontiki.orchestrator.apiserver.status.StatusException;
+import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.streams.WebSocketConnection;
+import org.jspecify.annotations.Nullable;
+
+/** Serves {@code pods/log} by streaming the log from the kubelet. */
+final class PodLogRoute implements SubresourceHandlers.Handler {
+  private static final int ERROR_MAX_BYTES = 4 * 1024;
+  private static final List<String> OPTIONS =
+      List.of(
+          "follow",
+          "previous",
+          "sinceSeconds",
+          "sinceTime",
+          "timestamps",
+          "tailLines",
+          "limitBytes",
+          "stream");
+
+  private final ResourceRegistry registry;
+  private final KubeletConnector kubelets;
+
+  PodLogRoute(ResourceRegistry registry, KubeletConnector kubelets) {
+    this.registry = registry;
+    this.kubelets = kubelets;
+  }
+
+  @Override
+  public void serve(ApiRequest request, ResourceCall call, @Nullable Subresource subresource)
+      throws IOException, InterruptedException {
+    if (!request.info().verb().equals("get")) {
+      throw ApiErrors.methodNotAllowed();
+    }
+    JsonObject pod = registry.reader().get(call.ofSubresource(""), "").tree();
+    String container = ContainerLocator.resolveContainer(request.query().get("container"), pod);
+    String path = "/containerLogs/" + call.namespace() + "/" + call.name() + "/" + container;
+    URI address = kubelets.address(ContainerLocator.nodeName(pod), path + options(request.query()));
+    HttpResponse<InputStream> response =
+        send(HttpRequest.newBuilder(address).header("X-Request-Id", request.id()).build());
+    try (InputStream log = response.body()) {
+      if (response.statusCode() != 200) {
+        throw failure(response.statusCode(), log);
+      }
+      if (WebSocketConnection.isWanted(request.exchange().headers())) {
+        WebSocketLogStreamer.send(request, log);
+      } else {
+        StreamCopier.copyResponse(request, 200, Headers.of("content-type", "text/plain"), log);
+      }
+    }
+  }
+
+  private HttpResponse<InputStream> send(HttpRequest request) throws InterruptedException {
+    try {
+      return kubelets.client().send(request);
+    } catch (IOException e) {
+      throw ApiErrors.internal("Get \"" + request.uri() + "\": " + e.getMessage());
+    }
+  }
+
+  private static StatusException failure(int code, InputStream body) throws IOException {
+    String text = new String(body.readNBytes(ERROR_MAX_BYTES), StandardCharsets.UTF_8).strip();
+    return switch (code) {
+      case 400 -> ApiErrors.badRequest(text);
+      case 404 -> new StatusException(404, "NotFound", text, new JsonObject());
+      default -> ApiErrors.internal("the kubelet returned status " + code + ": " + text);
+    };
+  }
+
+  private static String options(QueryParameters query) {
+    QueryStringBuilder options = new QueryStringBuilder();
+    for (String key : OPTIONS) {
+      if (query.has(key)) {
+        options.add(key, query.get(key));
+      }
+    }
+    return options.toString();
+  }
+}

@@ -1,0 +1,273 @@
+package kontiki.orchestrator.apiserver.definitions;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.custom.Definition;
+import kontiki.orchestrator.api.custom.DefinitionNames;
+import kontiki.orchestrator.api.custom.ObjectSchema;
+import kontiki.orchestrator.api.custom.VersionConverter;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Timestamps;
+import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.cache.WatchCache;
+import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
+import kontiki.orchestrator.apiserver.outbound.WebhookClient;
+import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.registry.StoredResource;
+import kontiki.orchestrator.apiserver.status.StatusException;
+import kontiki.orchestrator.apiserver.storage.StorageException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches CustomResourceDefinitions and serves their resources. Every API server runs its own
+ * instance. A CRD's status reports it as established only once its objects can be read and written.
+ * A deleted CRD is served until its last object is gone: the API server that finalizes it stops
+ * serving it before removing the CRD, and the others stop when their watch reports the deletion.
+ * All work runs on one dedicated thread, which publishes its results to the registry atomically.
+ */
+public final class CrdController implements AutoCloseable {
+  /** Delay before retrying work that failed or is waiting on something else. */
+  static final long RETRY_MILLIS = 200;
+
+  static final long IDLE_MILLIS = 60_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(CrdController.class);
+
+  private final ResourceRegistry registry;
+  private final WatchCacheUpdater feed;
+  private final WebhookClient webhookClient;
+  private final InstantSource clock;
+  private final StoredResource definitions;
+  private final CrdFinalizer cleanup;
+  private final Thread thread;
+  private Map<String, ServedResource> resources = Map.of();
+
+  /** UIDs of finalized CRDs that are still in the cache. */
+  private final Set<String> finalizedUids = new HashSet<>();
+
+  /** The last write error of each CRD, so that a repeated error is logged only once. */
+  private final Map<String, String> lastErrors = new HashMap<>();
+
+  private final CountDownLatch served = new CountDownLatch(1);
+
+  /** A served custom resource. */
+  private record ServedResource(Definition definition, StoredResource stored) {}
+
+  /**
+   * @param webhookClient calls conversion webhooks
+   */
+  public CrdController(
+      ResourceRegistry registry,
+      WatchCacheUpdater feed,
+      WebhookClient webhookClient,
+      InstantSource clock) {
+    this.registry = registry;
+    this.webhookClient = webhookClient;
+    this.feed = feed;
+    this.clock = clock;
+    this.definitions = registry.resource("customresourcedefinitions.apiextensions.k8s.io");
+    this.cleanup = new CrdFinalizer(registry, definitions);
+    this.thread = Thread.ofVirtual().name("definitions").unstarted(this::run);
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  /**
+   * Returns a latch that opens once the caches have synced and the CRDs existing at that time are
+   * served.
+   */
+  public CountDownLatch served() {
+    return served;
+  }
+
+  public boolean isFollowing() {
+    return served.getCount() == 0;
+  }
+
+  private void run() {
+    try {
+      while (!feed.await(0, IDLE_MILLIS)) {
+        LOG.debug("waiting for caches to sync");
+      }
+      while (true) {
+        WatchCache.Snapshot state = definitions.cache().snapshot("");
+        boolean converged;
+        try {
+          converged = reconcile(state);
+        } catch (StorageException e) {
+          LOG.warn("CRD sync failed, retry_ms={} cause={}", RETRY_MILLIS, e.getMessage());
+          converged = false;
+        }
+        WatchCache.Cursor cursor = definitions.cache().cursorAfter(state.revision());
+        if (cursor != null) {
+          cursor.poll(converged ? IDLE_MILLIS : RETRY_MILLIS);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Reconciles all CRDs. Returns true if no retry is needed. */
+  private boolean reconcile(WatchCache.Snapshot state) throws InterruptedException {
+    Map<String, JsonObject> trees = new LinkedHashMap<>();
+    for (CachedObject each : state.objects()) {
+      trees.put(each.name(), each.tree());
+    }
+    lastErrors.keySet().retainAll(trees.keySet());
+    finalizedUids.retainAll(trees.values().stream().map(ObjectMeta::uid).toList());
+    Map<String, DefinitionNames> names = DefinitionNames.decide(trees.values());
+    serve(trees, names);
+    served.countDown();
+    boolean converged = true;
+    for (Map.Entry<String, JsonObject> each : trees.entrySet()) {
+      converged &= reconcile(each.getKey(), each.getValue(), names.get(each.getKey()));
+    }
+    return converged;
+  }
+
+  /**
+   * Reconciles one CRD. A CRD that cannot be written, for example after validation rules have
+   * changed, does not block the others.
+   */
+  private boolean reconcile(
+      String name, JsonObject definition, @Nullable DefinitionNames acceptedNames)
+      throws InterruptedException {
+    try {
+      if (acceptedNames != null) {
+        updateStatus(name, definition, acceptedNames);
+      }
+      if (!ObjectMeta.isBeingDeleted(definition)) {
+        return true;
+      }
+      ServedResource resource = resources.get(name);
+      StoredResource objects = resource == null ? null : resource.stored();
+      return cleanup.finish(definition, objects, () -> stopServing(definition));
+    } catch (StatusException e) {
+      String cause = String.valueOf(e.getMessage());
+      if (!cause.equals(lastErrors.put(name, cause))) {
+        LOG.warn("failed to reconcile CRD name={} cause={}", name, cause);
+      }
+      return false;
+    }
+  }
+
+  private void serve(Map<String, JsonObject> trees, Map<String, DefinitionNames> names)
+      throws InterruptedException {
+    Map<String, ServedResource> next = new HashMap<>();
+    for (Map.Entry<String, JsonObject> each : trees.entrySet()) {
+      DefinitionNames acceptedNames = names.get(each.getKey());
+      Definition definition =
+          acceptedNames != null
+                  && acceptedNames.serves(each.getValue())
+                  && !finalizedUids.contains(ObjectMeta.uid(each.getValue()))
+              ? read(each.getKey(), each.getValue(), acceptedNames)
+              : null;
+      if (definition != null) {
+        ServedResource existing = resources.get(each.getKey());
+        StoredResource stored =
+            existing != null && existing.definition().showsAs(definition)
+                ? existing.stored()
+                : addToFeed(definition);
+        next.put(each.getKey(), new ServedResource(definition, stored));
+      }
+    }
+    replace(next);
+  }
+
+  private void stopServing(JsonObject definition) {
+    finalizedUids.add(ObjectMeta.uid(definition));
+    Map<String, ServedResource> next = new HashMap<>(resources);
+    next.remove(ObjectMeta.name(definition));
+    replace(next);
+  }
+
+  private void replace(Map<String, ServedResource> next) {
+    if (next.equals(resources)) {
+      return;
+    }
+    List<WatchCache> removed = caches(resources);
+    removed.removeAll(caches(next));
+    publish(next.values());
+    resources = next;
+    removed.forEach(feed::remove);
+    LOG.info("custom resources served={}", next.size());
+  }
+
+  private static List<WatchCache> caches(Map<String, ServedResource> resources) {
+    List<WatchCache> caches = new ArrayList<>();
+    resources.values().forEach(resource -> caches.add(resource.stored().cache()));
+    return caches;
+  }
+
+  private @Nullable Definition read(String name, JsonObject tree, DefinitionNames names) {
+    try {
+      Definition definition = Definition.of(tree, names.accepted(), converter(tree));
+      return registry.isBuiltin(definition.stored()) ? null : definition;
+    } catch (IllegalArgumentException e) {
+      LOG.warn("cannot serve CRD name={} cause={}", name, e.getMessage());
+      return null;
+    }
+  }
+
+  private VersionConverter converter(JsonObject definition) {
+    JsonObject conversion = definition.objectAt("spec", "conversion");
+    return conversion != null && conversion.string("strategy", "").equals("Webhook")
+        ? ConversionWebhook.of(conversion.ensureObject("webhook"), webhookClient)
+        : VersionConverter.NONE;
+  }
+
+  private StoredResource addToFeed(Definition definition) throws InterruptedException {
+    StoredResource stored = StoredResource.of(definition);
+    feed.add(stored.cache());
+    return stored;
+  }
+
+  private void publish(Collection<ServedResource> all) {
+    List<ResourceType> types = new ArrayList<>();
+    Map<String, StoredResource> stored = new HashMap<>();
+    for (ServedResource resource : all) {
+      types.addAll(resource.definition().served());
+      stored.put(resource.stored().type().groupResource(), resource.stored());
+    }
+    registry.setCustomResources(types, stored);
+  }
+
+  /** Writes the accepted names and conditions to the CRD's status if they have changed. */
+  private void updateStatus(String name, JsonObject tree, DefinitionNames names) {
+    String now = Timestamps.seconds(clock.instant());
+    JsonObject desired = tree.deepCopy();
+    names.record(desired, now);
+    if (!ObjectSchema.of(definitions.type()).read(desired, field -> {}).equals(tree)) {
+      registry
+          .writer()
+          .guaranteedUpdate(
+              ResourceCall.internal(definitions, "", name).ofSubresource("status"),
+              null,
+              old -> {
+                names.record(old, now);
+                return old;
+              });
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

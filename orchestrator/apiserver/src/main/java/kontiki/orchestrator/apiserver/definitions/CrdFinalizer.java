@@ -1,0 +1,95 @@
+package kontiki.orchestrator.apiserver.definitions;
+
+import java.util.List;
+import kontiki.orchestrator.api.custom.Definition;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.registry.DeleteOptions;
+import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.registry.StoredResource;
+import kontiki.orchestrator.apiserver.status.StatusException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finalizes CRDs that are being deleted: deletes their custom resources, honoring their finalizers,
+ * and then removes the CRD's cleanup finalizer. Safe to run in several API servers at once.
+ */
+final class CrdFinalizer {
+  private final ResourceRegistry registry;
+  private final StoredResource crds;
+
+  CrdFinalizer(ResourceRegistry registry, StoredResource crds) {
+    this.registry = registry;
+    this.crds = crds;
+  }
+
+  /**
+   * Continues finalizing a CRD.
+   *
+   * @param objects the custom resources; null if they are not served
+   * @param stopServing run after the last object is gone and before the CRD is removed, so that a
+   *     client that sees the deletion finds the resource no longer served
+   * @return whether finalization is complete
+   */
+  boolean finish(JsonObject crd, @Nullable StoredResource objects, Runnable stopServing)
+      throws InterruptedException {
+    if (!ObjectMeta.finalizers(crd).contains(Definition.CLEANUP_FINALIZER)) {
+      return true;
+    }
+    if (!stillExists(crd)) {
+      return true;
+    }
+    if (objects != null && !registry.reader().latest(objects, "").objects().isEmpty()) {
+      deleteAll(objects);
+      if (!registry.reader().latest(objects, "").objects().isEmpty()) {
+        return false;
+      }
+    }
+    stopServing.run();
+    registry
+        .writer()
+        .guaranteedUpdate(
+            ResourceCall.internal(crds, "", ObjectMeta.name(crd)),
+            null,
+            old -> {
+              List<String> remaining =
+                  ObjectMeta.finalizers(old).stream()
+                      .filter(each -> !each.equals(Definition.CLEANUP_FINALIZER))
+                      .toList();
+              ObjectMeta.of(old).put("finalizers", JsonArray.copyOf(remaining));
+              return old;
+            });
+    return true;
+  }
+
+  /**
+   * Returns whether this CRD still exists. The objects of a recreated CRD with the same name must
+   * not be deleted.
+   */
+  private boolean stillExists(JsonObject crd) throws InterruptedException {
+    String uid = ObjectMeta.uid(crd);
+    return registry.reader().latest(crds, "").objects().stream()
+        .filter(each -> each.name().equals(ObjectMeta.name(crd)))
+        .anyMatch(each -> ObjectMeta.uid(each.tree()).equals(uid));
+  }
+
+  private void deleteAll(StoredResource objects) throws InterruptedException {
+    for (CachedObject object : registry.reader().latest(objects, "").objects()) {
+      try {
+        registry
+            .deleter()
+            .delete(
+                ResourceCall.internal(objects, object.namespace(), object.name()),
+                DeleteOptions.of(new JsonObject()));
+      } catch (StatusException e) {
+        // The object is already deleted.
+        if (e.code() != 404) {
+          throw e;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package kontiki.orchestrator.apiserver.fairness;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Timestamps;
+import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults.DefaultObject;
+import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.registry.StoredResource;
+import kontiki.orchestrator.apiserver.status.StatusException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maintains the default flow control objects: creates missing ones, and restores the spec of those
+ * that are mandatory or have the autoupdate annotation. Also reports in each flow schema's status
+ * whether its priority level exists. Safe to run on several API servers at once.
+ */
+public final class FlowControlDefaultsEnsurer {
+  private static final String GROUP = ".flowcontrol.apiserver.k8s.io";
+
+  /** Users may change this field of the exempt level, which sets how many seats it reserves. */
+  private static final String EXEMPT_FIELD = "exempt";
+
+  private final ResourceRegistry registry;
+  private final FlowControlDefaults policy;
+  private final InstantSource clock;
+
+  public FlowControlDefaultsEnsurer(
+      ResourceRegistry registry, FlowControlDefaults policy, InstantSource clock) {
+    this.registry = registry;
+    this.policy = policy;
+    this.clock = clock;
+  }
+
+  public void maintain() {
+    StoredResource levels = registry.resource("prioritylevelconfigurations" + GROUP);
+    StoredResource schemas = registry.resource("flowschemas" + GROUP);
+    policy.levels().forEach(initial -> maintain(levels, initial));
+    policy.schemas().forEach(initial -> maintain(schemas, initial));
+    Set<String> levelNames =
+        levels.cache().snapshot("").objects().stream()
+            .map(CachedObject::name)
+            .collect(Collectors.toSet());
+    policy.levels().forEach(initial -> levelNames.add(initial.name()));
+    schemas
+        .cache()
+        .snapshot("")
+        .objects()
+        .forEach(schema -> updateDanglingCondition(schemas, schema, levelNames));
+  }
+
+  private void maintain(StoredResource resource, DefaultObject initial) {
+    ResourceCall call = ResourceCall.internal(resource, "", initial.name());
+    JsonObject desired =
+        registry.normalizer().normalizeInput(call, initial.object().deepCopy(), List.of());
+    CachedObject cached = resource.cache().get(call.key());
+    if (cached == null) {
+      create(call, desired);
+      return;
+    }
+    JsonObject existing = cached.tree();
+    boolean autoUpdate =
+        !ObjectMeta.annotation(existing, FlowControlDefaults.AUTOUPDATE).equals("false");
+    JsonObject spec = specFor(existing, desired);
+    if ((initial.required() || autoUpdate) && !spec.equals(existing.object("spec"))) {
+      registry.writer().guaranteedUpdate(call, null, old -> old.put("spec", specFor(old, desired)));
+    }
+  }
+
+  private static JsonObject specFor(JsonObject existing, JsonObject desired) {
+    JsonObject spec = desired.ensureObject("spec").deepCopy();
+    JsonObject exempt = existing.objectAt("spec", EXEMPT_FIELD);
+    return exempt == null || !spec.has(EXEMPT_FIELD)
+        ? spec
+        : spec.put(EXEMPT_FIELD, exempt.deepCopy());
+  }
+
+  private void create(ResourceCall call, JsonObject object) {
+    try {
+      registry.writer().create(call, object);
+    } catch (StatusException e) {
+      // A conflict means that another API server created it first.
+      if (e.code() != 409) {
+        throw e;
+      }
+    }
+  }
+
+  private void updateDanglingCondition(
+      StoredResource schemas, CachedObject cached, Set<String> levels) {
+    JsonObject schema = cached.tree();
+    String level = schema.stringAt("spec", "priorityLevelConfiguration", "name");
+    boolean dangling = !levels.contains(String.valueOf(level));
+    String status = dangling ? "True" : "False";
+    JsonObject existing = condition(schema);
+    if (existing != null && existing.string("status", "").equals(status)) {
+      return;
+    }
+    JsonObject condition =
+        JsonObject.of(
+            "type",
+            "Dangling",
+            "status",
+            status,
+            "lastTransitionTime",
+            Timestamps.seconds(clock.instant()),
+            "reason",
+            dangling ? "NotFound" : "Found",
+            "message",
+            "This FlowSchema references the PriorityLevelConfiguration object named \""
+                + level
+                + (dangling ? "\" but there is no such object" : "\" and it exists"));
+    ResourceCall call = ResourceCall.internal(schemas, "", cached.name()).ofSubresource("status");
+    registry
+        .writer()
+        .guaranteedUpdate(
+            call,
+            null,
+            old -> {
+              old.ensureObject("status").put("conditions", JsonArray.of(condition));
+              return old;
+            });
+  }
+
+  private static @Nullable JsonObject condition(JsonObject schema) {
+    return schema.ensureObject("status").objects("conditions").stream()
+        .filter(each -> each.string("type", "").equals("Dangling"))
+        .findFirst()
+        .orElse(null);
+  }
+}

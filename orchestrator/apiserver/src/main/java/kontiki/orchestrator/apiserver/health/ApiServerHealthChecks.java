@@ -1,0 +1,69 @@
+package kontiki.orchestrator.apiserver.health;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The API server's liveness and readiness checks. Thread-safe once all checks have been added. */
+public final class ApiServerHealthChecks {
+  /** A check, which supplies a one-line reason if it fails and null if it passes. */
+  private record Check(boolean liveness, Supplier<@Nullable String> problem) {}
+
+  private final Map<String, Check> checks = new LinkedHashMap<>();
+
+  public ApiServerHealthChecks addReadinessCheck(String name, Supplier<@Nullable String> problem) {
+    checks.put(name, new Check(false, problem));
+    return this;
+  }
+
+  /** Adds a liveness check, which also counts toward readiness. */
+  public ApiServerHealthChecks addLivenessCheck(String name, Supplier<@Nullable String> problem) {
+    checks.put(name, new Check(true, problem));
+    return this;
+  }
+
+  /** The result of running checks. */
+  public record Report(boolean ok, String text) {}
+
+  /**
+   * Runs the checks.
+   *
+   * @param readiness true for all checks, false for liveness checks only
+   * @param only the name of a single check, or empty for all
+   * @return null if there is no such check
+   */
+  public @Nullable Report report(
+      String endpoint, boolean readiness, String only, Set<String> excluded, boolean verbose) {
+    List<String> lines = new ArrayList<>();
+    boolean ok = true;
+    boolean found = only.isEmpty();
+    for (Map.Entry<String, Check> each : checks.entrySet()) {
+      String name = each.getKey();
+      boolean selected =
+          only.isEmpty() ? readiness || each.getValue().liveness() : only.equals(name);
+      if (!selected) {
+        continue;
+      }
+      found = true;
+      if (excluded.contains(name)) {
+        lines.add("[+]" + name + " excluded: ok");
+        continue;
+      }
+      String problem = each.getValue().problem().get();
+      ok &= problem == null;
+      lines.add(problem == null ? "[+]" + name + " ok" : "[-]" + name + " failed: " + problem);
+    }
+    if (!found) {
+      return null;
+    }
+    if (ok && !verbose) {
+      return new Report(true, "ok");
+    }
+    lines.add(endpoint + " check " + (ok ? "passed" : "failed"));
+    return new Report(ok, String.join("\n", lines) + "\n");
+  }
+}

@@ -1,0 +1,216 @@
+package kontiki.orchestrator.apiserver.http;
+
+import java.util.List;
+import java.util.Optional;
+import kontiki.orchestrator.api.catalog.Subresource;
+import kontiki.orchestrator.api.schema.BuiltinSchemas;
+import kontiki.orchestrator.api.schema.TypedReader;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.api.value.Timestamps;
+import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer;
+import kontiki.orchestrator.apiserver.authentication.TokenAuthenticator;
+import kontiki.orchestrator.apiserver.authentication.TokenAuthenticator.Result;
+import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.registry.StoredResource;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+import org.jspecify.annotations.Nullable;
+
+/** Serves TokenRequest, TokenReview and SelfSubjectReview. */
+final class AuthenticationRoutes {
+  static final long EXPIRATION_DEFAULT_SECONDS = 3_600;
+  static final long EXPIRATION_MIN_SECONDS = 600;
+  static final long EXPIRATION_MAX_SECONDS = 1L << 32;
+
+  private final ResourceRegistry registry;
+  private final ResponseWriter responses;
+  private final ServiceAccountTokenIssuer tokens;
+  private final TokenAuthenticator tokenAuthenticator;
+
+  /**
+   * @param tokenAuthenticator authenticates bearer tokens of every type
+   */
+  AuthenticationRoutes(
+      ResourceRegistry registry,
+      ResponseWriter responses,
+      ServiceAccountTokenIssuer tokens,
+      TokenAuthenticator tokenAuthenticator) {
+    this.registry = registry;
+    this.responses = responses;
+    this.tokens = tokens;
+    this.tokenAuthenticator = tokenAuthenticator;
+  }
+
+  /** Serves {@code serviceaccounts/NAME/token}: issues a token bound to the service account. */
+  void tokenRequest(ApiRequest request, ResourceCall call, @Nullable Subresource subresource)
+      throws InterruptedException {
+    if (!request.info().verb().equals("create")) {
+      throw ApiErrors.methodNotAllowed();
+    }
+    JsonObject given = RequestDecoder.readObject(request).readObject();
+    RequestDecoder.checkKind(call, "authentication.k8s.io/v1", "TokenRequest", given);
+    JsonObject admitted = registry.admissionAdapter().admit(call, given);
+    JsonObject account = registry.reader().get(call.ofSubresource(""), "").tree();
+    JsonObject spec = admitted.ensureObject("spec");
+    long seconds = spec.integer("expirationSeconds", EXPIRATION_DEFAULT_SECONDS);
+    if (seconds < EXPIRATION_MIN_SECONDS || seconds > EXPIRATION_MAX_SECONDS) {
+      throw ApiErrors.invalid(
+          "authentication.k8s.io",
+          "TokenRequest",
+          call.name(),
+          List.of(
+              FieldError.invalid(
+                  "spec.expirationSeconds",
+                  seconds,
+                  seconds < EXPIRATION_MIN_SECONDS
+                      ? "may not specify a duration less than 10 minutes"
+                      : "may not specify a duration larger than 2^32 seconds")));
+    }
+    List<String> audiences = spec.strings("audiences");
+    if (audiences.isEmpty()) {
+      audiences = List.of(tokens.issuer());
+      spec.put("audiences", JsonArray.copyOf(audiences));
+    }
+    spec.put("expirationSeconds", seconds);
+    registry.admissionAdapter().validate(call, admitted);
+    ServiceAccountTokenIssuer.SignedToken signed =
+        tokens.sign(
+            new ServiceAccountTokenIssuer.TokenSpec(
+                call.namespace(),
+                call.name(),
+                ObjectMeta.uid(account),
+                audiences,
+                seconds,
+                binding(call, spec.object("boundObjectRef"))));
+    admitted.put(
+        "status",
+        JsonObject.of(
+            "token", signed.token(),
+            "expirationTimestamp", Timestamps.seconds(signed.expires())));
+    admitted.put("kind", "TokenRequest");
+    admitted.put("apiVersion", "authentication.k8s.io/v1");
+    JsonObject metadata = admitted.ensureObject("metadata");
+    metadata.put("name", call.name());
+    metadata.put("namespace", call.namespace());
+    JsonObject response =
+        TypedReader.read(BuiltinSchemas.struct("authentication/v1", "TokenRequest"), admitted);
+    responses.sendOtherKind(request, 201, response);
+  }
+
+  private ServiceAccountTokenIssuer.@Nullable BoundObject binding(
+      ResourceCall call, @Nullable JsonObject reference) throws InterruptedException {
+    if (reference == null) {
+      return null;
+    }
+    String kind = reference.string("kind", "");
+    String resource =
+        switch (kind) {
+          case "Pod" -> "pods";
+          case "Secret" -> "secrets";
+          case "Node" -> "nodes";
+          default ->
+              throw ApiErrors.badRequest(
+                  "cannot bind token for type " + kind + ": it must be Pod, Secret or Node");
+        };
+    StoredResource stored = registry.resource(resource);
+    String namespace = stored.type().namespaced() ? call.namespace() : "";
+    String name = reference.string("name", "");
+    JsonObject object =
+        registry.reader().get(ResourceCall.internal(stored, namespace, name), "").tree();
+    String uid = ObjectMeta.uid(object);
+    String expectedUid = reference.string("uid", "");
+    if (!expectedUid.isEmpty() && !expectedUid.equals(uid)) {
+      throw ApiErrors.conflict(
+          "",
+          resource,
+          name,
+          "the UID in the bound object reference ("
+              + expectedUid
+              + ") does not match the UID in record. The object might have been deleted and then"
+              + " recreated");
+    }
+    boolean differentAccount =
+        kind.equals("Pod") && !call.name().equals(object.stringAt("spec", "serviceAccountName"));
+    if (differentAccount) {
+      throw ApiErrors.badRequest(
+          "cannot bind token for serviceaccount \""
+              + call.name()
+              + "\" to pod running with different serviceaccount name.");
+    }
+    return new ServiceAccountTokenIssuer.BoundObject(
+        kind, name, uid, kind.equals("Pod") ? node(object.stringAt("spec", "nodeName")) : null);
+  }
+
+  private ServiceAccountTokenIssuer.@Nullable BoundObject node(@Nullable String name) {
+    if (name == null || name.isEmpty()) {
+      return null;
+    }
+    StoredResource nodes = registry.resource("nodes");
+    CachedObject node = nodes.cache().get(nodes.key("", name));
+    return node == null
+        ? null
+        : new ServiceAccountTokenIssuer.BoundObject(
+            "Node", name, ObjectMeta.uid(node.tree()), null);
+  }
+
+  void tokenReview(ApiRequest request, ResourceCall call, @Nullable Subresource subresource) {
+    JsonObject given = RequestDecoder.readObject(request).readObject();
+    RequestDecoder.checkKind(call, call.type().apiVersion(), "TokenReview", given);
+    JsonObject review = registry.admissionAdapter().admit(call, given);
+    JsonObject spec = review.ensureObject("spec");
+    String token = spec.string("token", "");
+    if (token.isEmpty()) {
+      throw ApiErrors.badRequest("token is required for TokenReview in authentication");
+    }
+    registry.admissionAdapter().validate(call, review);
+    Optional<Result> bearer = tokenAuthenticator.authenticate(token, spec.strings("audiences"));
+    JsonObject status =
+        bearer
+            .map(found ->
+                JsonObject.of(
+                    "authenticated", true,
+                    "user", user(found.user().authenticated()),
+                    "audiences", JsonArray.copyOf(found.audiences())))
+            .orElseGet(
+                () -> JsonObject.of("user", new JsonObject(), "error", "invalid bearer token"));
+    review.put("kind", "TokenReview");
+    review.put("apiVersion", call.type().apiVersion());
+    review.ensureObject("metadata");
+    review.put("status", status);
+    responses.sendOtherKind(request, 201, review);
+  }
+
+  void selfReview(ApiRequest request, ResourceCall call, @Nullable Subresource subresource) {
+    JsonObject admitted =
+        registry.admissionAdapter().admit(call, RequestDecoder.readOptionalObject(request));
+    registry.admissionAdapter().validate(call, admitted);
+    JsonObject review =
+        JsonObject.of(
+            "kind", "SelfSubjectReview",
+            "apiVersion", call.type().apiVersion(),
+            "metadata", JsonObject.of("creationTimestamp", null),
+            "status", JsonObject.of("userInfo", user(request.user())));
+    responses.sendOtherKind(request, 201, review);
+  }
+
+  private static JsonObject user(User user) {
+    JsonObject info = JsonObject.of("username", user.name());
+    if (!user.uid().isEmpty()) {
+      info.put("uid", user.uid());
+    }
+    if (!user.groups().isEmpty()) {
+      info.put("groups", JsonArray.copyOf(user.groups()));
+    }
+    if (!user.extra().isEmpty()) {
+      JsonObject extra = new JsonObject();
+      user.extra().forEach((key, values) -> extra.put(key, JsonArray.copyOf(values)));
+      info.put("extra", extra);
+    }
+    return info;
+  }
+}

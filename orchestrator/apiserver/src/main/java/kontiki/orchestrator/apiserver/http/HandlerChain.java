@@ -1,0 +1,211 @@
+package kontiki.orchestrator.apiserver.http;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.UUID;
+import kontiki.orchestrator.api.tree.TreeSyntaxException;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.apiserver.audit.AuditContext;
+import kontiki.orchestrator.apiserver.audit.Auditor;
+import kontiki.orchestrator.apiserver.authentication.Impersonator;
+import kontiki.orchestrator.apiserver.authentication.RequestAuthenticator;
+import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
+import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
+import kontiki.orchestrator.apiserver.authorization.Authorizer;
+import kontiki.orchestrator.apiserver.http.FlowControlFilter.Reservation;
+import kontiki.orchestrator.apiserver.http.RequestMetrics.InFlightRequest;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+import kontiki.orchestrator.apiserver.status.StatusException;
+import kontiki.orchestrator.apiserver.storage.RequestScope;
+import kontiki.orchestrator.apiserver.storage.StorageException;
+import kontiki.pki.transport.HttpExchange;
+import kontiki.pki.transport.HttpHandler;
+import kontiki.pki.transport.SlowReaderException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The handler chain that every request passes through, in this order: TLS identity, authentication,
+ * audit, flow control, authorization, admission, registry. Runs on the request's virtual thread. An
+ * error at any stage becomes a Status response.
+ */
+public final class HandlerChain implements HttpHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(HandlerChain.class);
+
+  private final CacheSyncGate cacheSyncGate;
+  private final RequestAuthenticator authentication;
+  private final Auditor audit;
+  private final Impersonator impersonation;
+  private final AccessLog accessLog;
+  private final FlowControlFilter flowControl;
+  private final Authorizer authorizer;
+  private final RequestDispatcher dispatcher;
+  private final ResponseWriter responses;
+
+  public HandlerChain(
+      CacheSyncGate cacheSyncGate,
+      RequestAuthenticator authentication,
+      Auditor audit,
+      Authorizer authorizer,
+      AccessLog accessLog,
+      FlowControlFilter flowControl,
+      RequestDispatcher dispatcher,
+      ResponseWriter responses) {
+    this.cacheSyncGate = cacheSyncGate;
+    this.authentication = authentication;
+    this.audit = audit;
+    this.impersonation = new Impersonator(authorizer);
+    this.authorizer = authorizer;
+    this.accessLog = accessLog;
+    this.flowControl = flowControl;
+    this.dispatcher = dispatcher;
+    this.responses = responses;
+  }
+
+  @Override
+  public void handle(HttpExchange exchange) throws Exception {
+    String id = requestId(exchange);
+    AuditContext trail = audit.newContext();
+    ScopedValue.where(RequestScope.REQUEST_ID, id)
+        .where(AuditContext.CURRENT, trail)
+        .call(() -> serve(newRequest(exchange, id, trail)));
+  }
+
+  private boolean serve(ApiRequest request) throws Exception {
+    HttpExchange exchange = request.exchange();
+    try {
+      // 1. TLS identity: the listener has verified the client's certificate chain. The later stages
+      // need the caches, so after startup requests wait until those have synced.
+      cacheSyncGate.await(request.info().path());
+      // 2. Authentication: certificate, bearer token, or anonymous.
+      request.setUser(authentication.authenticate(exchange));
+      // 3. Audit: the policy decides what is recorded. An access log line is always written at the
+      // end.
+      AuthorizationAttributes originalAttributes = attributes(request);
+      if (!request.auditTrail().begin(originalAttributes, () -> origin(request))) {
+        throw ApiErrors.internal("the audit log cannot be written");
+      }
+      accessLog.received(request);
+      // Impersonation: from here on the request may run as another user.
+      impersonation
+          .decide(originalAttributes, exchange.headers())
+          .ifPresent(as -> impersonate(request, as));
+      // 4. Priority and fairness: a flood is queued here, before it uses any resources.
+      AuthorizationAttributes attributes = attributes(request);
+      Reservation reservation = flowControl.acquire(request, attributes);
+      try (reservation) {
+        // 5. Authorization.
+        authorize(request, attributes);
+        // 6. and 7. Admission and registry: writes are admitted, validated and stored.
+        InFlightRequest inFlight = accessLog.begin(request);
+        try (inFlight) {
+          dispatcher.dispatch(request);
+        }
+      }
+    } catch (StatusException e) {
+      reject(request, e);
+    } catch (TreeSyntaxException e) {
+      reject(request, ApiErrors.badRequest(String.valueOf(e.getMessage())));
+    } catch (StorageException e) {
+      LOG.warn("storage error request={} error={}", request.id(), e.getMessage());
+      reject(request, ApiErrors.unavailable(String.valueOf(e.getMessage())));
+    } catch (SlowReaderException e) {
+      LOG.info(
+          "aborted response request={} user={} path={} reason={}",
+          request.id(),
+          request.user().name(),
+          exchange.path(),
+          e.getMessage());
+    } catch (IOException | UncheckedIOException e) {
+      LOG.debug("client disconnected request={} cause={}", request.id(), e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      reject(request, ApiErrors.unavailable("the API server is shutting down"));
+    } catch (RuntimeException e) {
+      request.auditTrail().recordPanic();
+      if (exchange.responseBegun()) {
+        // A partial response must not look complete: the listener logs the error and aborts it.
+        throw e;
+      }
+      LOG.error("request failed request={} path={}", request.id(), exchange.path(), e);
+      reject(request, ApiErrors.internal(e.toString()));
+    } finally {
+      accessLog.done(request, System.nanoTime() - exchange.arrivedNanos());
+      request.auditTrail().complete(request.status());
+    }
+    return true;
+  }
+
+  /** Sends an error response and audits it, even if the request was never authenticated. */
+  private void reject(ApiRequest request, StatusException failure) {
+    AuditContext trail = request.auditTrail();
+    if (!trail.isBegun()) {
+      request.setUser(User.unknown());
+      var unused = trail.begin(attributes(request), () -> origin(request));
+    }
+    trail.recordFailure(failure);
+    responses.sendError(request, failure);
+  }
+
+  private static void impersonate(ApiRequest request, Impersonator.Result impersonated) {
+    request.auditTrail().recordImpersonation(impersonated.user());
+    request.auditTrail().recordImpersonationConstraint(impersonated.constraint());
+    request.setUser(impersonated.user());
+  }
+
+  private static AuditContext.RequestOrigin origin(ApiRequest request) {
+    HttpExchange exchange = request.exchange();
+    return new AuditContext.RequestOrigin(
+        request.id(),
+        exchange.rawPath() + (exchange.rawQuery().isEmpty() ? "" : "?" + exchange.rawQuery()),
+        IpAddresses.text(exchange.remoteAddress().getAddress()),
+        request.header("user-agent"));
+  }
+
+  private static ApiRequest newRequest(HttpExchange exchange, String id, AuditContext trail) {
+    QueryParameters query = QueryParameters.parse(exchange.rawQuery());
+    RequestInfo info = RequestInfo.parse(exchange.method(), exchange.path(), query);
+    return new ApiRequest(exchange, id, info, query, trail);
+  }
+
+  private void authorize(ApiRequest request, AuthorizationAttributes attributes) {
+    AuthorizationDecision decision = authorizer.decide(attributes);
+    boolean allowed = decision instanceof AuthorizationDecision.Allow;
+    request
+        .auditTrail()
+        .addAnnotation("authorization.k8s.io/decision", allowed ? "allow" : "forbid");
+    request.auditTrail().addAnnotation("authorization.k8s.io/reason", decision.reason());
+    if (allowed) {
+      return;
+    }
+    String reason = decision.reason().isEmpty() ? "" : ": " + decision.reason();
+    String message = attributes.forbiddenMessage() + reason;
+    RequestInfo info = request.info();
+    throw info.resourceRequest()
+        ? ApiErrors.forbidden(info.group(), info.resource(), info.name(), message)
+        : ApiErrors.forbiddenPath(message);
+  }
+
+  private static AuthorizationAttributes attributes(ApiRequest request) {
+    RequestInfo info = request.info();
+    return new AuthorizationAttributes(
+        request.user(),
+        info.verb(),
+        info.resourceRequest(),
+        info.group(),
+        info.version(),
+        info.resource(),
+        info.subresource(),
+        info.namespace(),
+        info.name(),
+        info.path(),
+        request.query().fields());
+  }
+
+  /** Returns the client's request ID if it is safe to log, or else a generated one. */
+  private static String requestId(HttpExchange exchange) {
+    String given = exchange.header("audit-id").or(() -> exchange.header("x-request-id")).orElse("");
+    return RequestScope.isUsable(given) ? given : UUID.randomUUID().toString();
+  }
+}

@@ -1,0 +1,150 @@
+package kontiki.orchestrator.apiserver.http;
+
+import java.util.ArrayList;
+import java.util.List;
+import kontiki.orchestrator.api.catalog.GroupVersion;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.wire.KubernetesProtobuf;
+import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.apiserver.registry.DryRun;
+import kontiki.orchestrator.apiserver.registry.ObjectPatcher;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
+import kontiki.orchestrator.apiserver.registry.SchemaNormalizer;
+import kontiki.orchestrator.apiserver.registry.WriteOptions;
+import kontiki.orchestrator.apiserver.registry.WriteOptions.FieldValidation;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+
+/** Decodes request bodies and options. Stateless. */
+final class RequestDecoder {
+  static final String ACCEPTED =
+      "application/json, application/yaml, application/vnd.kubernetes.protobuf";
+
+  private RequestDecoder() {}
+
+  /** A decoded object and its duplicate fields. */
+  record Decoded(JsonObject readObject, List<String> duplicates) {}
+
+  static String mediaType(ApiRequest request) {
+    String header = request.header("content-type");
+    return header.isEmpty() ? "application/json" : MediaRange.parse(header).type();
+  }
+
+  /** Decodes the object in the request body. */
+  static Decoded readObject(ApiRequest request) {
+    byte[] body = request.body();
+    List<String> duplicates = new ArrayList<>();
+    return switch (mediaType(request)) {
+      case "application/json" -> {
+        Object value =
+            Json.parse(
+                body,
+                JsonLimits.REQUEST,
+                field -> duplicates.add(SchemaNormalizer.duplicateFieldMessage(field)));
+        if (value instanceof JsonObject object) {
+          yield new Decoded(object, duplicates);
+        }
+        throw ApiErrors.badRequest("the request body must be an object, got " + Json.kindOf(value));
+      }
+      case "application/yaml" ->
+          new Decoded(Yaml.parseObject(body, JsonLimits.REQUEST, duplicates::add), duplicates);
+      case KubernetesProtobuf.MEDIA_TYPE ->
+          new Decoded(KubernetesProtobuf.decode(body), duplicates);
+      default -> throw ApiErrors.unsupportedMediaType(ACCEPTED);
+    };
+  }
+
+  /**
+   * Decodes an optional body such as DeleteOptions. Returns an empty object if there is no body.
+   */
+  static JsonObject readOptionalObject(ApiRequest request) {
+    byte[] body = request.body();
+    if (body.length == 0) {
+      return new JsonObject();
+    }
+    if (KubernetesProtobuf.matches(body)) {
+      return KubernetesProtobuf.decode(body);
+    }
+    return mediaType(request).equals("application/yaml")
+        ? Yaml.parseObject(body, JsonLimits.REQUEST, field -> {})
+        : Json.parseObject(body);
+  }
+
+  /** Rejects an object whose kind or version does not match the request path. */
+  static void checkKind(ResourceCall call, String apiVersion, String kind, JsonObject object) {
+    String givenVersion = object.string("apiVersion", "");
+    String givenKind = object.string("kind", "");
+    if (!givenKind.isEmpty() && !givenKind.equals(kind)) {
+      throw ApiErrors.badRequest(
+          givenKind
+              + " in version \""
+              + (givenVersion.isEmpty()
+                  ? call.type().version()
+                  : GroupVersion.parse(givenVersion).version())
+              + "\" cannot be handled as a "
+              + kind);
+    }
+    if (!givenVersion.isEmpty() && !givenVersion.equals(apiVersion)) {
+      throw ApiErrors.badRequest(
+          "the API version in the data ("
+              + givenVersion
+              + ") does not match the expected API version ("
+              + apiVersion
+              + ")");
+    }
+  }
+
+  static WriteOptions writeOptions(ApiRequest request) {
+    QueryParameters query = request.query();
+    return new WriteOptions(
+        isDryRun(request),
+        fieldManager(request),
+        fieldValidation(query.get("fieldValidation")),
+        mediaType(request).equals(ObjectPatcher.APPLY_PATCH),
+        query.isTrue("force"),
+        false,
+        false);
+  }
+
+  static boolean isDryRun(ApiRequest request) {
+    DryRun.checkNames(request.query().keys());
+    String optionsKind =
+        switch (request.info().verb()) {
+          case "create" -> "CreateOptions";
+          case "update" -> "UpdateOptions";
+          case "patch" -> "PatchOptions";
+          default -> "DeleteOptions";
+        };
+    return DryRun.isRequested(
+        optionsKind,
+        request.query().all("dryRun").stream().filter(value -> !value.isEmpty()).toList());
+  }
+
+  private static FieldValidation fieldValidation(String text) {
+    return switch (text) {
+      case "", "Warn" -> FieldValidation.WARN;
+      case "Strict" -> FieldValidation.STRICT;
+      case "Ignore" -> FieldValidation.IGNORE;
+      default ->
+          throw ApiErrors.badRequest(
+              "fieldValidation: Unsupported value: \""
+                  + text
+                  + "\": supported values: \"Ignore\", \"Warn\", \"Strict\"");
+    };
+  }
+
+  /**
+   * Returns the fieldManager parameter or else the first part of the user agent, as in Kubernetes.
+   */
+  private static String fieldManager(ApiRequest request) {
+    String given = request.query().get("fieldManager");
+    if (!given.isEmpty()) {
+      return given;
+    }
+    String agent = request.header("user-agent");
+    int slash = agent.indexOf('/');
+    String name = slash < 0 ? agent : agent.substring(0, slash);
+    return name.isEmpty() ? "unknown" : name;
+  }
+}

@@ -1,0 +1,43 @@
+package kontiki.orchestrator.apiserver.http;
+
+import java.io.IOException;
+import java.util.List;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+
+/** Routes an authorized request to its handler. Thread-safe. */
+public final class RequestDispatcher {
+  /** A handler for paths that the registry does not serve. */
+  @FunctionalInterface
+  public interface PathRoute {
+    /**
+     * @return true if this route serves the path and has sent a response
+     */
+    boolean serve(ApiRequest request) throws IOException, InterruptedException;
+  }
+
+  private final List<PathRoute> extraRoutes;
+  private final PathRoute paths;
+  private final ResourceRoutes resources;
+
+  /**
+   * @param extraRoutes routes for groups that are not in the registry; tried first, in order
+   */
+  public RequestDispatcher(List<PathRoute> extraRoutes, PathRoute paths, ResourceRoutes resources) {
+    this.extraRoutes = List.copyOf(extraRoutes);
+    this.paths = paths;
+    this.resources = resources;
+  }
+
+  void dispatch(ApiRequest request) throws IOException, InterruptedException {
+    for (PathRoute route : extraRoutes) {
+      if (route.serve(request)) {
+        return;
+      }
+    }
+    if (request.info().resourceRequest()) {
+      resources.serve(request);
+    } else if (!paths.serve(request)) {
+      throw ApiErrors.noSuchPath();
+    }
+  }
+}

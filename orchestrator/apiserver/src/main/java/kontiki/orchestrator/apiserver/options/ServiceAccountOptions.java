@@ -1,0 +1,53 @@
+package kontiki.orchestrator.apiserver.options;
+
+import java.nio.file.Path;
+import java.util.List;
+import kontiki.orchestrator.apiserver.ApiServerConfiguration.ServiceAccounts;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Flags for issuing and verifying service account tokens. */
+public final class ServiceAccountOptions {
+  @Option(
+      names = "--service-account-issuer",
+      paramLabel = "URL",
+      defaultValue = "https://kubernetes.default.svc.cluster.local",
+      description = "Issuer of service account tokens. Default: ${DEFAULT-VALUE}.")
+  private String issuer = "";
+
+  @Option(
+      names = "--service-account-jwks-uri",
+      paramLabel = "URL",
+      description =
+          "JWKS URI advertised for verifying service account tokens. Default: this server's"
+              + " /openid/v1/jwks.")
+  private @Nullable String keysUri;
+
+  @Option(
+      names = "--service-account-key-file",
+      required = true,
+      split = ",",
+      paramLabel = "FILE",
+      description =
+          "Public keys that verify service account tokens; may be repeated. To rotate the signing"
+              + " key, first add the new one here on every server.")
+  private List<Path> keys = List.of();
+
+  @Option(
+      names = "--service-account-signing-key-file",
+      paramLabel = "FILE",
+      description = "Private key that signs service account tokens.")
+  private @Nullable Path signingKey;
+
+  public ServiceAccounts accounts() {
+    if (keysUri != null && !keysUri.startsWith("https://")) {
+      throw new IllegalArgumentException(
+          "--service-account-jwks-uri: \"" + keysUri + "\" must start with https://");
+    }
+    return new ServiceAccounts(
+        issuer,
+        keysUri,
+        FlagValues.files("--service-account-key-file", keys),
+        FlagValues.optionalFile("--service-account-signing-key-file", signingKey));
+  }
+}

@@ -1,0 +1,84 @@
+package kontiki.orchestrator.apiserver.outbound;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Locale;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.Names;
+import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.registry.StoredResource;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+import kontiki.pki.transport.HttpsClient;
+import org.jspecify.annotations.Nullable;
+
+/** Resolves kubelet addresses and holds the shared client for calling them. Thread-safe. */
+public final class KubeletConnector {
+  private static final long PORT_DEFAULT = 10_250;
+
+  /**
+   * The equivalent of {@code --kubelet-preferred-address-types}: the addresses in kubelet
+   * certificates.
+   */
+  private static final List<String> ADDRESS_TYPES = List.of("InternalIP", "ExternalIP", "Hostname");
+
+  private final ResourceRegistry registry;
+  private final @Nullable HttpsClient client;
+
+  /**
+   * @param client null if no kubelet client certificate is configured
+   */
+  public KubeletConnector(ResourceRegistry registry, @Nullable HttpsClient client) {
+    this.registry = registry;
+    this.client = client;
+  }
+
+  public HttpsClient client() {
+    HttpsClient given = client;
+    if (given == null) {
+      throw ApiErrors.internal(
+          "this API server has no kubelet client certificate: start it with"
+              + " --kubelet-client-certificate, --kubelet-client-key and"
+              + " --kubelet-certificate-authority");
+    }
+    return given;
+  }
+
+  /** Returns the URL of a path on a node's kubelet. */
+  public URI address(String node, String pathAndQuery) {
+    StoredResource nodes = registry.resource("nodes");
+    CachedObject cached = nodes.cache().get(nodes.key("", node));
+    if (cached == null) {
+      throw ApiErrors.notFound("", "nodes", node);
+    }
+    JsonObject tree = cached.tree();
+    Long port = tree.integerAt("status", "daemonEndpoints", "kubeletEndpoint", "Port");
+    String host = host(tree);
+    if (host.isEmpty()) {
+      throw ApiErrors.internal("no preferred addresses found; known addresses: []");
+    }
+    // A node writes its own address, which must not be able to add a path or a query to the URL.
+    if (!IpAddresses.isAddress(host)
+        && !Names.dnsSubdomain(host.toLowerCase(Locale.ROOT)).isEmpty()) {
+      throw ApiErrors.internal(
+          "the address in the status of node \"" + node + "\" is not an IP address or a DNS name");
+    }
+    return URI.create(
+        "https://"
+            + IpAddresses.withPort(host, port == null || port == 0 ? PORT_DEFAULT : port)
+            + pathAndQuery);
+  }
+
+  private static String host(JsonObject node) {
+    JsonObject status = node.ensureObject("status");
+    for (String type : ADDRESS_TYPES) {
+      for (JsonObject address : status.objects("addresses")) {
+        if (address.string("type", "").equals(type)) {
+          return address.string("address", "");
+        }
+      }
+    }
+    return "";
+  }
+}

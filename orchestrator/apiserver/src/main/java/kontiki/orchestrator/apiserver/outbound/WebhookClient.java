@@ -1,0 +1,173 @@
+package kontiki.orchestrator.apiserver.outbound;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.TreeSyntaxException;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.transport.HttpsClient;
+import kontiki.pki.transport.ServerProof;
+import kontiki.pki.transport.TlsIdentity;
+
+/**
+ * Calls webhooks: posts a JSON document and reads the JSON response. Connections are reused. As in
+ * Kubernetes by default, the API server sends no client certificate but verifies the webhook's.
+ * Thread-safe.
+ */
+public final class WebhookClient implements AutoCloseable {
+  /** The maximum number of servers with pooled connections. The least recently used is evicted. */
+  static final int SERVERS_MAX = 64;
+
+  private static final int MAX_ERROR_CHARS = 512;
+  private static final int KEYS_MAX = 1_000_000;
+
+  private final ServiceResolver services;
+  private final Map<ServerProof, HttpsClient> clients =
+      new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<ServerProof, HttpsClient> eldest) {
+          // The client is not closed: it shuts down by itself once its in-flight calls finish.
+          return size() > SERVERS_MAX;
+        }
+      };
+
+  public WebhookClient(ServiceResolver services) {
+    this.services = services;
+  }
+
+  /**
+   * The limits of one call.
+   *
+   * @param time the timeout from connecting to the end of the response, which is also sent to the
+   *     server
+   * @param maxResponseBytes the maximum response size
+   */
+  public record Limits(Duration time, long maxResponseBytes) {}
+
+  /**
+   * Posts a document and waits for the response.
+   *
+   * @throws IOException if no valid response arrives in time, worded as in Kubernetes: {@code Post
+   *     "https://...?timeout=10s": context deadline exceeded}
+   */
+  public JsonObject post(WebhookEndpoint target, JsonObject document, Limits limits)
+      throws IOException, InterruptedException {
+    String timeout = "timeout=" + Math.max(1, limits.time().toSeconds()) + "s";
+    try {
+      HttpRequest request =
+          HttpRequest.newBuilder(address(target, timeout))
+              .header("content-type", "application/json")
+              .header("accept", "application/json")
+              .POST(HttpRequest.BodyPublishers.ofByteArray(Json.write(document)))
+              .build();
+      HttpResponse<byte[]> response = send(client(target), request, limits);
+      return read(response, limits);
+    } catch (IOException | IllegalArgumentException | PkiException e) {
+      String displayUrl = target.displayUrl();
+      String query = (displayUrl.contains("?") ? "&" : "?") + timeout;
+      throw new IOException("Post \"" + displayUrl + query + "\": " + reason(e), e);
+    }
+  }
+
+  private URI address(WebhookEndpoint target, String query) throws IOException {
+    if (!target.isService()) {
+      URI given = URI.create(target.url());
+      String path = given.getRawPath().replaceAll("/{2,}", "/");
+      String existingQuery = given.getRawQuery() == null ? "" : given.getRawQuery() + "&";
+      return URI.create(
+          given.getScheme() + "://" + given.getRawAuthority() + path + "?" + existingQuery + query);
+    }
+    String host = services.host(target.namespace(), target.service(), target.port());
+    return URI.create(
+        "https://" + IpAddresses.withPort(host, target.port()) + target.path() + "?" + query);
+  }
+
+  private HttpsClient client(WebhookEndpoint target) {
+    ServerProof serverTrust =
+        new ServerProof(target.isService() ? target.serverName() : null, target.caPem());
+    synchronized (clients) {
+      return clients.computeIfAbsent(
+          serverTrust,
+          server ->
+              HttpsClient.createTowards(
+                  TlsIdentity.ofPem(null, null, server.authorities()), server));
+    }
+  }
+
+  private static HttpResponse<byte[]> send(HttpsClient client, HttpRequest request, Limits limits)
+      throws IOException, InterruptedException {
+    CompletableFuture<HttpResponse<byte[]>> response =
+        client.sendAsync(
+            request,
+            HttpResponse.BodyHandlers.limiting(
+                HttpResponse.BodyHandlers.ofByteArray(), limits.maxResponseBytes()));
+    try {
+      return response.get(limits.time().toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      throw new IOException("context deadline exceeded", e);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof IOException failed ? failed : new IOException(e.getCause());
+    } finally {
+      // Aborts the call if it is still in flight.
+      response.cancel(true);
+    }
+  }
+
+  private static JsonObject read(HttpResponse<byte[]> response, Limits limits) throws IOException {
+    byte[] body = response.body();
+    if (response.statusCode() < 200 || response.statusCode() > 299) {
+      String text = new String(body, StandardCharsets.UTF_8).strip();
+      throw new IOException(
+          "the server responded with status "
+              + response.statusCode()
+              + ": "
+              + Json.writeText(text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS))));
+    }
+    try {
+      return Json.parseObject(
+          body, new JsonLimits(JsonLimits.REQUEST.depth(), limits.maxResponseBytes(), KEYS_MAX));
+    } catch (TreeSyntaxException e) {
+      throw new IOException("cannot parse the response: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns the first message in the cause chain, since connection failures may have none of their
+   * own.
+   */
+  private static String reason(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      String message = cause.getMessage();
+      if (message != null && !message.isEmpty()) {
+        return message;
+      }
+    }
+    return failure instanceof ConnectException
+        ? "connection refused"
+        : failure.getClass().getSimpleName();
+  }
+
+  @Override
+  public void close() {
+    synchronized (clients) {
+      clients.values().forEach(HttpsClient::close);
+      clients.clear();
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package kontiki.orchestrator.apiserver.registry;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import kontiki.orchestrator.api.apply.FieldManager;
+import kontiki.orchestrator.api.apply.ServerSideApply;
+import kontiki.orchestrator.api.custom.ObjectSchema;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+import kontiki.orchestrator.apiserver.status.StatusException;
+import org.jspecify.annotations.Nullable;
+
+/** Server-side apply: creates or updates an object to match a field manager's configuration. */
+final class ApplyPatcher {
+  /** The object may be created or deleted between the read and the write, which causes a retry. */
+  private static final int ATTEMPTS = 4;
+
+  private final ObjectWriter writer;
+  private final SchemaNormalizer normalizer;
+  private final InstantSource clock;
+
+  ApplyPatcher(ObjectWriter writer, SchemaNormalizer normalizer, InstantSource clock) {
+    this.writer = writer;
+    this.normalizer = normalizer;
+    this.clock = clock;
+  }
+
+  ObjectWriter.Written apply(ResourceCall call, byte[] body) {
+    if (call.options().fieldManager().isEmpty()) {
+      throw ApiErrors.invalid(
+          "meta.k8s.io",
+          "PatchOptions",
+          "",
+          List.of(FieldError.required("fieldManager", "is required for apply patch")));
+    }
+    List<String> duplicates = new ArrayList<>();
+    JsonObject config = Yaml.parseObject(body, JsonLimits.REQUEST, duplicates::add);
+    check(call, config);
+    normalizer.checkApplied(call, config, duplicates);
+    for (int attempt = 1; ; attempt++) {
+      JsonObject changed = writer.guaranteedUpdate(call, null, live -> merge(call, live, config));
+      if (changed != null) {
+        return new ObjectWriter.Written(changed, false);
+      }
+      if (!call.subresource().isEmpty()) {
+        throw call.resource().notFound(call.name());
+      }
+      try {
+        return new ObjectWriter.Written(
+            writer.create(call.asCreateOnUpdate(), merge(call, null, config)), true);
+      } catch (StatusException e) {
+        if (!e.reason().equals("AlreadyExists") || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static void check(ResourceCall call, JsonObject config) {
+    String name = ObjectMeta.name(config);
+    if (config.string("kind", "").isEmpty() || config.string("apiVersion", "").isEmpty()) {
+      throw ApiErrors.badRequest("the applied configuration must have apiVersion and kind");
+    }
+    if (!config.string("kind", "").equals(call.type().kind())
+        || !config.string("apiVersion", "").equals(call.type().apiVersion())) {
+      throw ApiErrors.badRequest(
+          "the applied configuration is a "
+              + config.string("apiVersion", "")
+              + " "
+              + config.string("kind", "")
+              + ", but the request is for "
+              + call.type().apiVersion()
+              + " "
+              + call.type().kind());
+    }
+    if (!name.isEmpty() && !name.equals(call.name())) {
+      throw ApiErrors.badRequest(
+          "the name of the object ("
+              + name
+              + ") does not match the name on the URL ("
+              + call.name()
+              + ")");
+    }
+    String namespace = ObjectMeta.namespace(config);
+    if (call.type().namespaced() && !namespace.isEmpty() && !namespace.equals(call.namespace())) {
+      throw ApiErrors.badRequest(
+          "the namespace of the provided object does not match the namespace sent on the request");
+    }
+    if (ObjectMeta.of(config).get("managedFields") != null) {
+      throw ApiErrors.badRequest("metadata.managedFields must be nil");
+    }
+  }
+
+  private JsonObject merge(ResourceCall call, @Nullable JsonObject live, JsonObject config) {
+    JsonObject desired = config.deepCopy();
+    ObjectMeta.of(desired).put("name", call.name());
+    String version = ObjectMeta.resourceVersion(desired);
+    ObjectMeta.of(desired).remove("resourceVersion");
+    JsonObject lastApplied = LastAppliedAnnotation.of(live, call.options().fieldManager());
+    ServerSideApply.Outcome outcome = apply(call, live, desired, call.options().force());
+    if (outcome instanceof ServerSideApply.Conflicts conflicts
+        && live != null
+        && lastApplied != null) {
+      ServerSideApply.Conflicts remaining =
+          conflicts.without(
+              ServerSideApply.agreed(ObjectSchema.of(call.type()).shape(), live, lastApplied));
+      outcome = remaining.conflicts().isEmpty() ? apply(call, live, desired, true) : remaining;
+    }
+    return switch (outcome) {
+      case ServerSideApply.Applied applied -> {
+        JsonObject object = applied.object();
+        if (lastApplied != null) {
+          LastAppliedAnnotation.update(object, desired);
+        }
+        if (!version.isEmpty()) {
+          ObjectMeta.of(object).put("resourceVersion", version);
+        }
+        yield object;
+      }
+      case ServerSideApply.Conflicts conflicts -> throw conflict(call, conflicts);
+    };
+  }
+
+  private ServerSideApply.Outcome apply(
+      ResourceCall call, @Nullable JsonObject live, JsonObject desired, boolean force) {
+    return ServerSideApply.apply(
+        ManagedFieldsTracker.versions(call),
+        live,
+        desired,
+        FieldManager.apply(
+            call.options().fieldManager(), call.type().apiVersion(), call.subresource()),
+        ignoredFields(call),
+        object -> normalizer.normalizeWithDefaults(call.type(), object),
+        force,
+        clock.instant());
+  }
+
+  /** Returns the fields that this request cannot change. */
+  private static List<List<String>> ignoredFields(ResourceCall call) {
+    if (call.subresource().equals("status")) {
+      List<List<String>> unchangeable = new ArrayList<>();
+      unchangeable.add(List.of("spec"));
+      StatusRules.protectedMetadata(call.type())
+          .forEach(key -> unchangeable.add(List.of("metadata", key)));
+      return unchangeable;
+    }
+    return call.type().hasSubresource("status") ? List.of(List.of("status")) : List.of();
+  }
+
+  private static StatusException conflict(ResourceCall call, ServerSideApply.Conflicts conflicts) {
+    JsonArray causes = new JsonArray();
+    for (ServerSideApply.Conflict each : conflicts.conflicts()) {
+      causes.append(
+          JsonObject.of(
+              "reason", "FieldManagerConflict",
+              "message", each.message(),
+              "field", each.field()));
+    }
+    JsonObject details = JsonObject.of("name", call.name());
+    if (!call.type().group().isEmpty()) {
+      details.put("group", call.type().group());
+    }
+    details.put("kind", call.type().plural());
+    return new StatusException(409, "Conflict", conflicts.message(), details.put("causes", causes));
+  }
+}

@@ -1,0 +1,203 @@
+package kontiki.orchestrator.apiserver.registry;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Timestamps;
+
+/** The strategies of built-in kinds that need special handling, by resource. */
+public final class BuiltinStrategies {
+  /** How long events are kept: the default of {@code --event-ttl}. */
+  static final int EVENT_TTL_SECONDS = 3_600;
+
+  /** Resources whose spec changes increment metadata.generation. */
+  private static final List<String> WITH_GENERATION =
+      List.of(
+          "podtemplates",
+          "cronjobs.batch",
+          "ingresses.networking.k8s.io",
+          "networkpolicies.networking.k8s.io",
+          "ingressclasses.networking.k8s.io",
+          "flowschemas.flowcontrol.apiserver.k8s.io",
+          "prioritylevelconfigurations.flowcontrol.apiserver.k8s.io",
+          "priorityclasses.scheduling.k8s.io",
+          "deviceclasses.resource.k8s.io",
+          "resourceslices.resource.k8s.io");
+
+  /** Resources that have a generation and also require a resource version on update. */
+  private static final List<String> POLICIES =
+      List.of(
+          "poddisruptionbudgets.policy",
+          "mutatingwebhookconfigurations.admissionregistration.k8s.io",
+          "validatingwebhookconfigurations.admissionregistration.k8s.io",
+          "mutatingadmissionpolicies.admissionregistration.k8s.io",
+          "mutatingadmissionpolicybindings.admissionregistration.k8s.io",
+          "validatingadmissionpolicies.admissionregistration.k8s.io",
+          "validatingadmissionpolicybindings.admissionregistration.k8s.io");
+
+  private static final List<String> CREATE_ON_UPDATE =
+      List.of(
+          "endpoints",
+          "limitranges",
+          "roles.rbac.authorization.k8s.io",
+          "rolebindings.rbac.authorization.k8s.io",
+          "clusterroles.rbac.authorization.k8s.io",
+          "clusterrolebindings.rbac.authorization.k8s.io");
+
+  private static final List<String> RESOURCE_VERSION_REQUIRED =
+      List.of(
+          "apiservices.apiregistration.k8s.io",
+          "csidrivers.storage.k8s.io",
+          "csinodes.storage.k8s.io",
+          "csistoragecapacities.storage.k8s.io",
+          "volumeattachments.storage.k8s.io");
+
+  private BuiltinStrategies() {}
+
+  /**
+   * @param services the strategy that allocates the IPs and ports of Services
+   */
+  public static Map<String, ResourceStrategy> all(ResourceStrategy services) {
+    Map<String, ResourceStrategy> all = new HashMap<>();
+    all.put("pods", new PodStrategy());
+    all.put("namespaces", new NamespaceStrategy());
+    all.put("services", services);
+    all.put("events", new EventStrategy());
+    all.put("persistentvolumes", new PvStrategy());
+    all.put("persistentvolumeclaims", new PvcStrategy());
+    all.put("replicationcontrollers", new WorkloadStrategy(true, List.of()));
+    all.put("replicasets.apps", new WorkloadStrategy(false, List.of()));
+    all.put("deployments.apps", new WorkloadStrategy(false, List.of("annotations")));
+    all.put("daemonsets.apps", new WorkloadStrategy(false, List.of()));
+    all.put("statefulsets.apps", new WorkloadStrategy(false, List.of()));
+    all.put("jobs.batch", new JobStrategy());
+    all.put("certificatesigningrequests.certificates.k8s.io", new CsrStrategy());
+    all.put("customresourcedefinitions.apiextensions.k8s.io", new CrdStrategy());
+    WITH_GENERATION.forEach(
+        resource -> all.put(resource, new SimpleStrategy(true, false, false, List.of())));
+    POLICIES.forEach(
+        resource -> all.put(resource, new SimpleStrategy(true, false, true, List.of())));
+    CREATE_ON_UPDATE.forEach(
+        resource -> all.put(resource, new SimpleStrategy(false, true, false, List.of())));
+    RESOURCE_VERSION_REQUIRED.forEach(
+        resource -> all.put(resource, new SimpleStrategy(false, false, true, List.of())));
+    all.put("leases.coordination.k8s.io", new SimpleStrategy(false, true, true, List.of()));
+    all.put("runtimeclasses.node.k8s.io", new SimpleStrategy(false, true, true, List.of()));
+    all.put(
+        "endpointslices.discovery.k8s.io",
+        new SimpleStrategy(true, false, false, List.of("labels")));
+    return all;
+  }
+
+  /** A strategy defined only by flags, with no logic of its own. */
+  private record SimpleStrategy(
+      boolean hasGeneration,
+      boolean createsOnUpdate,
+      boolean requiresResourceVersion,
+      List<String> generationMetadata)
+      implements ResourceStrategy {}
+
+  private static final class EventStrategy implements ResourceStrategy {
+    @Override
+    public boolean createsOnUpdate() {
+      return true;
+    }
+
+    @Override
+    public boolean supportsGarbageCollection() {
+      return false;
+    }
+
+    @Override
+    public int ttlSeconds() {
+      return EVENT_TTL_SECONDS;
+    }
+  }
+
+  /** Records when a PV last changed phase. */
+  private static final class PvStrategy implements ResourceStrategy {
+    private static final String TRANSITION_TIME = "lastPhaseTransitionTime";
+
+    @Override
+    public void prepareForCreate(JsonObject volume, Instant now) {
+      volume.put(
+          "status", JsonObject.of("phase", "Pending", TRANSITION_TIME, Timestamps.seconds(now)));
+    }
+
+    /** Keeps a transition time that the client sends with the new phase. */
+    @Override
+    public void prepareForStatusUpdate(JsonObject volume, JsonObject old, Instant now) {
+      JsonObject status = volume.ensureObject("status");
+      Object transitionTime = status.get(TRANSITION_TIME);
+      if (!Objects.equals(status.get("phase"), old.at("status", "phase"))
+          && (transitionTime == null || transitionTime.equals(old.at("status", TRANSITION_TIME)))) {
+        status.put(TRANSITION_TIME, Timestamps.seconds(now));
+      }
+    }
+
+    @Override
+    public boolean returnsDeletedObject() {
+      return true;
+    }
+  }
+
+  private static final class PvcStrategy implements ResourceStrategy {
+    @Override
+    public void prepareForCreate(JsonObject pvc, Instant now) {
+      pvc.put("status", JsonObject.of("phase", "Pending"));
+      JsonObject spec = pvc.ensureObject("spec");
+      // Keep dataSource and its newer form dataSourceRef in sync.
+      copy(spec, "dataSource", "dataSourceRef");
+      copy(spec, "dataSourceRef", "dataSource");
+    }
+
+    private static void copy(JsonObject spec, String from, String to) {
+      JsonObject source = spec.object(from);
+      if (source != null && !spec.has(to) && source.string("namespace", "").isEmpty()) {
+        spec.put(to, source.deepCopy());
+      }
+    }
+
+    @Override
+    public boolean returnsDeletedObject() {
+      return true;
+    }
+  }
+
+  /** A namespace waits for its spec.finalizers, which the namespace controller removes. */
+  private static final class NamespaceStrategy implements ResourceStrategy {
+    @Override
+    public void prepareForCreate(JsonObject object, Instant now) {
+      object.put("status", JsonObject.of("phase", "Active"));
+      JsonArray finalizers = object.ensureObject("spec").ensureList("finalizers");
+      if (!finalizers.contains("kubernetes")) {
+        finalizers.add("kubernetes");
+      }
+    }
+
+    @Override
+    public void prepareForUpdate(JsonObject object, JsonObject old) {
+      object.put("spec", JsonObject.deepCopyOf(old.get("spec")));
+    }
+
+    @Override
+    public boolean blocksDeletion(JsonObject object) {
+      JsonObject spec = object.object("spec");
+      return spec != null && !spec.strings("finalizers").isEmpty();
+    }
+
+    @Override
+    public void prepareForDelete(JsonObject object) {
+      object.ensureObject("status").put("phase", "Terminating");
+    }
+
+    @Override
+    public boolean returnsDeletedObject() {
+      return true;
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package kontiki.orchestrator.apiserver.registry;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import kontiki.orchestrator.api.patch.JsonPatch;
+import kontiki.orchestrator.api.patch.MergePatch;
+import kontiki.orchestrator.api.patch.PatchException;
+import kontiki.orchestrator.api.patch.StrategicMergePatch;
+import kontiki.orchestrator.api.schema.BuiltinSchemas;
+import kontiki.orchestrator.api.schema.StructType;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+import kontiki.orchestrator.apiserver.status.StatusException;
+import org.jspecify.annotations.Nullable;
+
+/** Applies patches of every type to objects. Thread-safe. */
+public final class ObjectPatcher {
+  static final String JSON_PATCH = "application/json-patch+json";
+  static final String MERGE_PATCH = "application/merge-patch+json";
+  static final String STRATEGIC_PATCH = "application/strategic-merge-patch+json";
+  public static final String APPLY_PATCH = "application/apply-patch+yaml";
+
+  private final ObjectWriter writer;
+  private final SchemaNormalizer normalizer;
+  private final InstantSource clock;
+
+  ObjectPatcher(ObjectWriter writer, SchemaNormalizer normalizer, InstantSource clock) {
+    this.writer = writer;
+    this.normalizer = normalizer;
+    this.clock = clock;
+  }
+
+  /**
+   * @param mediaType the patch's media type, without parameters
+   */
+  public ObjectWriter.Written patch(ResourceCall call, String mediaType, byte[] body) {
+    if (mediaType.equals(APPLY_PATCH)) {
+      return new ApplyPatcher(writer, normalizer, clock).apply(call, body);
+    }
+    List<String> duplicates = new ArrayList<>();
+    UnaryOperator<JsonObject> change =
+        operator(
+            call,
+            mediaType,
+            body,
+            call.type().builtin() ? BuiltinSchemas.of(call.type()) : null,
+            duplicates);
+    JsonObject changed =
+        writer.guaranteedUpdate(
+            call,
+            null,
+            old -> normalizer.normalizePatched(call, apply(call, change, old), duplicates, body));
+    if (changed == null) {
+      throw call.resource().notFound(call.name());
+    }
+    return new ObjectWriter.Written(changed, false);
+  }
+
+  /** Applies a JSON, merge or strategic merge patch to an object that is not itself stored. */
+  public static JsonObject patchInMemory(
+      ResourceCall call, String mediaType, byte[] body, JsonObject object, StructType struct) {
+    return apply(call, operator(call, mediaType, body, struct, new ArrayList<>()), object);
+  }
+
+  private static UnaryOperator<JsonObject> operator(
+      ResourceCall call,
+      String mediaType,
+      byte[] body,
+      @Nullable StructType struct,
+      List<String> duplicates) {
+    return switch (mediaType) {
+      case JSON_PATCH -> {
+        Object patch =
+            Json.parse(
+                body,
+                JsonLimits.REQUEST,
+                field -> duplicates.add(SchemaNormalizer.duplicateFieldMessage(field)));
+        yield old -> JsonPatch.apply(old, patch);
+      }
+      case MERGE_PATCH -> {
+        JsonObject patch = parseObject(body, duplicates);
+        yield old -> MergePatch.apply(old, patch);
+      }
+      case STRATEGIC_PATCH -> {
+        if (struct == null) {
+          throw unsupported(call);
+        }
+        JsonObject patch = parseObject(body, duplicates);
+        yield old -> StrategicMergePatch.apply(struct, old, patch);
+      }
+      default -> throw unsupported(call);
+    };
+  }
+
+  private static JsonObject apply(
+      ResourceCall call, UnaryOperator<JsonObject> change, JsonObject old) {
+    try {
+      return change.apply(old);
+    } catch (PatchException e) {
+      throw toStatusException(call, e);
+    }
+  }
+
+  private static StatusException toStatusException(ResourceCall call, PatchException failure) {
+    return switch (failure.reason()) {
+      case MALFORMED -> ApiErrors.badRequest(String.valueOf(failure.getMessage()));
+      case INAPPLICABLE ->
+          new StatusException(
+              422,
+              "Invalid",
+              "the server rejected our request due to an error in our request: "
+                  + failure.getMessage(),
+              JsonObject.of("kind", call.type().kind(), "name", call.name()));
+    };
+  }
+
+  private static JsonObject parseObject(byte[] body, List<String> duplicates) {
+    @Nullable Object patch =
+        Json.parse(
+            body,
+            JsonLimits.REQUEST,
+            field -> duplicates.add(SchemaNormalizer.duplicateFieldMessage(field)));
+    if (patch instanceof JsonObject object) {
+      return object;
+    }
+    throw ApiErrors.badRequest("the patch must be an object, got " + Json.kindOf(patch));
+  }
+
+  private static StatusException unsupported(ResourceCall call) {
+    return ApiErrors.unsupportedMediaType(
+        call.type().builtin()
+            ? JSON_PATCH + ", " + MERGE_PATCH + ", " + STRATEGIC_PATCH + ", " + APPLY_PATCH
+            : JSON_PATCH + ", " + MERGE_PATCH + ", " + APPLY_PATCH);
+  }
+}

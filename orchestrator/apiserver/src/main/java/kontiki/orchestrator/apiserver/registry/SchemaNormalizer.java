@@ -1,0 +1,225 @@
+package kontiki.orchestrator.apiserver.registry;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import kontiki.orchestrator.api.apply.ItemKeys;
+import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.custom.CustomVersion;
+import kontiki.orchestrator.api.custom.ObjectSchema;
+import kontiki.orchestrator.api.schema.StructType;
+import kontiki.orchestrator.api.schema.TypeMismatchException;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.api.validation.Validation;
+import kontiki.orchestrator.api.validation.Warnings;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+import org.jspecify.annotations.Nullable;
+
+/** Applies schemas to objects: unknown fields, types, defaults and canonical form. Pure. */
+public final class SchemaNormalizer {
+  /** The maximum number of unknown and duplicate fields reported to the client. */
+  static final int MAX_REPORTED_FIELDS = 64;
+
+  SchemaNormalizer() {}
+
+  /**
+   * Returns a client's object in canonical form, with defaults. Unknown and duplicate fields cause
+   * an error or a warning, or are dropped silently, depending on fieldValidation.
+   *
+   * @param duplicates a message for each duplicate field in the client's document
+   */
+  public JsonObject normalizeInput(ResourceCall call, JsonObject object, List<String> duplicates) {
+    try {
+      return normalizeAndReport(call, object, duplicates);
+    } catch (TypeMismatchException e) {
+      throw ApiErrors.badRequest(cannotHandle(call.type()) + e.getMessage());
+    }
+  }
+
+  /**
+   * Like {@link #normalizeInput} for a patched object, but reports type errors against the patch.
+   */
+  JsonObject normalizePatched(
+      ResourceCall call, JsonObject object, List<String> duplicates, byte[] patch) {
+    try {
+      return normalizeAndReport(call, object, duplicates);
+    } catch (TypeMismatchException e) {
+      String text = new String(patch, StandardCharsets.UTF_8);
+      throw ApiErrors.invalid(
+          "", "", "", List.of(FieldError.invalid("patch", text, e.conversion())));
+    }
+  }
+
+  private static JsonObject normalizeAndReport(
+      ResourceCall call, JsonObject object, List<String> duplicates) {
+    object.put("apiVersion", call.type().apiVersion());
+    object.put("kind", call.type().kind());
+    ObjectSchema schema = ObjectSchema.of(call.type());
+    List<String> unknown = new ArrayList<>();
+    JsonObject canonical =
+        schema.read(object, field -> unknown.add(fieldMessage("unknown", field)));
+    report(call, problems(call, unknown, duplicates));
+    return schema.complete(canonical);
+  }
+
+  private static JsonObject read(
+      ResourceCall call, ObjectSchema schema, JsonObject object, Consumer<String> unknownField) {
+    try {
+      return schema.read(object, unknownField);
+    } catch (TypeMismatchException e) {
+      throw ApiErrors.badRequest(cannotHandle(call.type()) + e.getMessage());
+    }
+  }
+
+  /**
+   * Orders the messages as Kubernetes does: duplicates first for custom resources; otherwise last,
+   * omitting fields that are also unknown.
+   */
+  private static List<String> problems(
+      ResourceCall call, List<String> unknown, List<String> duplicates) {
+    boolean custom = call.type().custom() != null;
+    List<String> problems = new ArrayList<>(custom ? duplicates : unknown);
+    problems.addAll(custom ? unknown : duplicates);
+    if (!custom) {
+      unknown.forEach(each -> problems.remove(each.replaceFirst("unknown", "duplicate")));
+    }
+    return problems;
+  }
+
+  /**
+   * Checks an apply configuration, which is a partial object. Unknown fields and list items without
+   * a unique key cannot be owned, so they are rejected regardless of fieldValidation.
+   *
+   * @param duplicates a message for each duplicate field in the client's document
+   */
+  void checkApplied(ResourceCall call, JsonObject config, List<String> duplicates) {
+    List<String> errors = new ArrayList<>();
+    read(
+        call,
+        ObjectSchema.of(call.type()),
+        config,
+        field -> errors.add("." + field + ": field not declared in schema"));
+    errors.addAll(ItemKeys.problems(ObjectSchema.of(call.type()).shape(), config));
+    if (!errors.isEmpty()) {
+      throw ApiErrors.notMergeable(
+          "failed to create typed patch object ("
+              + (call.type().namespaced() ? call.namespace() : "")
+              + "/"
+              + call.name()
+              + "; "
+              + call.type().group()
+              + "/"
+              + call.type().version()
+              + ", Kind="
+              + call.type().kind()
+              + "): "
+              + (errors.size() == 1 ? "" : "errors:\n  ")
+              + String.join("\n  ", errors));
+    }
+    if (!duplicates.isEmpty()
+        && call.options().fieldValidation() == WriteOptions.FieldValidation.STRICT) {
+      throw ApiErrors.badRequest(
+          "error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  "
+              + String.join("\n  ", duplicates));
+    }
+    report(call, duplicates);
+  }
+
+  /** Returns the object in canonical form, with defaults. */
+  JsonObject normalizeWithDefaults(ResourceType type, JsonObject object) {
+    return ObjectSchema.of(type).complete(normalize(type, object));
+  }
+
+  public static String duplicateFieldMessage(String field) {
+    return fieldMessage("duplicate", field);
+  }
+
+  private static String fieldMessage(String problem, String field) {
+    return problem + " field \"" + field + "\"";
+  }
+
+  private static void report(ResourceCall call, List<String> problems) {
+    List<String> reported = problems.subList(0, Math.min(problems.size(), MAX_REPORTED_FIELDS));
+    if (reported.isEmpty()) {
+      return;
+    }
+    switch (call.options().fieldValidation()) {
+      case IGNORE -> {
+        // Nothing to report.
+      }
+      case WARN -> reported.forEach(call::warn);
+      case STRICT ->
+          throw ApiErrors.badRequest(
+              cannotHandle(call.type()) + "strict decoding error: " + String.join(", ", reported));
+    }
+  }
+
+  private static String cannotHandle(ResourceType type) {
+    return type.kind()
+        + " in version \""
+        + type.version()
+        + "\" cannot be handled as a "
+        + type.kind()
+        + ": ";
+  }
+
+  /** Sets the object's apiVersion, kind and namespace from the call. */
+  static void setTypeAndNamespace(ResourceCall call, JsonObject object) {
+    object.put("apiVersion", call.type().apiVersion());
+    object.put("kind", call.type().kind());
+    JsonObject metadata = ObjectMeta.of(object);
+    if (call.type().namespaced()) {
+      metadata.put("namespace", call.namespace());
+    } else {
+      metadata.remove("namespace");
+    }
+  }
+
+  /** Returns the object in the canonical form used for storage. */
+  static JsonObject normalize(ResourceType type, JsonObject object) {
+    try {
+      return ObjectSchema.of(type).read(object, field -> {});
+    } catch (TypeMismatchException e) {
+      throw ApiErrors.badRequest(cannotHandle(type) + e.getMessage());
+    }
+  }
+
+  /**
+   * Validates an object beyond its types: first its metadata, then a custom resource against the
+   * schema of the request's version, or a built-in kind against the Kubernetes rules. Checks that
+   * need more than the object belong to its strategy. Subresources of built-in kinds have their own
+   * rules.
+   *
+   * @param old null for a new object
+   */
+  static List<FieldError> validate(ResourceCall call, JsonObject stored, @Nullable JsonObject old) {
+    ResourceType type = call.resource().type();
+    List<FieldError> errors = new ArrayList<>(Validation.metadata(type, stored, old));
+    CustomVersion custom = call.type().custom();
+    if (custom != null) {
+      errors.addAll(custom.validate(ObjectConverter.convert(stored, call.type()), old));
+    } else if (call.subresource().isEmpty() || call.subresource().equals("scale")) {
+      StructType shape = ObjectSchema.of(type).shape();
+      errors.addAll(
+          old == null ? Validation.create(shape, stored) : Validation.update(shape, stored, old));
+    } else if (call.subresource().equals("status") && old != null) {
+      errors.addAll(Validation.status(ObjectSchema.of(type).shape(), stored, old));
+    }
+    return errors;
+  }
+
+  /**
+   * Returns the warnings for an object that is being written.
+   *
+   * @param old null for a new object
+   */
+  static List<String> warnings(ResourceCall call, JsonObject stored, @Nullable JsonObject old) {
+    ResourceType type = call.resource().type();
+    StructType shape = ObjectSchema.of(type).shape();
+    return type.builtin() && call.subresource().isEmpty()
+        ? Warnings.of(shape, stored, old)
+        : List.of();
+  }
+}

@@ -1,0 +1,265 @@
+package kontiki.orchestrator.apiserver.status;
+
+import java.util.List;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.validation.FieldError;
+
+/**
+ * Creates Kubernetes API errors with the codes, reasons and messages that clients expect (see
+ * {@code k8s.io/apimachinery/pkg/api/errors}). Each method returns an exception for the caller to
+ * throw.
+ */
+public final class ApiErrors {
+  /**
+   * The details key in which {@link #expiredContinue} carries its token. The token is sent in the
+   * Status metadata.
+   */
+  public static final String CONTINUE = "continue";
+
+  private ApiErrors() {}
+
+  /**
+   * Returns a resource's name for messages: {@code deployments.apps}, or {@code pods} for the core
+   * group.
+   */
+  public static String qualified(String group, String resource) {
+    return group.isEmpty() ? resource : resource + "." + group;
+  }
+
+  private static JsonObject details(String name, String group, String kind) {
+    JsonObject details = new JsonObject();
+    if (!name.isEmpty()) {
+      details.put("name", name);
+    }
+    if (!group.isEmpty()) {
+      details.put("group", group);
+    }
+    if (!kind.isEmpty()) {
+      details.put("kind", kind);
+    }
+    return details;
+  }
+
+  public static StatusException notFound(String group, String resource, String name) {
+    return new StatusException(
+        404,
+        "NotFound",
+        qualified(group, resource) + " \"" + name + "\" not found",
+        details(name, group, resource));
+  }
+
+  /** No handler serves the path. */
+  public static StatusException noSuchPath() {
+    return new StatusException(
+        404, "NotFound", "the server could not find the requested resource", new JsonObject());
+  }
+
+  public static StatusException alreadyExists(String group, String resource, String name) {
+    return new StatusException(
+        409,
+        "AlreadyExists",
+        qualified(group, resource) + " \"" + name + "\" already exists",
+        details(name, group, resource));
+  }
+
+  public static StatusException generateNameConflict(String group, String resource, String name) {
+    JsonObject details = details(name, group, resource).put("retryAfterSeconds", 1L);
+    return new StatusException(
+        409,
+        "AlreadyExists",
+        qualified(group, resource)
+            + " \""
+            + name
+            + "\" already exists, the server was not able to generate a unique name for the object",
+        details);
+  }
+
+  public static StatusException conflict(
+      String group, String resource, String name, String message) {
+    return new StatusException(
+        409,
+        "Conflict",
+        "Operation cannot be fulfilled on "
+            + qualified(group, resource)
+            + " \""
+            + name
+            + "\": "
+            + message,
+        details(name, group, resource));
+  }
+
+  /** The object was modified since the client read it. */
+  public static StatusException modified(String group, String resource, String name) {
+    return conflict(
+        group,
+        resource,
+        name,
+        "the object has been modified; please apply your changes to the latest version and try"
+            + " again");
+  }
+
+  public static StatusException invalid(
+      String group, String kind, String name, List<FieldError> errors) {
+    JsonArray causes = new JsonArray(errors.size());
+    for (FieldError error : errors) {
+      causes.append(
+          JsonObject.of(
+              "reason", error.type().reason(),
+              "message", error.message(),
+              "field", error.field()));
+    }
+    return new StatusException(
+        422,
+        "Invalid",
+        qualified(group, kind) + " \"" + name + "\" is invalid: " + FieldError.all(errors),
+        details(name, group, kind).put("causes", causes));
+  }
+
+  /** The list or watch parameters conflict. */
+  public static StatusException invalidListOptions(String forbidden) {
+    return invalidListOptions(FieldError.forbidden("resourceVersionMatch", forbidden));
+  }
+
+  public static StatusException invalidListOptions(FieldError error) {
+    return invalid("meta.k8s.io", "ListOptions", "", List.of(error));
+  }
+
+  public static StatusException badRequest(String message) {
+    return new StatusException(400, "BadRequest", message, new JsonObject());
+  }
+
+  public static StatusException forbidden(
+      String group, String resource, String name, String message) {
+    String subject = qualified(group, resource) + (name.isEmpty() ? "" : " \"" + name + "\"");
+    return new StatusException(
+        403, "Forbidden", subject + " is forbidden: " + message, details(name, group, resource));
+  }
+
+  /** Access to a non-resource URL is forbidden. */
+  public static StatusException forbiddenPath(String message) {
+    return new StatusException(403, "Forbidden", "forbidden: " + message, new JsonObject());
+  }
+
+  public static StatusException unauthorized() {
+    return new StatusException(401, "Unauthorized", "Unauthorized", new JsonObject());
+  }
+
+  public static StatusException methodNotAllowed() {
+    return new StatusException(
+        405,
+        "MethodNotAllowed",
+        "the server does not allow this method on the requested resource",
+        new JsonObject());
+  }
+
+  public static StatusException notAcceptable(String accepted) {
+    return new StatusException(
+        406,
+        "NotAcceptable",
+        "only the following media types are accepted: " + accepted,
+        new JsonObject());
+  }
+
+  public static StatusException unsupportedMediaType(String accepted) {
+    return new StatusException(
+        415,
+        "UnsupportedMediaType",
+        "the body of the request was in an unknown format - accepted media types include: "
+            + accepted,
+        new JsonObject());
+  }
+
+  public static StatusException tooLarge(long limitBytes) {
+    return new StatusException(
+        413,
+        "RequestEntityTooLarge",
+        "Request entity too large: limit is " + limitBytes,
+        new JsonObject());
+  }
+
+  /** The client took too long to send its request. */
+  public static StatusException timeout() {
+    return new StatusException(
+        504,
+        "Timeout",
+        "Timeout: request did not complete within the allotted timeout",
+        new JsonObject());
+  }
+
+  /** The requested resource version is too old. */
+  public static StatusException expired(String message) {
+    return new StatusException(410, "Expired", message, new JsonObject());
+  }
+
+  /**
+   * The continue token has expired. The error carries a new token that continues at a newer
+   * revision.
+   */
+  public static StatusException expiredContinue(String freshToken) {
+    return new StatusException(
+        410,
+        "Expired",
+        "The provided continue parameter is too old to display a consistent list result. You can"
+            + " start a new list without the continue parameter, or use the continue token in this"
+            + " response to retrieve the remainder of the results. Continuing with the provided"
+            + " token results in an inconsistent list - objects that were created, modified, or"
+            + " deleted between the time the first chunk was returned and now may show up in the"
+            + " list.",
+        JsonObject.of(CONTINUE, freshToken));
+  }
+
+  /** The requested resource version is newer than the datastore's. */
+  public static StatusException revisionTooLarge(long requested, long current) {
+    JsonObject cause =
+        JsonObject.of("reason", "ResourceVersionTooLarge", "message", "Too large resource version");
+    return new StatusException(
+        504,
+        "Timeout",
+        "Too large resource version: " + requested + ", current: " + current,
+        JsonObject.of("causes", JsonArray.of(cause), "retryAfterSeconds", 1L));
+  }
+
+  public static StatusException tooManyRequests(String message, long retryAfterSeconds) {
+    return new StatusException(
+        429, "TooManyRequests", message, JsonObject.of("retryAfterSeconds", retryAfterSeconds));
+  }
+
+  public static StatusException unavailable(String message) {
+    return new StatusException(503, "ServiceUnavailable", message, new JsonObject());
+  }
+
+  /** A backend sent a response that cannot be forwarded. */
+  public static StatusException badGateway(String message) {
+    return new StatusException(502, "InternalError", message, new JsonObject());
+  }
+
+  /**
+   * The heap is full. Clients should not retry, because only deleting objects or adding memory
+   * helps.
+   */
+  public static StatusException insufficientMemory(long usedMegabytes, long limitMegabytes) {
+    return new StatusException(
+        507,
+        "InsufficientStorage",
+        "the API server has no memory for more objects: %d of %d MB of its heap are in use; delete"
+                .formatted(usedMegabytes, limitMegabytes)
+            + " objects, or give the machine more memory, or the server a larger -Xmx in"
+            + " KONTIKI_JVM_OPTIONS",
+        new JsonObject());
+  }
+
+  /** An apply configuration cannot be merged. Kubernetes sets no reason for this error. */
+  public static StatusException notMergeable(String message) {
+    return new StatusException(500, "", message, new JsonObject());
+  }
+
+  public static StatusException internal(String message) {
+    JsonObject cause = JsonObject.of("message", message);
+    return new StatusException(
+        500,
+        "InternalError",
+        "Internal error occurred: " + message,
+        JsonObject.of("causes", JsonArray.of(cause)));
+  }
+}

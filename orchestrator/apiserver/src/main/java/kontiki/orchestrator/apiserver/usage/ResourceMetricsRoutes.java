@@ -1,0 +1,187 @@
+package kontiki.orchestrator.apiserver.usage;
+
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kontiki.orchestrator.api.catalog.GroupVersion;
+import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.selector.FieldSelector;
+import kontiki.orchestrator.api.selector.LabelSelector;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.http.ApiRequest;
+import kontiki.orchestrator.apiserver.http.QueryParameters;
+import kontiki.orchestrator.apiserver.http.RequestDispatcher;
+import kontiki.orchestrator.apiserver.http.RequestInfo;
+import kontiki.orchestrator.apiserver.http.ResponseWriter;
+import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.registry.StoredResource;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+
+/**
+ * Serves the resource metrics API, {@code metrics.k8s.io/v1beta1}, by scraping the usage of nodes
+ * and running pods from kubelets on demand. Thread-safe.
+ */
+public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute {
+  private static final GroupVersion VERSION = new GroupVersion("metrics.k8s.io", "v1beta1");
+  private static final ResourceType NODES = type("nodes", "NodeMetrics", false);
+  private static final ResourceType PODS = type("pods", "PodMetrics", true);
+
+  /** The resource types that this class serves. */
+  public static final List<ResourceType> TYPES = List.of(NODES, PODS);
+
+  private final ResourceRegistry registry;
+  private final KubeletConnector kubelets;
+  private final KubeletStatsScraper scraper;
+  private final ResponseWriter responses;
+  private final ResourceMetricsBuilder builder;
+
+  public ResourceMetricsRoutes(
+      ResourceRegistry registry,
+      KubeletConnector kubelets,
+      ResponseWriter responses,
+      InstantSource clock) {
+    this.registry = registry;
+    this.kubelets = kubelets;
+    this.scraper = new KubeletStatsScraper(kubelets);
+    this.responses = responses;
+    this.builder = new ResourceMetricsBuilder(clock);
+  }
+
+  private static ResourceType type(String plural, String kind, boolean namespaced) {
+    return new ResourceType(
+        VERSION.group(),
+        VERSION.version(),
+        kind,
+        plural,
+        "",
+        List.of(),
+        namespaced,
+        List.of("get", "list"),
+        List.of(),
+        List.of(),
+        null);
+  }
+
+  @Override
+  public boolean serve(ApiRequest request) throws IOException, InterruptedException {
+    RequestInfo info = request.info();
+    ResourceType type = TYPES.stream().filter(each -> matches(info, each)).findFirst().orElse(null);
+    if (type == null) {
+      return false;
+    }
+    if (!type.allows(info.verb())) {
+      throw ApiErrors.methodNotAllowed();
+    }
+    // Throws a clear error if no kubelet client certificate is configured.
+    var unused = kubelets.client();
+    if (info.verb().equals("get")) {
+      get(request, type);
+    } else {
+      list(request, type);
+    }
+    return true;
+  }
+
+  private static boolean matches(RequestInfo info, ResourceType type) {
+    boolean scopeMatches =
+        type.namespaced()
+            ? !info.namespace().isEmpty() || !info.verb().equals("get")
+            : info.namespace().isEmpty();
+    return info.resourceRequest()
+        && type.groupVersion().equals(new GroupVersion(info.group(), info.version()))
+        && type.plural().equals(info.resource())
+        && info.subresource().isEmpty()
+        && scopeMatches;
+  }
+
+  private void get(ApiRequest request, ResourceType type) throws InterruptedException {
+    RequestInfo info = request.info();
+    StoredResource source = registry.resource(type.plural());
+    CachedObject object = source.cache().get(source.key(info.namespace(), info.name()));
+    List<JsonObject> found = object == null ? List.of() : metricsOf(type, List.of(object));
+    if (found.isEmpty()) {
+      throw ApiErrors.notFound(type.group(), type.plural(), info.name());
+    }
+    JsonObject response = JsonObject.of("kind", type.kind(), "apiVersion", type.apiVersion());
+    found.getFirst().forEach(response::put);
+    responses.sendObject(request, 200, type, response);
+  }
+
+  private void list(ApiRequest request, ResourceType type)
+      throws IOException, InterruptedException {
+    String namespace = request.info().namespace();
+    LabelSelector labels;
+    FieldSelector fields;
+    QueryParameters query = request.query();
+    try {
+      labels = LabelSelector.parse(query.get("labelSelector"));
+      fields = FieldSelector.parse(query.get("fieldSelector"));
+    } catch (IllegalArgumentException e) {
+      throw ApiErrors.badRequest("unable to parse requirement: " + e.getMessage());
+    }
+    for (FieldSelector.Term term : fields.terms()) {
+      if (!List.of("metadata.name", "metadata.namespace").contains(term.field())) {
+        throw ApiErrors.badRequest("field label not supported: " + term.field());
+      }
+    }
+    List<CachedObject> selected =
+        registry
+            .resource(type.plural())
+            .cache()
+            .snapshot(namespace.isEmpty() ? "" : namespace + "/")
+            .objects()
+            .stream()
+            .filter(object -> labels.isEverything() || labels.matches(object.labels()))
+            .filter(object -> fields.matches(field -> field(object, field)))
+            .toList();
+    responses.sendGeneratedList(request, type, JsonArray.copyOf(metricsOf(type, selected)));
+  }
+
+  private static String field(CachedObject object, String field) {
+    return field.equals("metadata.name") ? object.name() : object.namespace();
+  }
+
+  /** Returns the available metrics of the given nodes or pods. */
+  private List<JsonObject> metricsOf(ResourceType type, List<CachedObject> objects)
+      throws InterruptedException {
+    Set<String> nodes = new HashSet<>();
+    for (CachedObject object : objects) {
+      String node = node(type, object);
+      if (!node.isEmpty()) {
+        nodes.add(node);
+      }
+    }
+    Map<String, KubeletStatsScraper.SummaryPair> summaries = scraper.scrape(nodes);
+    scraper.retainNodes(
+        registry.resource("nodes").cache().snapshot("").objects().stream()
+            .map(CachedObject::name)
+            .collect(Collectors.toSet()));
+    return objects.stream()
+        .flatMap(object -> {
+          KubeletStatsScraper.SummaryPair pair = summaries.get(node(type, object));
+          return Stream.ofNullable(pair == null ? null : builder.of(object, pair));
+        })
+        .toList();
+  }
+
+  /**
+   * Returns the node to scrape for a node or pod, or an empty string for a pod that is not running.
+   */
+  private static String node(ResourceType type, CachedObject object) {
+    if (type == NODES) {
+      return object.name();
+    }
+    Map<String, String> fields = object.fields();
+    return "Running".equals(fields.get("status.phase"))
+        ? fields.getOrDefault("spec.nodeName", "")
+        : "";
+  }
+}
