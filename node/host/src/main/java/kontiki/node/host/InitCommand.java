@@ -29,7 +29,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.DurationFlag;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
-import kontiki.orchestrator.controllers.loadbalancer.AddressPool;
+import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerAddressPool;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -239,7 +239,7 @@ public final class InitCommand implements Callable<Integer> {
       BootstrapToken unused = BootstrapToken.parse(token);
     }
     if (balancerPool != null) {
-      AddressPool unused = AddressPool.of(balancerPool);
+      LoadBalancerAddressPool unused = LoadBalancerAddressPool.of(balancerPool);
     }
     Optional<PodNetworkMode> unusedMode = podNetwork.mode();
     proxyMode.check();

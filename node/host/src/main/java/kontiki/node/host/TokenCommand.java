@@ -274,11 +274,11 @@ public final class TokenCommand implements Callable<Integer> {
     Optional<String> content =
         maps.find(ClusterInfo.NAME).map(map -> map.getData().get(ClusterInfo.KUBECONFIG));
     if (content.isPresent() && token.usages().contains(BootstrapToken.SIGNING)) {
-      String signature = DetachedSignature.of(content.get(), token.id(), token.secret());
+      String signature = DetachedSignature.sign(content.get(), token.id(), token.secret());
       ConfigMap unused =
           maps.mergePatch(
               ClusterInfo.NAME,
-              Map.of("data", Map.of(ClusterInfo.SIGNATURE + token.id(), signature)));
+              Map.of("data", Map.of(ClusterInfo.SIGNATURE_PREFIX + token.id(), signature)));
     }
   }
 

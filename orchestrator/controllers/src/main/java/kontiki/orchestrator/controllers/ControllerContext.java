@@ -14,15 +14,15 @@ import kontiki.orchestrator.client.WorkQueue;
  * The dependencies shared by all controllers.
  *
  * @param events creates the event recorder for a component, such as {@code replicaset-controller}
- * @param sideBySide creates and deletes the pods of one owner in parallel
+ * @param parallelizer creates and deletes the pods of one owner in parallel
  */
 public record ControllerContext(
     ApiClient client,
-    Cluster cluster,
+    ClusterInformers cluster,
     Function<String, Events> events,
     InstantSource clock,
     RandomGenerator random,
-    SideBySide sideBySide) {
+    BatchParallelizer parallelizer) {
 
   /**
    * Creates a work loop keyed by the objects of an informer. An object that cannot be decoded, or
@@ -33,8 +33,8 @@ public record ControllerContext(
       Informer<T> informer,
       WorkQueue<String> queue,
       WorkLoop.Reconcile<String> reconcile) {
-    GuardedReconciler<T> guarded =
-        new GuardedReconciler<>(
+    FailureReportingReconciler<T> guarded =
+        new FailureReportingReconciler<>(
             name, informer.store(), events.apply("controllermanager"), reconcile);
     informer.handler(guarded.onUnreadable(queue));
     return new WorkLoop<>(name, queue, guarded);

@@ -10,46 +10,46 @@ import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.controllers.attachdetach.AttachDetachController;
-import kontiki.orchestrator.controllers.autoscaling.AutoscalerController;
+import kontiki.orchestrator.controllers.autoscaling.HorizontalPodAutoscalerController;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapSigner;
 import kontiki.orchestrator.controllers.bootstrap.TokenCleaner;
-import kontiki.orchestrator.controllers.certificates.ApprovingController;
-import kontiki.orchestrator.controllers.certificates.CleaningController;
-import kontiki.orchestrator.controllers.certificates.SigningController;
-import kontiki.orchestrator.controllers.clusterrole.ClusterRoleAggregation;
+import kontiki.orchestrator.controllers.certificates.CsrApprovingController;
+import kontiki.orchestrator.controllers.certificates.CsrCleanerController;
+import kontiki.orchestrator.controllers.certificates.CsrSigningController;
+import kontiki.orchestrator.controllers.clusterrole.ClusterRoleAggregationController;
 import kontiki.orchestrator.controllers.cronjob.CronJobController;
 import kontiki.orchestrator.controllers.daemonset.DaemonSetController;
 import kontiki.orchestrator.controllers.deployment.DeploymentController;
 import kontiki.orchestrator.controllers.disruption.DisruptionController;
 import kontiki.orchestrator.controllers.dnsservice.DnsServiceController;
 import kontiki.orchestrator.controllers.endpoint.EndpointSliceController;
+import kontiki.orchestrator.controllers.endpoint.EndpointSliceMirroringController;
 import kontiki.orchestrator.controllers.endpoint.EndpointsController;
-import kontiki.orchestrator.controllers.endpoint.MirroringController;
 import kontiki.orchestrator.controllers.garbage.GarbageCollector;
-import kontiki.orchestrator.controllers.job.FinishedJobController;
 import kontiki.orchestrator.controllers.job.JobController;
+import kontiki.orchestrator.controllers.job.TtlAfterFinishedController;
 import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerController;
 import kontiki.orchestrator.controllers.namespace.NamespaceController;
 import kontiki.orchestrator.controllers.nodeipam.NodeIpamController;
 import kontiki.orchestrator.controllers.nodelifecycle.NodeLifecycleController;
 import kontiki.orchestrator.controllers.nodelifecycle.TaintEvictionController;
-import kontiki.orchestrator.controllers.persistentvolume.ClaimGrowthController;
 import kontiki.orchestrator.controllers.persistentvolume.EphemeralVolumeController;
-import kontiki.orchestrator.controllers.persistentvolume.NodeDiskController;
+import kontiki.orchestrator.controllers.persistentvolume.NodeDiskProvisioner;
 import kontiki.orchestrator.controllers.persistentvolume.PersistentVolumeController;
+import kontiki.orchestrator.controllers.persistentvolume.VolumeExpansionController;
 import kontiki.orchestrator.controllers.podgc.PodGcController;
 import kontiki.orchestrator.controllers.replicaset.ReplicaSetController;
 import kontiki.orchestrator.controllers.resourcequota.ResourceQuotaController;
 import kontiki.orchestrator.controllers.serviceaccount.RootCaPublisher;
 import kontiki.orchestrator.controllers.serviceaccount.ServiceAccountController;
-import kontiki.orchestrator.controllers.serviceaccount.TokenController;
+import kontiki.orchestrator.controllers.serviceaccount.ServiceAccountTokenController;
 import kontiki.orchestrator.controllers.servicecidr.ServiceCidrController;
 import kontiki.orchestrator.controllers.statefulset.StatefulSetController;
-import kontiki.orchestrator.controllers.storageprotection.InUseProtection;
+import kontiki.orchestrator.controllers.storageprotection.StorageProtectionController;
 
 /** All controllers of a process, sharing one set of informers. */
 public final class ControllerSet implements ElectedProcess.Loops {
-  private final InformerSet views;
+  private final InformerSet informers;
   private final List<Controller> controllers;
   private final int workers;
 
@@ -61,8 +61,8 @@ public final class ControllerSet implements ElectedProcess.Loops {
   ControllerSet(
       ControllerContext context,
       ControllerOptions options,
-      Consumer<Informer<PartialObjectMetadata>> opener) {
-    this.views = context.cluster().informers();
+      Consumer<Informer<PartialObjectMetadata>> informerStarter) {
+    this.informers = context.cluster().informers();
     this.workers = options.workers();
     ResourceQuotaController quotas = new ResourceQuotaController(context);
     List<Controller> all =
@@ -70,46 +70,50 @@ public final class ControllerSet implements ElectedProcess.Loops {
             List.of(
                 new ServiceAccountController(context),
                 new RootCaPublisher(context, options.rootCa()),
-                new NodeIpamController(context, options.podRanges()),
-                ReplicaSetController.ofSets(context),
+                new NodeIpamController(context, options.podCidrs()),
+                ReplicaSetController.ofReplicaSets(context),
                 ReplicaSetController.ofReplicationControllers(context),
                 new DeploymentController(context),
                 new DaemonSetController(context),
                 new StatefulSetController(context),
-                new AutoscalerController(context, options.autoscaling()),
+                new HorizontalPodAutoscalerController(context, options.autoscaling()),
                 new DisruptionController(context),
                 new JobController(context),
-                new FinishedJobController(context),
+                new TtlAfterFinishedController(context),
                 new CronJobController(context),
                 new EndpointSliceController(context),
                 new EndpointsController(context),
-                new MirroringController(context),
-                new NodeLifecycleController(context, options.nodeGrace(), options.evictions()),
+                new EndpointSliceMirroringController(context),
+                new NodeLifecycleController(
+                    context, options.nodeGracePeriod(), options.evictions()),
                 new TaintEvictionController(context),
                 new PodGcController(context),
                 new PersistentVolumeController(context),
                 new EphemeralVolumeController(context),
                 new AttachDetachController(context),
-                new ClaimGrowthController(context),
-                InUseProtection.ofClaims(context),
-                InUseProtection.ofVolumes(context),
-                InUseProtection.ofAttributesClasses(context),
-                new GarbageCollector(context, opener, quotas::observer),
+                new VolumeExpansionController(context),
+                StorageProtectionController.ofClaims(context),
+                StorageProtectionController.ofVolumes(context),
+                StorageProtectionController.ofAttributesClasses(context),
+                new GarbageCollector(context, informerStarter, quotas::observer),
                 quotas,
                 new BootstrapSigner(context),
                 new TokenCleaner(context),
-                new ApprovingController(context),
-                new SigningController(context, options.signing()),
-                new CleaningController(context),
-                new ClusterRoleAggregation(context),
+                new CsrApprovingController(context),
+                new CsrSigningController(context, options.signing()),
+                new CsrCleanerController(context),
+                new ClusterRoleAggregationController(context),
                 new ServiceCidrController(context),
                 new NamespaceController(context)));
     options
         .tokens()
-        .ifPresent(signer -> all.add(new TokenController(context, signer, options.rootCa())));
+        .ifPresent(signer ->
+            all.add(new ServiceAccountTokenController(context, signer, options.rootCa())));
     options.clusterDns().ifPresent(address -> all.add(new DnsServiceController(context, address)));
-    options.balancers().ifPresent(pool -> all.add(new LoadBalancerController(context, pool)));
-    options.diskClass().ifPresent(name -> all.add(new NodeDiskController(context, name)));
+    options
+        .loadBalancerPool()
+        .ifPresent(pool -> all.add(new LoadBalancerController(context, pool)));
+    options.diskClass().ifPresent(name -> all.add(new NodeDiskProvisioner(context, name)));
     this.controllers = List.copyOf(all);
   }
 
@@ -119,7 +123,7 @@ public final class ControllerSet implements ElectedProcess.Loops {
 
   @Override
   public InformerSet views() {
-    return views;
+    return informers;
   }
 
   @Override

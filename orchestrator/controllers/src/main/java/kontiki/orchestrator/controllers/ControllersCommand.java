@@ -17,12 +17,12 @@ import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.LeaderElectionFlags;
 import kontiki.orchestrator.controllers.autoscaling.AutoscalerOptions;
-import kontiki.orchestrator.controllers.certificates.SigningFlags;
-import kontiki.orchestrator.controllers.loadbalancer.AddressPool;
-import kontiki.orchestrator.controllers.nodeipam.PodRangeFlags;
-import kontiki.orchestrator.controllers.nodelifecycle.EvictionOptions;
-import kontiki.orchestrator.controllers.serviceaccount.RootCertificates;
-import kontiki.orchestrator.controllers.serviceaccount.TokenSigner;
+import kontiki.orchestrator.controllers.certificates.CsrSigningFlags;
+import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerAddressPool;
+import kontiki.orchestrator.controllers.nodeipam.PodCidrFlags;
+import kontiki.orchestrator.controllers.nodelifecycle.NodeEvictionOptions;
+import kontiki.orchestrator.controllers.serviceaccount.LegacyTokenSigner;
+import kontiki.orchestrator.controllers.serviceaccount.RootCaBundle;
 import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
     })
 public final class ControllersCommand implements Callable<Integer> {
   /** Maximum number of concurrent pod creations and deletions, across all owners. */
-  private static final int PODS_AT_ONCE = 32;
+  private static final int MAX_CONCURRENT_POD_REQUESTS = 32;
 
   @Option(
       names = "--kubeconfig",
@@ -64,9 +64,9 @@ public final class ControllersCommand implements Callable<Integer> {
       names = "--service-account-private-key-file",
       paramLabel = "FILE",
       description = "Key that signs tokens in Secrets of type kubernetes.io/service-account-token.")
-  private @Nullable Path accountKey;
+  private @Nullable Path serviceAccountKey;
 
-  @Mixin private PodRangeFlags podRanges = new PodRangeFlags();
+  @Mixin private PodCidrFlags podCidrs = new PodCidrFlags();
 
   @Option(
       names = "--cluster-dns",
@@ -90,7 +90,7 @@ public final class ControllersCommand implements Callable<Integer> {
         "Addresses for Services of type LoadBalancer, which the node proxies announce on",
         "their network: 192.168.1.240-192.168.1.250 or 10.0.8.0/24. Comma-separated, IPv4 or IPv6."
       })
-  private @Nullable String balancerPool;
+  private @Nullable String loadBalancerPool;
 
   @Option(
       names = "--concurrent-syncs",
@@ -106,11 +106,11 @@ public final class ControllersCommand implements Callable<Integer> {
       converter = DurationFlag.class,
       description =
           "How long a node may miss heartbeats before it is marked unhealthy (default: 50s).")
-  private Duration nodeGrace = Duration.ofSeconds(50);
+  private Duration nodeGracePeriod = Duration.ofSeconds(50);
 
-  @Mixin private EvictionOptions evictions = new EvictionOptions();
+  @Mixin private NodeEvictionOptions evictions = new NodeEvictionOptions();
   @Mixin private AutoscalerOptions autoscaling = new AutoscalerOptions();
-  @Mixin private SigningFlags signing = new SigningFlags();
+  @Mixin private CsrSigningFlags signing = new CsrSigningFlags();
   @Mixin private LeaderElectionFlags election = new LeaderElectionFlags();
   @Mixin private HealthFlags health = new HealthFlags();
 
@@ -119,16 +119,17 @@ public final class ControllersCommand implements Callable<Integer> {
     ControllerOptions options =
         new ControllerOptions(
             rootCertificates(),
-            accountKey == null
+            serviceAccountKey == null
                 ? Optional.empty()
                 : Optional.of(
-                    TokenSigner.ofPem(read(accountKey, "--service-account-private-key-file"))),
+                    LegacyTokenSigner.ofPem(
+                        read(serviceAccountKey, "--service-account-private-key-file"))),
             signing.options(),
-            podRanges.ranges(),
+            podCidrs.cidrSets(),
             Optional.ofNullable(clusterDns),
             Optional.ofNullable(diskClass),
-            Optional.ofNullable(balancerPool).map(AddressPool::of),
-            nodeGrace,
+            Optional.ofNullable(loadBalancerPool).map(LoadBalancerAddressPool::of),
+            nodeGracePeriod,
             evictions,
             autoscaling,
             workers);
@@ -138,11 +139,11 @@ public final class ControllersCommand implements Callable<Integer> {
     ControllerContext context =
         new ControllerContext(
             client,
-            new Cluster(new InformerSet(client, clock, random)),
+            new ClusterInformers(new InformerSet(client, clock, random)),
             component -> new EventRecorder(client, component, null, clock),
             clock,
             random,
-            SideBySide.atOnce(PODS_AT_ONCE));
+            BatchParallelizer.bounded(MAX_CONCURRENT_POD_REQUESTS));
     ControllerSet controllers = new ControllerSet(context, options);
     ElectedProcess process =
         new ElectedProcess(client, election.settings("kube-controller-manager"), controllers);
@@ -151,9 +152,9 @@ public final class ControllersCommand implements Callable<Integer> {
     return 0;
   }
 
-  private RootCertificates rootCertificates() throws IOException {
+  private RootCaBundle rootCertificates() throws IOException {
     try {
-      return RootCertificates.following(rootCa);
+      return RootCaBundle.watching(rootCa);
     } catch (NoSuchFileException e) {
       throw new IOException("file not found: " + rootCa + " (--root-ca-file)", e);
     }

@@ -28,13 +28,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that volumes follow their pods between nodes and are never detached while in use. */
 class AttachSimulationTest {
-  private Simulation sim;
+  private ControllerSimulation sim;
   private SimulatedStorage storage;
 
   private void start(long seed) {
-    sim = new Simulation(seed);
+    sim = new ControllerSimulation(seed);
     storage = new SimulatedStorage(sim.client);
-    sim.nodes.others(storage::act);
+    sim.nodes.idleAction(storage::act);
     sim.addNode("n1");
     sim.addNode("n2");
   }
@@ -112,14 +112,14 @@ class AttachSimulationTest {
    * A volume is attached to one node at most, and stays attached while it is reported attached or
    * in use.
    */
-  private boolean isSound() {
+  private boolean invariantHolds() {
     List<VolumeAttachment> all = attachments();
     boolean alone =
         all.stream().map(AttachSimulationTest::volumeOf).distinct().count() == all.size();
     return alone
         && sim.client.resource(Node.class).listAll(ListOptions.ALL).items().stream()
             .allMatch(node ->
-                told(node).stream()
+                isReportedAttached(node).stream()
                     .filter(SimulatedStorage.inUse(node)::contains)
                     .allMatch(volume -> has(all, node.getMetadata().getName(), volume)));
   }
@@ -132,7 +132,7 @@ class AttachSimulationTest {
                 && each.getMetadata().getDeletionTimestamp() == null);
   }
 
-  private static List<String> told(Node node) {
+  private static List<String> isReportedAttached(Node node) {
     return Objects.requireNonNullElse(
             node.getStatus().getVolumesAttached(), List.<AttachedVolume>of())
         .stream()
@@ -141,18 +141,18 @@ class AttachSimulationTest {
   }
 
   /** Returns whether the pod's volume is attached to its node and reported in the node's status. */
-  private boolean hasIts(String pod, String volume) {
+  private boolean isAttachedForPod(String pod, String volume) {
     Pod found = sim.pods().get(pod);
     return !Pods.nodeName(found).isEmpty()
-        && told(sim.client.resource(Node.class).get(Pods.nodeName(found)))
+        && isReportedAttached(sim.client.resource(Node.class).get(Pods.nodeName(found)))
             .contains(Attaching.volume(SimulatedStorage.DRIVER, volume));
   }
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {901, 902, 903, 904})
-  void volumesFollowTheirPodsWhateverFails(long seed) {
+  void volumesFollowPodsUnderFaults(long seed) {
     start(seed);
-    sim.invariant(this::isSound);
+    sim.invariant(this::invariantHolds);
     for (String name : List.of("a", "b")) {
       volume(name);
       pod(name + 0, name);
@@ -167,19 +167,20 @@ class AttachSimulationTest {
       }
       sim.faults(true);
     }
-    sim.settle(() -> hasIts("a4", "a") && hasIts("b4", "b") && attachments().size() == 2);
+    sim.settle(() ->
+        isAttachedForPod("a4", "a") && isAttachedForPod("b4", "b") && attachments().size() == 2);
     sim.pods().delete("a4", DeleteOptions.DEFAULT);
     sim.settle(() -> attachments().size() == 1);
   }
 
   /** Makes a pod's node unreachable and force-deletes the pod. */
-  private String lose() {
+  private String loseNode() {
     volume("v");
     pod("p", "v");
-    sim.settle(() -> hasIts("p", "v"));
+    sim.settle(() -> isAttachedForPod("p", "v"));
     Pod pod = sim.pods().get("p");
     String node = Pods.nodeName(pod);
-    storage.silence(node);
+    storage.makeUnreachable(node);
     var _ =
         sim.client
             .resource(Node.class)
@@ -195,9 +196,9 @@ class AttachSimulationTest {
   }
 
   @Test
-  void aLostNodeKeepsItsVolumesForSixMinutes() {
+  void forceDetachesFromUnreachableNodeAfterSixMinutes() {
     start(911);
-    String unused = lose();
+    String unused = loseNode();
     sim.advance(Duration.ofMinutes(5));
     sim.settle(() -> true);
     assertThat(attachments()).hasSize(1);
@@ -206,9 +207,9 @@ class AttachSimulationTest {
   }
 
   @Test
-  void aNodeThatIsOffForCertainLosesThemAtOnce() {
+  void detachesImmediatelyFromOutOfServiceNode() {
     start(912);
-    String node = lose();
+    String node = loseNode();
     var _ =
         sim.client
             .resource(Node.class)
@@ -228,13 +229,13 @@ class AttachSimulationTest {
   }
 
   @Test
-  void aVolumeThatWasDeletedFirstIsDetachedWhenItsNodeHasGivenItBack() {
+  void detachesDeletedVolumeAfterUnmount() {
     start(914);
     volume("v");
     pod("p", "v");
-    sim.settle(() -> hasIts("p", "v"));
+    sim.settle(() -> isAttachedForPod("p", "v"));
     String node = Pods.nodeName(sim.pods().get("p"));
-    storage.silence(node);
+    storage.makeUnreachable(node);
     sim.pods().delete("p", DeleteOptions.DEFAULT);
     var volumes = sim.client.resource(PersistentVolume.class);
     sim.client
@@ -244,13 +245,13 @@ class AttachSimulationTest {
     volumes.delete("v", DeleteOptions.DEFAULT);
     sim.settle(() -> volumes.find("v").isEmpty());
     assertThat(attachments()).as("its node still uses it").hasSize(1);
-    storage.silence("");
+    storage.makeUnreachable("");
     sim.settle(() -> attachments().isEmpty());
-    assertThat(told(sim.client.resource(Node.class).get(node))).isEmpty();
+    assertThat(isReportedAttached(sim.client.resource(Node.class).get(node))).isEmpty();
   }
 
   @Test
-  void aDriverThatNeedsNoAttachingIsNotAsked() {
+  void skipsDriverThatDoesNotRequireAttach() {
     start(913);
     sim.client
         .resource(CSIDriver.class)

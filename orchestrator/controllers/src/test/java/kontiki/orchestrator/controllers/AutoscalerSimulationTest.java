@@ -36,7 +36,7 @@ class AutoscalerSimulationTest {
           .endResource()
           .build();
 
-  private final Simulation sim = new Simulation(57);
+  private final ControllerSimulation sim = new ControllerSimulation(57);
   private final Resource<Deployment> deployments =
       sim.client.resource(Deployment.class).inNamespace("default");
   private final Resource<HorizontalPodAutoscaler> autoscalers =
@@ -44,7 +44,7 @@ class AutoscalerSimulationTest {
   private int load = 100;
 
   @BeforeEach
-  void makeDeployment() {
+  void createDeployment() {
     sim.addNode("n1");
     sim.scaling.metrics(path -> path.startsWith("/apis/metrics.k8s.io/") ? usage() : null);
     deployments.create(
@@ -58,7 +58,7 @@ class AutoscalerSimulationTest {
             .withNewSelector()
             .addToMatchLabels("app", "web")
             .endSelector()
-            .withTemplate(Workloads.template("web", "one"))
+            .withTemplate(WorkloadFixtures.template("web", "one"))
             .editTemplate()
             .editSpec()
             .editFirstContainer()
@@ -136,7 +136,7 @@ class AutoscalerSimulationTest {
   }
 
   @Test
-  void podsFollowTheLoad() {
+  void scalesWithLoad() {
     autoscaler("web", CPU);
     sim.settle(() -> runs(2) && active("web").equals("True ValidMetricFound"));
     load = 300;
@@ -156,7 +156,7 @@ class AutoscalerSimulationTest {
   }
 
   @Test
-  void aSteadyLoadWritesNothing() {
+  void steadyLoadCausesNoWrites() {
     autoscaler("web", CPU);
     sim.settle(() -> runs(2) && active("web").equals("True ValidMetricFound"));
     sim.advance(Duration.ofMinutes(1));
@@ -170,7 +170,7 @@ class AutoscalerSimulationTest {
   }
 
   @Test
-  void theNumberStaysWithinItsBoundsWhateverFails() {
+  void replicasStayWithinBoundsUnderFaults() {
     autoscaler("web", CPU);
     sim.settle(() -> runs(2));
     sim.invariant(() -> {
@@ -184,7 +184,7 @@ class AutoscalerSimulationTest {
   }
 
   @Test
-  void twoAutoscalersOfTheSamePodsDoNothing() {
+  void overlappingAutoscalersDoNotScale() {
     autoscaler("one", CPU);
     autoscaler("two", CPU);
     sim.settle(() ->
@@ -196,7 +196,7 @@ class AutoscalerSimulationTest {
   }
 
   @Test
-  void metricsOfOthersCountWhereTheyAreServed() {
+  void usesCustomAndExternalMetricsWhenServed() {
     MetricSpec hits =
         new MetricSpecBuilder()
             .withType("Object")
@@ -219,13 +219,13 @@ class AutoscalerSimulationTest {
                 + " fetch metrics from custom metrics API: no custom metrics API"
                 + " (custom.metrics.k8s.io) registered");
     String group = "/apis/custom.metrics.k8s.io";
-    Map<String, Object> answers =
+    Map<String, Object> responses =
         Map.of(
             group,
             Map.of("preferredVersion", Map.of("version", "v1beta2")),
             group + "/v1beta2/namespaces/default/deployments.apps/web/hits",
-            ScalingApi.values(List.of(Map.of("value", "40"))));
-    sim.scaling.metrics(answers::get);
+            FakeScalingApi.values(List.of(Map.of("value", "40"))));
+    sim.scaling.metrics(responses::get);
     sim.settle(() -> runs(4));
   }
 }

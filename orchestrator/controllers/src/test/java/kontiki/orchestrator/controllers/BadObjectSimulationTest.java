@@ -28,7 +28,7 @@ class BadObjectSimulationTest {
   private static final String SELECTOR = "'selector':{'matchLabels':{'app':'web'}}";
   private static final String TEMPLATE = template("");
 
-  private final Simulation simulation = new Simulation(1);
+  private final ControllerSimulation simulation = new ControllerSimulation(1);
 
   private static String template(String container) {
     return "'template':{'metadata':{'labels':{'app':'web'}},'spec':{'containers':[{'name':'c'%s}]}}"
@@ -86,7 +86,7 @@ class BadObjectSimulationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"apps/v1/replicasets", "apps/v1/statefulsets", "batch/v1/jobs"})
-  void aHugeWorkloadStopsAtTheLimitOfPendingPods(String resource) {
+  void hugeWorkloadStopsAtPendingPodLimit(String resource) {
     // The limit is 30 pods of this size. Adopted small pods use up all but one slot.
     for (int i = 0; i < 29; i++) {
       String metadata =
@@ -122,7 +122,7 @@ class BadObjectSimulationTest {
   }
 
   @Test
-  void ordinalsEndAtTheLargestInt() {
+  void ordinalsStopAtMaxInt() {
     create(
         "apps/v1/statefulsets",
         "'replicas':5,'ordinals':{'start':2147483646},'podManagementPolicy':'Parallel',"
@@ -138,7 +138,7 @@ class BadObjectSimulationTest {
   }
 
   @Test
-  void aJobWithTheLargestDeadlineCompletes() {
+  void jobWithMaxDeadlineCompletes() {
     simulation.addNode("a");
     simulation.nodes.exits(_ -> Optional.of(0));
     create(
@@ -147,7 +147,7 @@ class BadObjectSimulationTest {
   }
 
   @Test
-  void aCronJobStartsOnceAfterYearsAndIgnoresJobsOfOtherNamespaces() {
+  void cronJobStartsOnceAfterYearsAndIgnoresOtherNamespaces() {
     String uid =
         create(
             "batch/v1/cronjobs",
@@ -171,7 +171,7 @@ class BadObjectSimulationTest {
   }
 
   @Test
-  void aFailingReconcileGetsAnEventAndOthersGoOn() {
+  void failingReconcileRecordsEventAndDoesNotBlockOthers() {
     create(
         "default",
         "apps/v1/replicasets",
@@ -184,7 +184,7 @@ class BadObjectSimulationTest {
   }
 
   @Test
-  void anUndecodableServiceKeepsItsSlicesAfterARestart() {
+  void undecodableServiceKeepsSlicesAfterRestart() {
     create("services", "'selector':{'app':'web'}");
     simulation.settle(() -> all(EndpointSlice.class).size() == 1);
     simulation.client.send(
@@ -193,14 +193,14 @@ class BadObjectSimulationTest {
             "/api/v1/namespaces/default/services/web",
             "application/merge-patch+json",
             "{\"spec\":{\"ports\":7}}".getBytes(UTF_8)));
-    simulation.standBy();
+    simulation.startStandby();
     simulation.takeOver();
     simulation.settle(() -> hasEvent("The endpointslice controller cannot decode"));
     assertThat(all(EndpointSlice.class)).hasSize(1);
   }
 
   @Test
-  void aCycleOfOwnersComesToRest() {
+  void ownershipCycleConverges() {
     String metadata = "'name':'%s','finalizers':['foregroundDeletion']";
     Map<String, String> uids =
         Map.of(
@@ -230,7 +230,7 @@ class BadObjectSimulationTest {
   }
 
   @Test
-  void aDependentInAnotherNamespaceDoesNotBlockDeletion() {
+  void dependentInOtherNamespaceDoesNotBlockDeletion() {
     String uid =
         create(
             "default", "configmaps", "'name':'a','finalizers':['foregroundDeletion']", "'data':{}");
@@ -248,7 +248,7 @@ class BadObjectSimulationTest {
   }
 
   @Test
-  void aPodThatCannotBeRemovedDoesNotStopPodGarbageCollection() {
+  void undeletablePodDoesNotBlockPodGc() {
     for (String name : List.of("a", "b")) {
       create(
           "default",
@@ -257,7 +257,7 @@ class BadObjectSimulationTest {
           "'spec':{'nodeName':'gone','terminationGracePeriodSeconds':0}");
     }
     simulation.nodes.stop();
-    simulation.refuse(path -> path.contains("/pods/a"));
+    simulation.forbid(path -> path.contains("/pods/a"));
     simulation.settle(() -> true);
     simulation.advance(Duration.ofMinutes(1));
     simulation.settle(() -> true);
@@ -268,7 +268,7 @@ class BadObjectSimulationTest {
   /** CVE-2024-0793: a behavior with rules for one direction only. */
   @ParameterizedTest
   @ValueSource(strings = {"{}", "{'scaleDown':{}}", "{'scaleUp':{}}"})
-  void anAutoscalerWithAnIncompleteBehaviorWorks(String behavior) {
+  void autoscalerHandlesIncompleteBehavior(String behavior) {
     create("apps/v1/replicasets", "'replicas':1," + SELECTOR + "," + TEMPLATE);
     create(
         "autoscaling/v2/horizontalpodautoscalers",

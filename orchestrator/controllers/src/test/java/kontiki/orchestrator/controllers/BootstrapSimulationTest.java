@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that cluster-info is signed by the existing bootstrap tokens, and that tokens expire. */
 class BootstrapSimulationTest {
-  private final Simulation simulation = new Simulation(17);
+  private final ControllerSimulation simulation = new ControllerSimulation(17);
   private final Resource<Secret> secrets =
       simulation.client.resource(Secret.class).inNamespace(BootstrapToken.NAMESPACE);
   private final Resource<ConfigMap> maps =
@@ -43,7 +43,7 @@ class BootstrapSimulationTest {
   }
 
   @Test
-  void theSignaturesAreThoseOfTheTokensThatLive() {
+  void signsClusterInfoWithUnexpiredTokens() {
     BootstrapToken first = token("aaaaaa", Duration.ofHours(1), BootstrapToken.SIGNING);
     token("bbbbbb", Duration.ofHours(3), BootstrapToken.SIGNING);
     token("cccccc", Duration.ofHours(3), BootstrapToken.AUTHENTICATION);
@@ -63,7 +63,7 @@ class BootstrapSimulationTest {
     assertThat(data())
         .containsEntry("other", "kept")
         .containsEntry(
-            "jws-kubeconfig-aaaaaa", DetachedSignature.of("content", first.id(), first.secret()))
+            "jws-kubeconfig-aaaaaa", DetachedSignature.sign("content", first.id(), first.secret()))
         .containsKey("jws-kubeconfig-bbbbbb");
 
     simulation.advance(Duration.ofMinutes(61));
@@ -77,7 +77,7 @@ class BootstrapSimulationTest {
   }
 
   @Test
-  void aTokenIsReadAsItWasWritten() {
+  void tokenRoundTripsThroughSecret() {
     BootstrapToken token =
         new BootstrapToken(
             "abcdef",

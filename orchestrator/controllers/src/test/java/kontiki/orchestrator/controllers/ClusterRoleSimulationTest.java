@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that an aggregated ClusterRole tracks the rules of the roles that it selects. */
 class ClusterRoleSimulationTest {
-  private static Resource<ClusterRole> roles(Simulation simulation) {
+  private static Resource<ClusterRole> roles(ControllerSimulation simulation) {
     return simulation.client.resource(ClusterRole.class);
   }
 
@@ -30,7 +30,7 @@ class ClusterRoleSimulationTest {
   }
 
   /** Builds a role that aggregates the roles with a label. */
-  private static ClusterRole gathering(String name, String... labels) {
+  private static ClusterRole aggregatedRole(String name, String... labels) {
     return role(name, labels)
         .withNewAggregationRule()
         .addNewClusterRoleSelector()
@@ -48,7 +48,7 @@ class ClusterRoleSimulationTest {
         .build();
   }
 
-  private static List<String> resources(Simulation simulation, String role) {
+  private static List<String> resources(ControllerSimulation simulation, String role) {
     return roles(simulation).get(role).getRules().stream()
         .flatMap(rule -> rule.getResources().stream())
         .toList();
@@ -56,10 +56,10 @@ class ClusterRoleSimulationTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void rolesGatherThroughOthers(long seed) {
-    Simulation simulation = new Simulation(seed);
-    roles(simulation).create(gathering("admin"));
-    roles(simulation).create(gathering("view", "admin"));
+  void aggregatesTransitively(long seed) {
+    ControllerSimulation simulation = new ControllerSimulation(seed);
+    roles(simulation).create(aggregatedRole("admin"));
+    roles(simulation).create(aggregatedRole("view", "admin"));
     roles(simulation).create(role("a", "view").addToRules(reads("pods"), reads("nodes")).build());
     roles(simulation).create(role("b", "view").addToRules(reads("pods")).build());
     roles(simulation).create(role("c").addToRules(reads("secrets")).build());
@@ -76,8 +76,8 @@ class ClusterRoleSimulationTest {
   }
 
   @Test
-  void otherRolesKeepTheirRules() {
-    Simulation simulation = new Simulation(5);
+  void nonAggregatedRolesKeepTheirRules() {
+    ControllerSimulation simulation = new ControllerSimulation(5);
     roles(simulation).create(role("a", "a").addToRules(reads("pods")).build());
     simulation.run(500);
     assertThat(resources(simulation, "a")).containsExactly("pods");

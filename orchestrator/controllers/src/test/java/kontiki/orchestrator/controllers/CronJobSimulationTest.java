@@ -53,22 +53,22 @@ class CronJobSimulationTest {
         .build();
   }
 
-  private static Simulation simulation(long seed) {
-    Simulation sim = new Simulation(seed);
+  private static ControllerSimulation simulation(long seed) {
+    ControllerSimulation sim = new ControllerSimulation(seed);
     sim.addNode("n1");
     return sim;
   }
 
-  private static Resource<CronJob> cronJobs(Simulation sim) {
+  private static Resource<CronJob> cronJobs(ControllerSimulation sim) {
     return sim.client.resource(CronJob.class).inNamespace("default");
   }
 
-  private static CronJobStatus status(Simulation sim) {
+  private static CronJobStatus status(ControllerSimulation sim) {
     CronJobStatus status = cronJobs(sim).get("tick").getStatus();
     return status == null ? new CronJobStatus() : status;
   }
 
-  private static List<Job> jobs(Simulation sim) {
+  private static List<Job> jobs(ControllerSimulation sim) {
     return sim.client.resource(Job.class).listAll(ListOptions.ALL).items();
   }
 
@@ -79,14 +79,14 @@ class CronJobSimulationTest {
                 .noneMatch(c -> Set.of("Complete", "Failed").contains(c.getType())));
   }
 
-  private static long running(Simulation sim) {
+  private static long running(ControllerSimulation sim) {
     return jobs(sim).stream().filter(CronJobSimulationTest::isRunning).count();
   }
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {301, 302, 303, 304, 305, 306})
-  void startsOneJobForEachTimeAndKeepsSomeOfThem(long seed) {
-    Simulation sim = simulation(seed);
+  void startsOneJobPerScheduleAndLimitsHistory(long seed) {
+    ControllerSimulation sim = simulation(seed);
     sim.nodes.exits(pod -> Optional.of(0));
     cronJobs(sim).create(cronJob(s -> s));
     Set<String> seen = new HashSet<>();
@@ -100,7 +100,7 @@ class CronJobSimulationTest {
       sim.clock.advanceTo(due);
       sim.run(300);
       if (round % 2 == 0) {
-        sim.standBy();
+        sim.startStandby();
         sim.takeOver();
       }
       sim.settle(() ->
@@ -125,15 +125,15 @@ class CronJobSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {311, 312, 313, 314})
-  void neverRunsTwoWhereThatIsForbidden(long seed) {
-    Simulation sim = simulation(seed);
+  void forbidPolicyPreventsConcurrentJobs(long seed) {
+    ControllerSimulation sim = simulation(seed);
     cronJobs(sim).create(cronJob(s -> s.withConcurrencyPolicy("Forbid")));
     sim.invariant(() -> running(sim) <= 1);
     sim.faults(true);
     for (int round = 0; round < 4; round++) {
       sim.clock.advance(Duration.ofMinutes(5));
       sim.run(200);
-      sim.standBy();
+      sim.startStandby();
       sim.takeOver();
     }
     sim.settle(() -> running(sim) == 1);
@@ -149,7 +149,7 @@ class CronJobSimulationTest {
 
   @Test
   void replacesTheRunningJob() {
-    Simulation sim = simulation(321);
+    ControllerSimulation sim = simulation(321);
     cronJobs(sim).create(cronJob(s -> s.withConcurrencyPolicy("Replace")));
     sim.clock.advance(Duration.ofMinutes(5));
     sim.settle(() -> running(sim) == 1 && sim.activePods().size() == 1);
@@ -162,8 +162,8 @@ class CronJobSimulationTest {
   }
 
   @Test
-  void startsNothingWhileSuspendedNorAfterTheDeadline() {
-    Simulation sim = simulation(331);
+  void startsNothingWhileSuspendedOrPastDeadline() {
+    ControllerSimulation sim = simulation(331);
     cronJobs(sim).create(cronJob(s -> s.withSuspend(true).withStartingDeadlineSeconds(60L)));
     sim.clock.advance(Duration.ofMinutes(7));
     sim.settle(() -> true);
@@ -177,8 +177,8 @@ class CronJobSimulationTest {
   }
 
   @Test
-  void makesUpForTheLastOfManyMissedTimes() {
-    Simulation sim = simulation(341);
+  void runsOnlyLatestMissedSchedule() {
+    ControllerSimulation sim = simulation(341);
     cronJobs(sim).create(cronJob(s -> s.withTimeZone("Asia/Kolkata")));
     sim.settle(() -> true);
     sim.clock.advance(Duration.ofHours(20));
@@ -190,8 +190,8 @@ class CronJobSimulationTest {
   }
 
   @Test
-  void saysThatADayNeverComes() {
-    Simulation sim = simulation(9);
+  void reportsScheduleThatNeverMatches() {
+    ControllerSimulation sim = simulation(9);
     sim.client
         .resource(CronJob.class)
         .inNamespace("default")

@@ -28,13 +28,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests PodDisruptionBudgets as pods are created and deleted. */
 class DisruptionSimulationTest {
-  private final Simulation sim = new Simulation(31);
+  private final ControllerSimulation sim = new ControllerSimulation(31);
   private final Resource<PodDisruptionBudget> budgets =
       sim.client.resource(PodDisruptionBudget.class).inNamespace("default");
 
   private void replicaSet(int replicas) {
     sim.addNode("n1");
-    sim.client.resource(ReplicaSet.class).create(Workloads.replicaSet(replicas));
+    sim.client.resource(ReplicaSet.class).create(WorkloadFixtures.replicaSet(replicas));
   }
 
   private void budget(@Nullable IntOrString least, @Nullable IntOrString missing) {
@@ -70,7 +70,8 @@ class DisruptionSimulationTest {
 
   @ParameterizedTest(name = "least {0}, missing {1}")
   @CsvSource({"3,,3,1", "60%,,3,1", "50%,,2,2", ",1,3,1", ",30%,2,2", ",0,4,0", "5,,5,0"})
-  void countsWhatMayGo(@Nullable String least, @Nullable String missing, int desired, int may) {
+  void computesAllowedDisruptions(
+      @Nullable String least, @Nullable String missing, int desired, int may) {
     replicaSet(4);
     budget(
         least == null ? null : new IntOrString(number(least)),
@@ -89,7 +90,7 @@ class DisruptionSimulationTest {
   }
 
   @Test
-  void aGrantedEvictionCountsUntilThePodGoesOrTimeIsUp() {
+  void grantedEvictionCountsUntilDeletionOrTimeout() {
     replicaSet(3);
     budget(new IntOrString(2), null);
     sim.settle(() -> allowed(1));
@@ -110,7 +111,7 @@ class DisruptionSimulationTest {
   }
 
   @Test
-  void aPodThatWasNotDeletedIsNoTargetAnyMore() {
+  void resetsStaleDisruptionTarget() {
     replicaSet(1);
     sim.settle(() -> sim.activePods().size() == 1 && Pods.isReady(sim.activePods().getFirst()));
     Pod pod = sim.activePods().getFirst();
@@ -138,7 +139,7 @@ class DisruptionSimulationTest {
   }
 
   /** Requires every terminated pod to have the DisruptionTarget condition. */
-  private boolean allThatEndAreTargets(String reason) {
+  private boolean requireDisruptionTargetOnTermination(String reason) {
     return sim.pods().listAll(ListOptions.ALL).items().stream()
         .filter(pod -> Pods.isTerminating(pod) || Pods.isFinished(pod))
         .allMatch(pod ->
@@ -152,11 +153,11 @@ class DisruptionSimulationTest {
   }
 
   @Test
-  void aTaintMovesPodsToOtherNodes() {
+  void taintMovesPodsToOtherNodes() {
     replicaSet(3);
     sim.settle(() -> nodesInUse().equals(List.of("n1")));
     sim.addNode("n2");
-    sim.invariant(() -> allThatEndAreTargets("DeletionByTaintManager"));
+    sim.invariant(() -> requireDisruptionTargetOnTermination("DeletionByTaintManager"));
     sim.client
         .resource(Node.class)
         .mergePatch(
@@ -173,17 +174,17 @@ class DisruptionSimulationTest {
   }
 
   @Test
-  void thePodsOfANodeThatIsGoneEndAndAreReplaced() {
+  void podsOfDeletedNodeFailAndAreReplaced() {
     replicaSet(3);
     sim.settle(() -> nodesInUse().equals(List.of("n1")));
-    sim.invariant(() -> allThatEndAreTargets("DeletionByPodGC"));
+    sim.invariant(() -> requireDisruptionTargetOnTermination("DeletionByPodGC"));
     sim.client.resource(Node.class).delete("n1", DeleteOptions.DEFAULT);
     sim.addNode("n2");
     sim.settle(() -> sim.activePods().size() == 3 && nodesInUse().equals(List.of("n2")));
   }
 
   @Test
-  void nothingMayGoWhereTheCountIsUnknown() {
+  void allowsNoDisruptionsWhenScaleIsUnknown() {
     sim.addNode("n1");
     sim.pods()
         .create(

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 /** Tests the endpoints of Services as pods change and users edit them. */
 class EndpointSimulationTest {
   /** Creates a Service with three pods on one node. */
-  private static Simulation web(long seed) {
-    Simulation sim = new Simulation(seed);
+  private static ControllerSimulation web(long seed) {
+    ControllerSimulation sim = new ControllerSimulation(seed);
     sim.addNode("n1");
     sim.client
         .resource(Service.class)
@@ -47,14 +47,14 @@ class EndpointSimulationTest {
                 .endSpec()
                 .build());
     Resource<ReplicaSet> sets = sim.client.resource(ReplicaSet.class).inNamespace("default");
-    sets.create(Workloads.replicaSet(3));
+    sets.create(WorkloadFixtures.replicaSet(3));
     sim.settle(() -> addresses(sim).size() == 3);
     return sim;
   }
 
   @Test
-  void hintsFollowTheServiceAndTheZoneOfTheNode() {
-    Simulation sim = web(53);
+  void hintsFollowServiceAndNodeZone() {
+    ControllerSimulation sim = web(53);
     distribute(sim, "PreferSameNode");
     sim.settle(() -> hints(sim).equals(Set.of("n1")));
     sim.client
@@ -71,22 +71,22 @@ class EndpointSimulationTest {
     }
   }
 
-  private static void distribute(Simulation sim, String how) {
+  private static void distribute(ControllerSimulation sim, String how) {
     edit(sim, spec -> spec.setTrafficDistribution(how));
   }
 
-  private static void edit(Simulation sim, Consumer<ServiceSpec> change) {
+  private static void edit(ControllerSimulation sim, Consumer<ServiceSpec> change) {
     Resource<Service> services = sim.client.resource(Service.class).inNamespace("default");
     Service service = services.get("web");
     change.accept(service.getSpec());
     services.update(service);
   }
 
-  private static List<EndpointSlice> slices(Simulation sim) {
+  private static List<EndpointSlice> slices(ControllerSimulation sim) {
     return sim.client.resource(EndpointSlice.class).listAll(ListOptions.ALL).items();
   }
 
-  private static Set<String> hints(Simulation sim) {
+  private static Set<String> hints(ControllerSimulation sim) {
     return slices(sim).stream()
         .flatMap(slice -> slice.getEndpoints().stream())
         .flatMap(one -> Stream.ofNullable(one.getHints()))
@@ -98,8 +98,8 @@ class EndpointSimulationTest {
   }
 
   @Test
-  void slicesStayWhenTheSelectorIsTakenAway() {
-    Simulation sim = web(54);
+  void keepsSlicesWhenSelectorIsRemoved() {
+    ControllerSimulation sim = web(54);
     sim.settle(() -> sliceAddresses(sim).size() == 3);
     List<EndpointSlice> before = slices(sim);
     edit(sim, spec -> spec.setSelector(Map.of()));
@@ -114,8 +114,8 @@ class EndpointSimulationTest {
   }
 
   @Test
-  void listsTheAddressesOfAServiceAsPodsComeAndGo() {
-    Simulation sim = web(51);
+  void updatesEndpointsAsPodsChange() {
+    ControllerSimulation sim = web(51);
     Resource<ReplicaSet> sets = sim.client.resource(ReplicaSet.class).inNamespace("default");
     assertThat(sliceAddresses(sim)).isEqualTo(addresses(sim));
     sets.mergePatch("web", Map.of("spec", Map.of("replicas", 0)));
@@ -127,8 +127,8 @@ class EndpointSimulationTest {
   }
 
   @Test
-  void whatSomebodyWritesForAServiceWithoutSelectorComesToItsSlices() {
-    Simulation sim = new Simulation(52);
+  void mirrorsEndpointsOfSelectorlessService() {
+    ControllerSimulation sim = new ControllerSimulation(52);
     sim.client
         .resource(Service.class)
         .create(
@@ -180,7 +180,7 @@ class EndpointSimulationTest {
         () -> sim.client.resource(EndpointSlice.class).listAll(ListOptions.ALL).items().isEmpty());
   }
 
-  private static Set<String> addresses(Simulation sim) {
+  private static Set<String> addresses(ControllerSimulation sim) {
     return sim.client.resource(Endpoints.class).listAll(ListOptions.ALL).items().stream()
         .flatMap(e -> e.getSubsets().stream())
         .flatMap(s -> s.getAddresses().stream())
@@ -188,7 +188,7 @@ class EndpointSimulationTest {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private static Set<String> sliceAddresses(Simulation sim) {
+  private static Set<String> sliceAddresses(ControllerSimulation sim) {
     return sim.client.resource(EndpointSlice.class).listAll(ListOptions.ALL).items().stream()
         .flatMap(slice -> slice.getEndpoints().stream())
         .filter(e -> Boolean.TRUE.equals(e.getConditions().getReady()))

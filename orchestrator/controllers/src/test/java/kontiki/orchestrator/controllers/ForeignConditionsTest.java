@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 class ForeignConditionsTest {
   private static final Map<String, String> LABELS = Map.of("app", "web");
 
-  private static final Map<String, Object> THEIRS =
+  private static final Map<String, Object> FOREIGN_CONDITION =
       Map.of("type", "Theirs", "status", "True", "reason", "Test", "message", "by a test");
 
-  private final Simulation sim = new Simulation(17);
+  private final ControllerSimulation sim = new ControllerSimulation(17);
 
   @Test
-  void ofDeployments() {
+  void deploymentPreservesForeignConditions() {
     Deployment deployment =
         new DeploymentBuilder()
             .withNewMetadata()
@@ -39,14 +39,14 @@ class ForeignConditionsTest {
             .withNewSelector()
             .withMatchLabels(LABELS)
             .endSelector()
-            .withTemplate(Workloads.template("web", "one"))
+            .withTemplate(WorkloadFixtures.template("web", "one"))
             .endSpec()
             .build();
-    stay(Deployment.class, deployment, Map.of("minReadySeconds", 1));
+    assertPreserved(Deployment.class, deployment, Map.of("minReadySeconds", 1));
   }
 
   @Test
-  void ofDaemonSets() {
+  void daemonSetPreservesForeignConditions() {
     DaemonSet set =
         new DaemonSetBuilder()
             .withNewMetadata()
@@ -57,14 +57,14 @@ class ForeignConditionsTest {
             .withNewSelector()
             .withMatchLabels(LABELS)
             .endSelector()
-            .withTemplate(Workloads.template("web", "one"))
+            .withTemplate(WorkloadFixtures.template("web", "one"))
             .endSpec()
             .build();
-    stay(DaemonSet.class, set, Map.of("minReadySeconds", 1));
+    assertPreserved(DaemonSet.class, set, Map.of("minReadySeconds", 1));
   }
 
   @Test
-  void ofDisruptionBudgets() {
+  void disruptionBudgetPreservesForeignConditions() {
     PodDisruptionBudget budget =
         new PodDisruptionBudgetBuilder()
             .withNewMetadata()
@@ -78,14 +78,15 @@ class ForeignConditionsTest {
             .endSelector()
             .endSpec()
             .build();
-    stay(PodDisruptionBudget.class, budget, Map.of("maxUnavailable", 2));
+    assertPreserved(PodDisruptionBudget.class, budget, Map.of("maxUnavailable", 2));
   }
 
-  private <T extends HasMetadata> void stay(Class<T> type, T object, Map<String, Object> change) {
+  private <T extends HasMetadata> void assertPreserved(
+      Class<T> type, T object, Map<String, Object> change) {
     Resource<T> all = sim.client.resource(type).inNamespace("default");
     all.create(object);
     sim.settle(() -> isObserved(all.get("web")));
-    all.mergePatchStatus("web", Map.of("status", Map.of("conditions", List.of(THEIRS))));
+    all.mergePatchStatus("web", Map.of("status", Map.of("conditions", List.of(FOREIGN_CONDITION))));
     all.mergePatch("web", Map.of("spec", change));
     sim.settle(() -> isObserved(all.get("web")));
     assertThat(String.valueOf(status(all.get("web")).get("conditions"))).contains("type=Theirs");

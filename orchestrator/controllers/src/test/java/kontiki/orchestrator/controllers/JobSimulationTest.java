@@ -59,28 +59,28 @@ class JobSimulationTest {
         .build();
   }
 
-  private static Simulation simulation(long seed) {
-    Simulation sim = new Simulation(seed);
+  private static ControllerSimulation simulation(long seed) {
+    ControllerSimulation sim = new ControllerSimulation(seed);
     sim.addNode("n1");
     sim.addNode("n2");
     return sim;
   }
 
-  private static Resource<Job> jobs(Simulation sim) {
+  private static Resource<Job> jobs(ControllerSimulation sim) {
     return sim.client.resource(Job.class).inNamespace("default");
   }
 
-  private static JobStatus status(Simulation sim) {
+  private static JobStatus status(ControllerSimulation sim) {
     JobStatus status = jobs(sim).get("sum").getStatus();
     return status == null ? new JobStatus() : status;
   }
 
-  private static boolean is(Simulation sim, String condition) {
+  private static boolean hasCondition(ControllerSimulation sim, String condition) {
     return status(sim).getConditions().stream()
         .anyMatch(c -> c.getType().equals(condition) && c.getStatus().equals("True"));
   }
 
-  private static JobCondition condition(Simulation sim, String type) {
+  private static JobCondition condition(ControllerSimulation sim, String type) {
     return status(sim).getConditions().stream()
         .filter(c -> c.getType().equals(type))
         .findFirst()
@@ -91,7 +91,7 @@ class JobSimulationTest {
     return value == null ? 0 : value;
   }
 
-  private static List<Pod> all(Simulation sim) {
+  private static List<Pod> all(ControllerSimulation sim) {
     return sim.pods().listAll(ListOptions.ALL).items();
   }
 
@@ -99,7 +99,7 @@ class JobSimulationTest {
    * Checks that active pods never exceed the desired count, that successes never exceed the
    * succeeded pods, and that every status would pass API validation.
    */
-  private static void watch(Simulation sim, int parallelism) {
+  private static void installInvariant(ControllerSimulation sim, int parallelism) {
     StatusRules rules = new StatusRules();
     Set<String> succeeded = new HashSet<>();
     Set<String> ended = new HashSet<>();
@@ -141,23 +141,23 @@ class JobSimulationTest {
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {201, 202, 203, 204, 205, 206, 207, 208})
   void countsEachPodOnceUnderFaultsAndRestarts(long seed) {
-    Simulation sim = simulation(seed);
-    watch(sim, 3);
+    ControllerSimulation sim = simulation(seed);
+    installInvariant(sim, 3);
     sim.nodes.exits(pod ->
         sim.random.nextInt(3) > 0
             ? Optional.empty()
             : Optional.of(sim.random.nextInt(5) == 0 ? 1 : 0));
     jobs(sim).create(job(s -> s.withCompletions(7).withParallelism(3).withBackoffLimit(50)));
-    sim.requestsAFault(4);
+    sim.requestsPerFault(4);
     sim.faults(true);
     for (int round = 0; round < 4; round++) {
       sim.run(350);
-      sim.standBy();
+      sim.startStandby();
       sim.run(50);
       sim.takeOver();
     }
     sim.run(400);
-    sim.settle(() -> is(sim, "Complete"));
+    sim.settle(() -> hasCondition(sim, "Complete"));
     assertThat(status(sim).getSucceeded()).isEqualTo(7);
     assertThat(all(sim)).filteredOn(p -> Pods.phase(p).equals("Succeeded")).hasSize(7);
     assertThat(all(sim)).allMatch(p -> p.getMetadata().getFinalizers().isEmpty());
@@ -166,29 +166,29 @@ class JobSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {271, 272, 273, 274, 275, 276})
-  void countsNoPodAgainWhenAProcessTakesOverThatHearsLate(long seed) {
-    Simulation sim = simulation(seed);
-    watch(sim, 1);
+  void doesNotRecountPodsAfterFailoverWithStaleCache(long seed) {
+    ControllerSimulation sim = simulation(seed);
+    installInvariant(sim, 1);
     jobs(sim).create(job(s -> s.withCompletions(5)));
     sim.settle(() -> sim.activePods().size() == 1);
-    sim.standBy();
+    sim.startStandby();
     int[] mayEnd = {3};
     sim.nodes.exits(pod -> mayEnd[0]-- > 0 ? Optional.of(0) : Optional.empty());
     sim.settle(() -> number(status(sim).getSucceeded()) == 3 && sim.activePods().size() == 1);
     sim.takeOver();
     sim.run(300);
     sim.nodes.exits(pod -> Optional.of(0));
-    sim.settle(() -> is(sim, "Complete"));
+    sim.settle(() -> hasCondition(sim, "Complete"));
     assertThat(status(sim).getSucceeded()).isEqualTo(5);
     assertThat(all(sim)).hasSize(5);
   }
 
   @Test
-  void completesWithKubernetesWords() {
-    Simulation sim = simulation(211);
+  void completesWithUpstreamReasons() {
+    ControllerSimulation sim = simulation(211);
     sim.nodes.exits(pod -> Optional.of(0));
     jobs(sim).create(job(s -> s));
-    sim.settle(() -> is(sim, "Complete"));
+    sim.settle(() -> hasCondition(sim, "Complete"));
     assertThat(condition(sim, "SuccessCriteriaMet").getReason()).isEqualTo("CompletionsReached");
     assertThat(condition(sim, "Complete").getMessage())
         .isEqualTo("Reached expected number of succeeded pods");
@@ -199,12 +199,12 @@ class JobSimulationTest {
   }
 
   @Test
-  void waitsLongerAfterEachFailureAndGivesUpAtTheLimit() {
-    Simulation sim = simulation(212);
-    watch(sim, 1);
+  void backsOffAndFailsAtBackoffLimit() {
+    ControllerSimulation sim = simulation(212);
+    installInvariant(sim, 1);
     sim.nodes.exits(pod -> Optional.of(2));
     jobs(sim).create(job(s -> s.withBackoffLimit(2)));
-    sim.settle(() -> is(sim, "Failed"));
+    sim.settle(() -> hasCondition(sim, "Failed"));
     List<Instant> starts =
         all(sim).stream()
             .map(pod -> Instant.parse(pod.getMetadata().getCreationTimestamp()))
@@ -224,8 +224,8 @@ class JobSimulationTest {
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {221, 222, 223, 224})
   void runsEachIndexOnce(long seed) {
-    Simulation sim = simulation(seed);
-    watch(sim, 2);
+    ControllerSimulation sim = simulation(seed);
+    installInvariant(sim, 2);
     Set<String> failed = new HashSet<>();
     sim.nodes.exits(pod -> Optional.of(failed.add(pod.getSpec().getHostname()) ? 1 : 0));
     jobs(sim)
@@ -237,23 +237,23 @@ class JobSimulationTest {
                     .withBackoffLimitPerIndex(1)));
     sim.faults(true);
     sim.run(900);
-    sim.standBy();
+    sim.startStandby();
     sim.run(100);
     sim.takeOver();
-    sim.settle(() -> is(sim, "Complete"));
+    sim.settle(() -> hasCondition(sim, "Complete"));
     assertThat(status(sim).getCompletedIndexes()).isEqualTo("0-4");
     assertThat(status(sim).getFailedIndexes()).isNullOrEmpty();
     assertThat(status(sim).getFailed()).isEqualTo(5);
   }
 
   @Test
-  void endsAtItsDeadlineAndDeletesItsPods() {
-    Simulation sim = simulation(231);
+  void failsAtDeadlineAndDeletesPods() {
+    ControllerSimulation sim = simulation(231);
     jobs(sim)
         .create(job(s -> s.withParallelism(2).withCompletions(2).withActiveDeadlineSeconds(30L)));
     sim.settle(() -> number(status(sim).getReady()) == 2);
     sim.clock.advance(Duration.ofSeconds(30));
-    sim.settle(() -> is(sim, "Failed"));
+    sim.settle(() -> hasCondition(sim, "Failed"));
     assertThat(condition(sim, "Failed").getReason()).isEqualTo("DeadlineExceeded");
     assertThat(all(sim)).isEmpty();
     assertThat(status(sim).getFailed()).isEqualTo(2);
@@ -262,39 +262,39 @@ class JobSimulationTest {
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {241, 242, 243})
   void suspendsAndResumes(long seed) {
-    Simulation sim = simulation(seed);
-    watch(sim, 2);
+    ControllerSimulation sim = simulation(seed);
+    installInvariant(sim, 2);
     jobs(sim)
         .create(job(s -> s.withParallelism(2).withCompletions(2).withActiveDeadlineSeconds(60L)));
     sim.settle(() -> sim.activePods().size() == 2);
     jobs(sim).mergePatch("sum", Map.of("spec", Map.of("suspend", true)));
     sim.faults(true);
     sim.run(300);
-    sim.settle(() -> is(sim, "Suspended") && all(sim).isEmpty());
+    sim.settle(() -> hasCondition(sim, "Suspended") && all(sim).isEmpty());
     sim.advance(Duration.ofMinutes(5));
     jobs(sim).mergePatch("sum", Map.of("spec", Map.of("suspend", false)));
     sim.settle(() -> sim.activePods().size() == 2);
     sim.nodes.exits(pod -> Optional.of(0));
-    sim.settle(() -> is(sim, "Complete"));
+    sim.settle(() -> hasCondition(sim, "Complete"));
     assertThat(number(status(sim).getFailed())).isZero();
   }
 
   @Test
-  void startsWhenAJobThatWasMadeSuspendedIsResumed() {
-    Simulation sim = simulation(244);
+  void startsJobCreatedSuspendedOnResume() {
+    ControllerSimulation sim = simulation(244);
     sim.nodes.exits(pod -> Optional.of(0));
     jobs(sim).create(job(s -> s.withSuspend(true)));
-    sim.settle(() -> is(sim, "Suspended"));
+    sim.settle(() -> hasCondition(sim, "Suspended"));
     assertThat(all(sim)).isEmpty();
     assertThat(status(sim).getStartTime()).isNull();
     jobs(sim).mergePatch("sum", Map.of("spec", Map.of("suspend", false)));
-    sim.settle(() -> is(sim, "Complete"));
+    sim.settle(() -> hasCondition(sim, "Complete"));
     assertThat(sim.events).contains("Suspended: Job suspended", "Resumed: Job resumed");
   }
 
   @Test
-  void replacesAPodThatWasDeletedBeforeItHadANode() {
-    Simulation sim = new Simulation(246);
+  void replacesPodDeletedBeforeScheduling() {
+    ControllerSimulation sim = new ControllerSimulation(246);
     jobs(sim).create(job(s -> s.withPodReplacementPolicy("Failed")));
     sim.settle(() -> sim.activePods().size() == 1);
     String name = sim.activePods().get(0).getMetadata().getName();
@@ -305,8 +305,8 @@ class JobSimulationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Background", "Foreground", "Orphan"})
-  void holdsNoPodOfADeletedJob(String policy) {
-    Simulation sim = simulation(251);
+  void removesFinalizersFromPodsOfDeletedJob(String policy) {
+    ControllerSimulation sim = simulation(251);
     jobs(sim).create(job(s -> s.withParallelism(3).withCompletions(3)));
     sim.settle(() -> sim.activePods().size() == 3);
     jobs(sim).delete("sum", DeleteOptions.DEFAULT.propagating(policy));
@@ -318,11 +318,11 @@ class JobSimulationTest {
   }
 
   @Test
-  void deletesAFinishedJobWhenItsTimeIsOver() {
-    Simulation sim = simulation(261);
+  void deletesFinishedJobAfterTtl() {
+    ControllerSimulation sim = simulation(261);
     sim.nodes.exits(pod -> Optional.of(0));
     jobs(sim).create(job(s -> s.withTtlSecondsAfterFinished(100)));
-    sim.settle(() -> is(sim, "Complete"));
+    sim.settle(() -> hasCondition(sim, "Complete"));
     jobs(sim).mergePatch("sum", Map.of("spec", Map.of("ttlSecondsAfterFinished", 1000)));
     sim.clock.advance(Duration.ofSeconds(500));
     sim.run(200);

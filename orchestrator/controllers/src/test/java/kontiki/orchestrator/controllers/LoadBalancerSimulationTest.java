@@ -14,20 +14,21 @@ import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.controllers.loadbalancer.AddressPool;
+import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerAddressPool;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that LoadBalancer Services get distinct addresses from a pool of three. */
 class LoadBalancerSimulationTest {
-  private static final AddressPool POOL = AddressPool.of("10.200.0.128-10.200.0.130");
+  private static final LoadBalancerAddressPool POOL =
+      LoadBalancerAddressPool.of("10.200.0.128-10.200.0.130");
 
-  private static Resource<Service> services(Simulation simulation) {
+  private static Resource<Service> services(ControllerSimulation simulation) {
     return simulation.client.resource(Service.class).inNamespace("default");
   }
 
-  private static void create(Simulation simulation, String name, String ofClass) {
+  private static void create(ControllerSimulation simulation, String name, String ofClass) {
     services(simulation)
         .create(
             new ServiceBuilder()
@@ -50,7 +51,7 @@ class LoadBalancerSimulationTest {
     return ingress == null || ingress.isEmpty() ? "" : ingress.getFirst().getIp();
   }
 
-  private static List<String> given(Simulation simulation) {
+  private static List<String> assigned(ControllerSimulation simulation) {
     return services(simulation).listAll(ListOptions.ALL).items().stream()
         .map(LoadBalancerSimulationTest::address)
         .filter(address -> !address.isEmpty())
@@ -59,16 +60,16 @@ class LoadBalancerSimulationTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void noTwoServicesHaveOneAddress(long seed) {
-    Simulation simulation = new Simulation(seed, POOL);
+  void assignsDistinctAddresses(long seed) {
+    ControllerSimulation simulation = new ControllerSimulation(seed, POOL);
     simulation.invariant(() -> {
-      List<String> given = given(simulation);
+      List<String> given = assigned(simulation);
       return Set.copyOf(given).size() == given.size();
     });
     IntStream.range(0, 4).forEach(i -> create(simulation, "s" + i, null));
     simulation.faults(true);
     simulation.run(1_000);
-    simulation.settle(() -> given(simulation).size() == 3);
+    simulation.settle(() -> assigned(simulation).size() == 3);
     String first =
         services(simulation).listAll(ListOptions.ALL).items().stream()
             .filter(one -> !address(one).isEmpty())
@@ -80,12 +81,12 @@ class LoadBalancerSimulationTest {
     simulation.faults(true);
     simulation.run(1_000);
     // The waiting Service now has the released address.
-    simulation.settle(() -> given(simulation).size() == 3);
+    simulation.settle(() -> assigned(simulation).size() == 3);
   }
 
   @Test
-  void leavesServicesOfOthersAlone() {
-    Simulation simulation = new Simulation(5, POOL);
+  void ignoresUnmanagedServices() {
+    ControllerSimulation simulation = new ControllerSimulation(5, POOL);
     create(simulation, "theirs", "example.com/balancer");
     create(simulation, "ours", "kontiki.io/load-balancer");
     simulation.settle(() -> !address(services(simulation).get("ours")).isEmpty());
@@ -94,22 +95,24 @@ class LoadBalancerSimulationTest {
     simulation.settle(() -> address(services(simulation).get("ours")).isEmpty());
   }
 
-  private static List<String> addresses(Simulation simulation, String name) {
+  private static List<String> addresses(ControllerSimulation simulation, String name) {
     return services(simulation).get(name).getStatus().getLoadBalancer().getIngress().stream()
         .map(LoadBalancerIngress::getIp)
         .toList();
   }
 
-  private static void ofFamilies(Simulation simulation, String name, String... families) {
+  private static void ofFamilies(ControllerSimulation simulation, String name, String... families) {
     services(simulation).mergePatch(name, Map.of("spec", Map.of("ipFamilies", List.of(families))));
   }
 
   @Test
-  void aServiceHasAnAddressOfEachOfItsFamilies() {
-    Simulation simulation = new Simulation(6, AddressPool.of("10.0.0.5-10.0.0.6,fd00::5-fd00::6"));
+  void assignsOneAddressPerIpFamily() {
+    ControllerSimulation simulation =
+        new ControllerSimulation(
+            6, LoadBalancerAddressPool.of("10.0.0.5-10.0.0.6,fd00::5-fd00::6"));
     create(simulation, "both", null);
     create(simulation, "new", null);
-    simulation.settle(() -> given(simulation).size() == 2);
+    simulation.settle(() -> assigned(simulation).size() == 2);
     String first = addresses(simulation, "both").getFirst();
     ofFamilies(simulation, "both", "IPv6", "IPv4");
     simulation.settle(() -> addresses(simulation, "both").equals(List.of("fd00::5", first)));
@@ -120,20 +123,22 @@ class LoadBalancerSimulationTest {
   }
 
   @Test
-  void readsRangesAsPeopleWriteThem() {
-    AddressPool pool = AddressPool.of("10.0.0.5-10.0.0.6, 10.0.1.8/31,10.0.2.1");
+  void parsesAddressRanges() {
+    LoadBalancerAddressPool pool =
+        LoadBalancerAddressPool.of("10.0.0.5-10.0.0.6, 10.0.1.8/31,10.0.2.1");
     Set<String> all = Set.of("10.0.0.5", "10.0.0.6", "10.0.1.8", "10.0.1.9", "10.0.2.1");
     assertThat(all).allMatch(pool::has);
     assertThat(pool.next(IpFamily.IPV4, Set.of("10.0.0.5"))).contains("10.0.0.6");
     assertThat(pool.next(IpFamily.IPV4, all)).isEmpty();
-    AddressPool both = AddressPool.of("10.0.0.5,fd00::fe-fd00::100,fd00:1::/64");
+    LoadBalancerAddressPool both =
+        LoadBalancerAddressPool.of("10.0.0.5,fd00::fe-fd00::100,fd00:1::/64");
     assertThat(both.next(IpFamily.IPV6, Set.of("fd00::fe", "fd00::ff"))).contains("fd00::100");
     assertThat(both.has("fd00:1::ffff:1")).isTrue();
     assertThat(both.has("fd00::101")).isFalse();
     assertThat(pool.has("10.0.2.2")).isFalse();
     for (String wrong :
         List.of("", "10.0.0.6-10.0.0.5", "10.0.0.0/33", "a-b", "10.0.0.1-", "10.0.0.1-fd00::1")) {
-      assertThatThrownBy(() -> AddressPool.of(wrong))
+      assertThatThrownBy(() -> LoadBalancerAddressPool.of(wrong))
           .as(wrong)
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("use a form such as");

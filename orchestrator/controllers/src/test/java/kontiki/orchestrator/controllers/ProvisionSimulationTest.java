@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the objects provisioned for namespaces, service accounts and nodes, and their cleanup. */
 class ProvisionSimulationTest {
-  private static Set<String> ranges(Simulation sim) {
+  private static Set<String> podCidrs(ControllerSimulation sim) {
     return sim.client.resource(Node.class).listAll(ListOptions.ALL).items().stream()
         .filter(node -> node.getSpec() != null && node.getSpec().getPodCIDR() != null)
         .map(node -> String.join(" ", node.getSpec().getPodCIDRs()))
@@ -29,8 +29,8 @@ class ProvisionSimulationTest {
   }
 
   @Test
-  void fillsATokenSecretAndDeletesItWithItsAccount() {
-    Simulation sim = new Simulation(72);
+  void populatesTokenSecretAndDeletesItWithServiceAccount() {
+    ControllerSimulation sim = new ControllerSimulation(72);
     Resource<ServiceAccount> accounts =
         sim.client.resource(ServiceAccount.class).inNamespace("default");
     accounts.create(
@@ -61,10 +61,10 @@ class ProvisionSimulationTest {
   }
 
   @Test
-  void furnishesAndEmptiesNamespaces() {
-    Simulation sim = new Simulation(71);
+  void populatesAndCleansUpNamespaces() {
+    ControllerSimulation sim = new ControllerSimulation(71);
     sim.addNode("n1");
-    sim.client.resource(Namespace.class).create(Simulation.namespace("team"));
+    sim.client.resource(Namespace.class).create(ControllerSimulation.namespace("team"));
     Resource<ServiceAccount> accounts =
         sim.client.resource(ServiceAccount.class).inNamespace("team");
     Resource<ConfigMap> maps = sim.client.resource(ConfigMap.class).inNamespace("team");
@@ -73,7 +73,7 @@ class ProvisionSimulationTest {
     maps.delete("kube-root-ca.crt", DeleteOptions.DEFAULT);
     sim.settle(() -> maps.find("kube-root-ca.crt").isPresent());
     assertThat(maps.get("kube-root-ca.crt").getData()).containsEntry("ca.crt", "CA");
-    sim.rootCertificates.change("CA and its successor");
+    sim.rootCertificates.update("CA and its successor");
     sim.settle(() -> maps.get("kube-root-ca.crt").getData().containsValue("CA and its successor"));
     sim.client.resource(Namespace.class).delete("team", DeleteOptions.DEFAULT);
     sim.settle(() -> sim.client.resource(Namespace.class).find("team").isEmpty());
@@ -82,9 +82,9 @@ class ProvisionSimulationTest {
   }
 
   @Test
-  void keepsTheServiceOfDns() {
-    Simulation sim = new Simulation(91);
-    sim.client.resource(Namespace.class).create(Simulation.namespace("kube-system"));
+  void maintainsDnsService() {
+    ControllerSimulation sim = new ControllerSimulation(91);
+    sim.client.resource(Namespace.class).create(ControllerSimulation.namespace("kube-system"));
     Resource<Service> services = sim.client.resource(Service.class).inNamespace("kube-system");
     sim.settle(() -> services.find("kube-dns").isPresent());
     Service made = services.get("kube-dns");
@@ -97,17 +97,17 @@ class ProvisionSimulationTest {
   }
 
   @Test
-  void givesEachNodeARangeOfItsOwnInEachFamily() {
-    Simulation sim = new Simulation(81);
+  void assignsEachNodeDistinctCidrPerFamily() {
+    ControllerSimulation sim = new ControllerSimulation(81);
     for (int i = 0; i < 5; i++) {
       sim.addNode("n" + i);
     }
-    sim.settle(() -> ranges(sim).size() == 5);
-    assertThat(ranges(sim))
+    sim.settle(() -> podCidrs(sim).size() == 5);
+    assertThat(podCidrs(sim))
         .contains("10.244.0.0/24 fd00:10:244::/64", "10.244.4.0/24 fd00:10:244:4::/64");
     sim.client.resource(Node.class).delete("n2", DeleteOptions.DEFAULT);
-    sim.settle(() -> ranges(sim).size() == 4);
+    sim.settle(() -> podCidrs(sim).size() == 4);
     sim.addNode("n9");
-    sim.settle(() -> ranges(sim).size() == 5);
+    sim.settle(() -> podCidrs(sim).size() == 5);
   }
 }

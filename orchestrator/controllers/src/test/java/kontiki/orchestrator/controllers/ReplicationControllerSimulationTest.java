@@ -28,31 +28,31 @@ class ReplicationControllerSimulationTest {
         .withNewSpec()
         .withReplicas(replicas)
         .addToSelector("app", "old")
-        .withTemplate(Workloads.template("old", "one"))
+        .withTemplate(WorkloadFixtures.template("old", "one"))
         .endSpec()
         .build();
   }
 
-  private static Simulation simulation(long seed) {
-    Simulation sim = new Simulation(seed);
+  private static ControllerSimulation simulation(long seed) {
+    ControllerSimulation sim = new ControllerSimulation(seed);
     sim.addNode("n1");
     return sim;
   }
 
-  private static Resource<ReplicationController> controllers(Simulation sim) {
+  private static Resource<ReplicationController> controllers(ControllerSimulation sim) {
     return sim.client.resource(ReplicationController.class).inNamespace("default");
   }
 
-  private static void scale(Simulation sim, int replicas) {
+  private static void scale(ControllerSimulation sim, int replicas) {
     controllers(sim).mergePatch("old", Map.of("spec", Map.of("replicas", replicas)));
   }
 
-  private static ReplicationControllerStatus status(Simulation sim) {
+  private static ReplicationControllerStatus status(ControllerSimulation sim) {
     ReplicationControllerStatus status = controllers(sim).get("old").getStatus();
     return status == null ? new ReplicationControllerStatus() : status;
   }
 
-  private static boolean allWork(Simulation sim, int replicas) {
+  private static boolean allReady(ControllerSimulation sim, int replicas) {
     return sim.activePods().size() == replicas
         && Integer.valueOf(replicas).equals(status(sim).getAvailableReplicas())
         && Integer.valueOf(replicas).equals(status(sim).getFullyLabeledReplicas());
@@ -60,24 +60,24 @@ class ReplicationControllerSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4})
-  void runsEachReplicaAndFollowsItsScale(long seed) {
-    Simulation sim = simulation(seed);
+  void runsReplicasAndScales(long seed) {
+    ControllerSimulation sim = simulation(seed);
     controllers(sim).create(controller(3));
     sim.invariant(() -> sim.activePods().size() <= 3);
     sim.run(400);
-    sim.settle(() -> allWork(sim, 3));
+    sim.settle(() -> allReady(sim, 3));
     assertThat(sim.activePods()).allMatch(Pods::isReady);
     scale(sim, 1);
     sim.faults(true);
     sim.run(300);
-    sim.settle(() -> allWork(sim, 1));
+    sim.settle(() -> allReady(sim, 1));
     controllers(sim).delete("old", DeleteOptions.DEFAULT);
     sim.settle(() -> sim.activePods().isEmpty());
   }
 
   @Test
-  void adoptsAPodThatMatchesAndReleasesOneThatNoLongerDoes() {
-    Simulation sim = simulation(11);
+  void adoptsMatchingPodAndReleasesUnmatchedPod() {
+    ControllerSimulation sim = simulation(11);
     Pod orphan =
         new PodBuilder()
             .withNewMetadata()
@@ -89,7 +89,7 @@ class ReplicationControllerSimulationTest {
             .build();
     sim.pods().create(orphan);
     controllers(sim).create(controller(1));
-    sim.settle(() -> allWork(sim, 1));
+    sim.settle(() -> allReady(sim, 1));
     OwnerReference owner = Owners.controllerOf(sim.pods().get("orphan")).orElseThrow();
     assertThat(owner.getKind()).isEqualTo("ReplicationController");
     assertThat(owner.getApiVersion()).isEqualTo("v1");
@@ -100,11 +100,11 @@ class ReplicationControllerSimulationTest {
   }
 
   @Test
-  void saysThatPodsAreRefusedForAsLongAsTheyAre() {
-    Simulation sim = simulation(21);
+  void reportsReplicaFailureWhilePodsAreRejected() {
+    ControllerSimulation sim = simulation(21);
     controllers(sim).create(controller(2));
-    sim.settle(() -> allWork(sim, 2));
-    sim.full(true);
+    sim.settle(() -> allReady(sim, 2));
+    sim.rejectPods(true);
     scale(sim, 3);
     sim.settle(() -> !status(sim).getConditions().isEmpty());
     assertThat(status(sim).getConditions())
@@ -112,6 +112,6 @@ class ReplicationControllerSimulationTest {
         .matches(c -> c.getType().equals("ReplicaFailure") && c.getStatus().equals("True"))
         .matches(c -> c.getReason().equals("FailedCreate"));
     scale(sim, 2);
-    sim.settle(() -> allWork(sim, 2) && status(sim).getConditions().isEmpty());
+    sim.settle(() -> allReady(sim, 2) && status(sim).getConditions().isEmpty());
   }
 }

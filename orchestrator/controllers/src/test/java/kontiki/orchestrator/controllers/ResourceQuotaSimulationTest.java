@@ -20,15 +20,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that quota status tracks actual usage and is not lowered while a write is in flight. */
 class ResourceQuotaSimulationTest {
-  private static Resource<ResourceQuota> quotas(Simulation simulation) {
+  private static Resource<ResourceQuota> quotas(ControllerSimulation simulation) {
     return simulation.client.resource(ResourceQuota.class).inNamespace("default");
   }
 
-  private static Resource<ConfigMap> maps(Simulation simulation) {
+  private static Resource<ConfigMap> configMaps(ControllerSimulation simulation) {
     return simulation.client.resource(ConfigMap.class).inNamespace("default");
   }
 
-  private static ConfigMap map(String name) {
+  private static ConfigMap configMap(String name) {
     return new ConfigMapBuilder()
         .withNewMetadata()
         .withName(name)
@@ -37,7 +37,7 @@ class ResourceQuotaSimulationTest {
         .build();
   }
 
-  private static void createQuota(Simulation simulation) {
+  private static void createQuota(ControllerSimulation simulation) {
     quotas(simulation)
         .create(
             new ResourceQuotaBuilder()
@@ -53,7 +53,7 @@ class ResourceQuotaSimulationTest {
   }
 
   /** Returns {@code status.used} as text. */
-  private static String used(Simulation simulation) {
+  private static String used(ControllerSimulation simulation) {
     ResourceQuota quota = quotas(simulation).get("q");
     Map<String, Quantity> used = quota.getStatus() == null ? null : quota.getStatus().getUsed();
     return used == null ? "" : new TreeMap<>(used).toString();
@@ -61,26 +61,26 @@ class ResourceQuotaSimulationTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void countsWhatIsThere(long seed) {
-    Simulation simulation = new Simulation(seed);
-    maps(simulation).create(map("a"));
-    maps(simulation).create(map("b"));
+  void countsExistingObjects(long seed) {
+    ControllerSimulation simulation = new ControllerSimulation(seed);
+    configMaps(simulation).create(configMap("a"));
+    configMaps(simulation).create(configMap("b"));
     // The third is the root CA ConfigMap. Objects created after the quota are charged by admission,
     // which the in-memory API server lacks.
-    simulation.settle(() -> maps(simulation).listAll(ListOptions.ALL).items().size() == 3);
+    simulation.settle(() -> configMaps(simulation).listAll(ListOptions.ALL).items().size() == 3);
     createQuota(simulation);
     simulation.faults(true);
     simulation.run(500);
     simulation.settle(() -> used(simulation).equals("{count/configmaps=3, pods=0}"));
-    maps(simulation).delete("a", DeleteOptions.DEFAULT);
+    configMaps(simulation).delete("a", DeleteOptions.DEFAULT);
     simulation.settle(() -> used(simulation).equals("{count/configmaps=2, pods=0}"));
     assertThat(quotas(simulation).get("q").getStatus().getHard())
         .isEqualTo(quotas(simulation).get("q").getSpec().getHard());
   }
 
   @Test
-  void aChargeIsNotTakenBackWhileItsObjectMayCome() {
-    Simulation simulation = new Simulation(4);
+  void keepsChargeWhileCreationIsInFlight() {
+    ControllerSimulation simulation = new ControllerSimulation(4);
     createQuota(simulation);
     simulation.settle(() -> used(simulation).equals("{count/configmaps=1, pods=0}"));
     quotas(simulation)

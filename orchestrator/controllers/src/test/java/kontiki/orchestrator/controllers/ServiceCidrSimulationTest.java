@@ -19,16 +19,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that ServiceCIDRs become ready and cannot be deleted while a Service uses one of their IPs.
  */
 class ServiceCidrSimulationTest {
-  private static Resource<ServiceCIDR> ranges(Simulation simulation) {
+  private static Resource<ServiceCIDR> serviceCidrs(ControllerSimulation simulation) {
     return simulation.client.resource(ServiceCIDR.class);
   }
 
-  private static Resource<IPAddress> addresses(Simulation simulation) {
+  private static Resource<IPAddress> addresses(ControllerSimulation simulation) {
     return simulation.client.resource(IPAddress.class);
   }
 
-  private static void createRange(Simulation simulation, String name, String... cidrs) {
-    ranges(simulation)
+  private static void createServiceCidr(
+      ControllerSimulation simulation, String name, String... cidrs) {
+    serviceCidrs(simulation)
         .create(
             new ServiceCIDRBuilder()
                 .withNewMetadata()
@@ -40,7 +41,8 @@ class ServiceCidrSimulationTest {
                 .build());
   }
 
-  private static void createAddress(Simulation simulation, String address, String manager) {
+  private static void createAddress(
+      ControllerSimulation simulation, String address, String manager) {
     addresses(simulation)
         .create(
             new IPAddressBuilder()
@@ -51,8 +53,8 @@ class ServiceCidrSimulationTest {
                 .build());
   }
 
-  private static String ready(Simulation simulation, String name) {
-    ServiceCIDR range = ranges(simulation).get(name);
+  private static String ready(ControllerSimulation simulation, String name) {
+    ServiceCIDR range = serviceCidrs(simulation).get(name);
     List<Condition> conditions =
         range.getStatus() == null ? List.of() : range.getStatus().getConditions();
     return String.join(
@@ -61,55 +63,55 @@ class ServiceCidrSimulationTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void aRangeStaysWhileAServiceHasAnAddressOfIt(long seed) {
-    Simulation simulation = new Simulation(seed);
-    createRange(simulation, "more", "10.1.0.0/24");
-    createRange(simulation, "other", "10.2.0.0/24");
+  void blocksDeletionWhileAddressIsInUse(long seed) {
+    ControllerSimulation simulation = new ControllerSimulation(seed);
+    createServiceCidr(simulation, "more", "10.1.0.0/24");
+    createServiceCidr(simulation, "other", "10.2.0.0/24");
     simulation.faults(true);
     simulation.run(1_000);
     simulation.settle(() -> ready(simulation, "more").equals("True"));
     createAddress(simulation, "10.1.0.7", "ipallocator.k8s.io");
-    ranges(simulation).delete("more", DeleteOptions.DEFAULT);
+    serviceCidrs(simulation).delete("more", DeleteOptions.DEFAULT);
     simulation.invariant(() ->
-        ranges(simulation).find("more").isPresent()
+        serviceCidrs(simulation).find("more").isPresent()
             || addresses(simulation).find("10.1.0.7").isEmpty());
     simulation.faults(true);
     simulation.run(1_000);
     simulation.settle(() -> ready(simulation, "more").equals("FalseTerminating"));
     simulation.advance(Duration.ofMinutes(1));
-    simulation.settle(() -> ranges(simulation).find("more").isPresent());
+    simulation.settle(() -> serviceCidrs(simulation).find("more").isPresent());
     addresses(simulation).delete("10.1.0.7", DeleteOptions.DEFAULT);
-    simulation.settle(() -> ranges(simulation).find("more").isEmpty());
+    simulation.settle(() -> serviceCidrs(simulation).find("more").isEmpty());
     assertThat(ready(simulation, "other")).isEqualTo("True");
   }
 
   @Test
-  void aRangeGoesWhereAnotherHasItsAddresses() {
-    Simulation simulation = new Simulation(5);
-    createRange(simulation, "small", "10.1.0.0/24");
-    createRange(simulation, "large", "10.0.0.0/8");
+  void allowsDeletionWhenAnotherCidrCoversAddresses() {
+    ControllerSimulation simulation = new ControllerSimulation(5);
+    createServiceCidr(simulation, "small", "10.1.0.0/24");
+    createServiceCidr(simulation, "large", "10.0.0.0/8");
     createAddress(simulation, "10.1.0.7", "ipallocator.k8s.io");
     simulation.settle(() -> ready(simulation, "small").equals("True"));
-    ranges(simulation).delete("small", DeleteOptions.DEFAULT);
-    simulation.settle(() -> ranges(simulation).find("small").isEmpty());
-    ranges(simulation).delete("large", DeleteOptions.DEFAULT);
+    serviceCidrs(simulation).delete("small", DeleteOptions.DEFAULT);
+    simulation.settle(() -> serviceCidrs(simulation).find("small").isEmpty());
+    serviceCidrs(simulation).delete("large", DeleteOptions.DEFAULT);
     simulation.settle(() -> ready(simulation, "large").equals("FalseTerminating"));
   }
 
   /** API servers observe the deletion with a delay and may allocate an IP until then. */
   @Test
-  void aRangeWaitsForThoseWhoTakeAddresses() {
-    Simulation simulation = new Simulation(6);
-    createRange(simulation, "more", "10.1.0.0/24");
+  void waitsForGracePeriodBeforeDeletion() {
+    ControllerSimulation simulation = new ControllerSimulation(6);
+    createServiceCidr(simulation, "more", "10.1.0.0/24");
     createAddress(simulation, "10.1.0.7", "example.com");
     simulation.settle(() -> ready(simulation, "more").equals("True"));
-    ranges(simulation).delete("more", DeleteOptions.DEFAULT);
+    serviceCidrs(simulation).delete("more", DeleteOptions.DEFAULT);
     simulation.settle(() -> true);
-    assertThat(ranges(simulation).find("more")).isPresent();
+    assertThat(serviceCidrs(simulation).find("more")).isPresent();
     createAddress(simulation, "10.1.0.8", "ipallocator.k8s.io");
     simulation.advance(Duration.ofSeconds(20));
     simulation.settle(() -> ready(simulation, "more").equals("FalseTerminating"));
     addresses(simulation).delete("10.1.0.8", DeleteOptions.DEFAULT);
-    simulation.settle(() -> ranges(simulation).find("more").isEmpty());
+    simulation.settle(() -> serviceCidrs(simulation).find("more").isEmpty());
   }
 }

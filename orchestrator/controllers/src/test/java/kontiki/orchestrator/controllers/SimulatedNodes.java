@@ -39,7 +39,7 @@ final class SimulatedNodes {
   private final RandomGenerator random;
   private Function<Pod, Optional<Integer>> exits = pod -> Optional.empty();
   private Predicate<Pod> healthy = pod -> true;
-  private BooleanSupplier others = () -> false;
+  private BooleanSupplier idleAction = () -> false;
   private boolean stopped;
   private int address;
   private Instant heartbeat;
@@ -64,8 +64,8 @@ final class SimulatedNodes {
   /**
    * Sets an action to run when the nodes are idle. It returns false if it has nothing to do either.
    */
-  void others(BooleanSupplier act) {
-    this.others = act;
+  void idleAction(BooleanSupplier act) {
+    this.idleAction = act;
   }
 
   /** Stops binding, starting and terminating pods. */
@@ -91,7 +91,7 @@ final class SimulatedNodes {
   }
 
   /** Sends node heartbeats. Returns false if they were sent recently. */
-  boolean live() {
+  boolean sendHeartbeats() {
     if (clock.instant().isBefore(heartbeat.plus(HEARTBEATS))) {
       return false;
     }
@@ -113,7 +113,7 @@ final class SimulatedNodes {
     }
     return client.resource(Pod.class).listAll(ListOptions.ALL).items().stream()
             .anyMatch(this::actOn)
-        || others.getAsBoolean();
+        || idleAction.getAsBoolean();
   }
 
   private boolean actOn(Pod pod) {

@@ -22,18 +22,18 @@ import kontiki.orchestrator.client.volume.Claims;
  */
 final class SimulatedStorage {
   static final String DRIVER = "remote.test";
-  private static final List<String> HELD = List.of("external-attacher/remote-test");
+  private static final List<String> FINALIZER = List.of("external-attacher/remote-test");
 
   private final ApiClient client;
-  private String silent = "";
+  private String unreachable = "";
 
   SimulatedStorage(ApiClient client) {
     this.client = client;
   }
 
   /** Stops this node from reporting its status. */
-  void silence(String node) {
-    this.silent = node;
+  void makeUnreachable(String node) {
+    this.unreachable = node;
   }
 
   private <T extends HasMetadata> List<T> all(Class<T> type) {
@@ -42,14 +42,14 @@ final class SimulatedStorage {
 
   /** Performs one action. Returns false if there is nothing to do. */
   boolean act() {
-    return all(Node.class).stream().anyMatch(this::tell)
+    return all(Node.class).stream().anyMatch(this::reportVolumesInUse)
         || all(VolumeAttachment.class).stream().anyMatch(this::serve);
   }
 
-  private boolean tell(Node node) {
+  private boolean reportVolumesInUse(Node node) {
     String name = node.getMetadata().getName();
     List<String> used = List.copyOf(used(name));
-    if (name.equals(silent) || used.equals(inUse(node))) {
+    if (name.equals(unreachable) || used.equals(inUse(node))) {
       return false;
     }
     var _ =
@@ -96,7 +96,7 @@ final class SimulatedStorage {
           attachments.update(
               new VolumeAttachmentBuilder(asked)
                   .editMetadata()
-                  .withFinalizers(HELD)
+                  .withFinalizers(FINALIZER)
                   .endMetadata()
                   .build());
       return true;

@@ -21,7 +21,7 @@ import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.controllers.history.Revisions;
+import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,7 +46,7 @@ class StatefulSetSimulationTest {
         .withNewSelector()
         .addToMatchLabels("app", "web")
         .endSelector()
-        .withTemplate(Workloads.template("web", "one"))
+        .withTemplate(WorkloadFixtures.template("web", "one"))
         .endSpec()
         .build();
   }
@@ -71,17 +71,17 @@ class StatefulSetSimulationTest {
         .build();
   }
 
-  private static Simulation simulation(long seed) {
-    Simulation sim = new Simulation(seed);
+  private static ControllerSimulation simulation(long seed) {
+    ControllerSimulation sim = new ControllerSimulation(seed);
     sim.addNode("n1");
     return sim;
   }
 
-  private static Resource<StatefulSet> sets(Simulation sim) {
+  private static Resource<StatefulSet> sets(ControllerSimulation sim) {
     return sim.client.resource(StatefulSet.class).inNamespace("default");
   }
 
-  private static Resource<PersistentVolumeClaim> claims(Simulation sim) {
+  private static Resource<PersistentVolumeClaim> claims(ControllerSimulation sim) {
     return sim.client.resource(PersistentVolumeClaim.class).inNamespace("default");
   }
 
@@ -89,29 +89,29 @@ class StatefulSetSimulationTest {
     return Integer.parseInt(pod.getMetadata().getName().substring("web-".length()));
   }
 
-  private static Map<Integer, Pod> pods(Simulation sim) {
+  private static Map<Integer, Pod> pods(ControllerSimulation sim) {
     Map<Integer, Pod> out = new TreeMap<>();
     sim.pods().listAll(ListOptions.ALL).items().forEach(pod -> out.put(ordinal(pod), pod));
     return out;
   }
 
-  private static Map<Integer, String> images(Simulation sim) {
+  private static Map<Integer, String> images(ControllerSimulation sim) {
     Map<Integer, String> out = new TreeMap<>();
     pods(sim).forEach((n, pod) -> out.put(n, pod.getSpec().getContainers().get(0).getImage()));
     return out;
   }
 
-  private static long working(Simulation sim) {
+  private static long readyCount(ControllerSimulation sim) {
     return sim.activePods().stream().filter(Pods::isReady).count();
   }
 
-  private static Set<String> claimNames(Simulation sim) {
+  private static Set<String> claimNames(ControllerSimulation sim) {
     return claims(sim).listAll(ListOptions.ALL).items().stream()
         .map(claim -> claim.getMetadata().getName())
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private static void change(Simulation sim, PodTemplateSpec template) {
+  private static void change(ControllerSimulation sim, PodTemplateSpec template) {
     sets(sim)
         .update(
             new StatefulSetBuilder(sets(sim).get("web"))
@@ -121,7 +121,7 @@ class StatefulSetSimulationTest {
                 .build());
   }
 
-  private static void patch(Simulation sim, Map<String, Object> spec) {
+  private static void patch(ControllerSimulation sim, Map<String, Object> spec) {
     sets(sim).mergePatch("web", Map.of("spec", spec));
   }
 
@@ -131,14 +131,14 @@ class StatefulSetSimulationTest {
   }
 
   /** Runs the simulation for a while with faults enabled. */
-  private static void shake(Simulation sim, int steps) {
+  private static void runWithFaults(ControllerSimulation sim, int steps) {
     sim.faults(true);
     sim.run(steps);
     sim.faults(false);
   }
 
   /** Returns the condition that {@code kubectl rollout status} waits for. */
-  private static boolean rolledOut(Simulation sim) {
+  private static boolean rolledOut(ControllerSimulation sim) {
     StatefulSet now = sets(sim).get("web");
     StatefulSetStatus status = now.getStatus();
     return status != null
@@ -152,7 +152,7 @@ class StatefulSetSimulationTest {
    * Returns whether each pod added since the last check was created after all lower ordinals were
    * ready.
    */
-  private boolean cameInOrder(Simulation sim) {
+  private boolean createdInOrder(ControllerSimulation sim) {
     Map<Integer, Pod> pods = pods(sim);
     boolean good = true;
     for (var entry : pods.entrySet()) {
@@ -167,13 +167,13 @@ class StatefulSetSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void startsAndStopsOneAfterTheOther(long seed) {
-    Simulation sim = simulation(seed);
+  void startsAndStopsPodsInOrder(long seed) {
+    ControllerSimulation sim = simulation(seed);
     sim.addNode("n2");
-    sim.invariant(() -> cameInOrder(sim) && pods(sim).size() <= 4);
+    sim.invariant(() -> createdInOrder(sim) && pods(sim).size() <= 4);
     sets(sim).create(set(4, "OrderedReady"));
-    shake(sim, 1500);
-    sim.settle(() -> rolledOut(sim) && working(sim) == 4);
+    runWithFaults(sim, 1500);
+    sim.settle(() -> rolledOut(sim) && readyCount(sim) == 4);
     Pod last = sim.pods().get("web-3");
     assertThat(last.getSpec().getHostname()).isEqualTo("web-3");
     assertThat(last.getSpec().getSubdomain()).isEqualTo("peers");
@@ -189,13 +189,13 @@ class StatefulSetSimulationTest {
           && pods(sim).size() - active.size() <= 1;
     });
     patch(sim, Map.of("replicas", 1));
-    shake(sim, 1000);
+    runWithFaults(sim, 1000);
     sim.settle(() -> pods(sim).keySet().equals(Set.of(0)) && rolledOut(sim));
   }
 
   @Test
-  void waitsForAPodThatIsNotReady() {
-    Simulation sim = simulation(11);
+  void waitsForUnreadyPod() {
+    ControllerSimulation sim = simulation(11);
     sim.nodes.healthy(pod -> ordinal(pod) != 1);
     sets(sim).create(set(3, "OrderedReady"));
     sim.settle(() -> pods(sim).size() == 2);
@@ -216,8 +216,8 @@ class StatefulSetSimulationTest {
   }
 
   @Test
-  void startsAllAtOnceWhereThatIsAskedForFromTheFirstOrdinal() {
-    Simulation sim = simulation(12);
+  void parallelPolicyStartsAllPodsFromStartOrdinal() {
+    ControllerSimulation sim = simulation(12);
     sim.nodes.healthy(pod -> false);
     sets(sim).create(set(3, "Parallel"));
     patch(sim, Map.of("ordinals", Map.of("start", 5)));
@@ -228,16 +228,16 @@ class StatefulSetSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {21, 22, 23, 24, 25, 26, 201, 202})
-  void updatesFromTheTopAndRollsBack(long seed) {
-    Simulation sim = simulation(seed);
+  void updatesInReverseOrderAndRollsBack(long seed) {
+    ControllerSimulation sim = simulation(seed);
     sim.addNode("n2");
     sets(sim).create(set(4, seed % 2 == 0 ? "OrderedReady" : "Parallel"));
     int most = seed % 3 == 0 ? 2 : 1;
     patch(sim, rolling("maxUnavailable", most));
     sim.settle(() -> rolledOut(sim));
-    sim.invariant(() -> working(sim) >= 4 - most);
-    change(sim, Workloads.template("web", "two"));
-    shake(sim, 1500);
+    sim.invariant(() -> readyCount(sim) >= 4 - most);
+    change(sim, WorkloadFixtures.template("web", "two"));
+    runWithFaults(sim, 1500);
     sim.settle(() -> rolledOut(sim) && Set.copyOf(images(sim).values()).equals(Set.of("two")));
     List<ControllerRevision> history =
         sim.client.resource(ControllerRevision.class).listAll(ListOptions.ALL).items();
@@ -246,7 +246,7 @@ class StatefulSetSimulationTest {
         .containsExactlyInAnyOrder(1L, 2L);
     ControllerRevision first =
         history.stream().filter(revision -> revision.getRevision() == 1).findFirst().orElseThrow();
-    change(sim, Revisions.template(first));
+    change(sim, ControllerRevisions.template(first));
     sim.settle(() -> rolledOut(sim) && Set.copyOf(images(sim).values()).equals(Set.of("one")));
     assertThat(sets(sim).get("web").getStatus().getCurrentRevision())
         .isEqualTo(first.getMetadata().getName());
@@ -257,19 +257,19 @@ class StatefulSetSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {31, 32, 33, 34})
-  void keepsPodsBelowThePartitionAsTheyWere(long seed) {
-    Simulation sim = simulation(seed);
+  void keepsPodsBelowPartitionAtCurrentRevision(long seed) {
+    ControllerSimulation sim = simulation(seed);
     sets(sim).create(set(4, "OrderedReady"));
     patch(sim, rolling("partition", 2));
     sim.settle(() -> rolledOut(sim));
-    change(sim, Workloads.template("web", "two"));
+    change(sim, WorkloadFixtures.template("web", "two"));
     Map<Integer, String> canary = Map.of(0, "one", 1, "one", 2, "two", 3, "two");
-    sim.settle(() -> images(sim).equals(canary) && working(sim) == 4);
+    sim.settle(() -> images(sim).equals(canary) && readyCount(sim) == 4);
     for (int victim = 0; victim < 4; victim++) {
       String uid = sim.pods().get("web-" + victim).getMetadata().getUid();
       sim.pods().delete("web-" + victim, DeleteOptions.DEFAULT);
-      shake(sim, 300);
-      sim.settle(() -> working(sim) == 4 && images(sim).equals(canary));
+      runWithFaults(sim, 300);
+      sim.settle(() -> readyCount(sim) == 4 && images(sim).equals(canary));
       assertThat(sim.pods().get("web-" + victim).getMetadata().getUid()).isNotEqualTo(uid);
     }
     sim.settle(() -> sets(sim).get("web").getStatus().getUpdatedReplicas() == 2);
@@ -281,48 +281,48 @@ class StatefulSetSimulationTest {
   }
 
   @Test
-  void leavesAnUpdateToWhoeverDeletesThePods() {
-    Simulation sim = simulation(41);
+  void onDeleteUpdatesOnlyDeletedPods() {
+    ControllerSimulation sim = simulation(41);
     sets(sim).create(set(2, "OrderedReady"));
     patch(sim, Map.of("updateStrategy", Map.of("type", "OnDelete")));
-    sim.settle(() -> working(sim) == 2);
-    change(sim, Workloads.template("web", "two"));
+    sim.settle(() -> readyCount(sim) == 2);
+    change(sim, WorkloadFixtures.template("web", "two"));
     sim.settle(() -> sets(sim).get("web").getStatus().getUpdatedReplicas() == 0);
     assertThat(images(sim)).isEqualTo(Map.of(0, "one", 1, "one"));
     sim.pods().delete("web-0", DeleteOptions.DEFAULT);
-    sim.settle(() -> working(sim) == 2 && images(sim).equals(Map.of(0, "two", 1, "one")));
+    sim.settle(() -> readyCount(sim) == 2 && images(sim).equals(Map.of(0, "two", 1, "one")));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"Failed", "Succeeded"})
-  void replacesPodsThatEnded(String phase) {
-    Simulation sim = simulation(42);
+  void replacesFinishedPods(String phase) {
+    ControllerSimulation sim = simulation(42);
     sets(sim).create(set(3, "OrderedReady"));
     sim.settle(() -> rolledOut(sim));
     String uid = sim.pods().get("web-1").getMetadata().getUid();
     sim.pods()
         .mergePatchStatus("web-1", Map.of("status", Map.of("phase", phase, "reason", "Evicted")));
-    sim.settle(() -> working(sim) == 3 && rolledOut(sim));
+    sim.settle(() -> readyCount(sim) == 3 && rolledOut(sim));
     assertThat(sim.pods().get("web-1").getMetadata().getUid()).isNotEqualTo(uid);
   }
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {51, 52, 53, 54, 1020})
-  void givesEachPodItsClaimAndDeletesItWhenScaledDown(long seed) {
-    Simulation sim = simulation(seed);
+  void createsPvcPerPodAndDeletesItOnScaleDown(long seed) {
+    ControllerSimulation sim = simulation(seed);
     sim.invariant(() ->
         pods(sim).values().stream()
             .filter(pod -> !Pods.isTerminating(pod))
             .allMatch(pod -> claimNames(sim).contains("data-" + pod.getMetadata().getName())));
     sets(sim).create(withClaims(3, "Delete", "Retain"));
-    shake(sim, 800);
+    runWithFaults(sim, 800);
     sim.settle(() -> rolledOut(sim));
     assertThat(claimNames(sim)).containsExactly("data-web-0", "data-web-1", "data-web-2");
     assertThat(sim.pods().get("web-2").getSpec().getVolumes())
         .anyMatch(v -> "data-web-2".equals(v.getPersistentVolumeClaim().getClaimName()));
     String uid = claims(sim).get("data-web-1").getMetadata().getUid();
     patch(sim, Map.of("replicas", 1));
-    shake(sim, (int) seed * 3);
+    runWithFaults(sim, (int) seed * 3);
     patch(sim, Map.of("replicas", 2));
     sim.settle(() -> rolledOut(sim) && claimNames(sim).size() == 2);
     patch(sim, Map.of("replicas", 1));
@@ -336,8 +336,8 @@ class StatefulSetSimulationTest {
   }
 
   @Test
-  void deletesTheClaimsWithTheSetWhereThatIsAskedFor() {
-    Simulation sim = simulation(61);
+  void deletesPvcsWithSetPerRetentionPolicy() {
+    ControllerSimulation sim = simulation(61);
     sets(sim).create(withClaims(3, "Retain", "Delete"));
     sim.settle(() -> rolledOut(sim));
     patch(sim, Map.of("replicas", 1));
@@ -348,17 +348,17 @@ class StatefulSetSimulationTest {
   }
 
   @Test
-  void takesOverThePodsAndTheHistoryOfASetThatWasDeletedWithoutThem() {
-    Simulation sim = simulation(71);
+  void adoptsOrphanedPodsAndRevisions() {
+    ControllerSimulation sim = simulation(71);
     sets(sim).create(set(2, "OrderedReady"));
     sim.settle(() -> rolledOut(sim));
-    change(sim, Workloads.template("web", "two"));
+    change(sim, WorkloadFixtures.template("web", "two"));
     sim.settle(() -> rolledOut(sim) && !images(sim).containsValue("one"));
     Set<String> uids = uids(sim);
     sets(sim).delete("web", DeleteOptions.DEFAULT.propagating("Orphan"));
     sim.settle(() -> sets(sim).find("web").isEmpty());
     StatefulSet same = set(2, "OrderedReady");
-    same.getSpec().setTemplate(Workloads.template("web", "two"));
+    same.getSpec().setTemplate(WorkloadFixtures.template("web", "two"));
     sets(sim).create(same);
     sim.settle(() -> rolledOut(sim));
     assertThat(uids(sim)).isEqualTo(uids);
@@ -369,8 +369,8 @@ class StatefulSetSimulationTest {
   }
 
   @Test
-  void replacesAnOrphanThatEnded() {
-    Simulation sim = simulation(72);
+  void replacesFinishedOrphan() {
+    ControllerSimulation sim = simulation(72);
     sets(sim).create(set(2, "OrderedReady"));
     sim.settle(() -> rolledOut(sim));
     Set<String> uids = uids(sim);
@@ -382,7 +382,7 @@ class StatefulSetSimulationTest {
     assertThat(uids(sim)).hasSize(2).isNotEqualTo(uids).containsAnyElementsOf(uids);
   }
 
-  private static Set<String> uids(Simulation sim) {
+  private static Set<String> uids(ControllerSimulation sim) {
     return sim.activePods().stream()
         .map(pod -> pod.getMetadata().getUid())
         .collect(Collectors.toSet());
@@ -390,8 +390,8 @@ class StatefulSetSimulationTest {
 
   /** {@code kubectl rollout history} reads the change cause from these annotations. */
   @Test
-  void theHistoryHasTheAnnotationsOfItsTime() {
-    Simulation sim = simulation(7);
+  void revisionKeepsAnnotationsFromItsCreation() {
+    ControllerSimulation sim = simulation(7);
     Map<String, String> cause = Map.of("kubernetes.io/change-cause", "because");
     StatefulSet set = set(1, "OrderedReady");
     set.getMetadata().setAnnotations(cause);

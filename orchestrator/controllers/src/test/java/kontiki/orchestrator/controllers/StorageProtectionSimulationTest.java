@@ -19,11 +19,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that deleted storage objects are removed only once they are no longer in use. */
 class StorageProtectionSimulationTest {
-  private static Resource<PersistentVolumeClaim> claims(Simulation simulation) {
+  private static Resource<PersistentVolumeClaim> claims(ControllerSimulation simulation) {
     return simulation.client.resource(PersistentVolumeClaim.class).inNamespace("default");
   }
 
-  private static void createClaim(Simulation simulation, String name, String attributesClass) {
+  private static void createClaim(
+      ControllerSimulation simulation, String name, String attributesClass) {
     claims(simulation)
         .create(
             new PersistentVolumeClaimBuilder()
@@ -37,14 +38,14 @@ class StorageProtectionSimulationTest {
                 .build());
   }
 
-  private static boolean isHeld(HasMetadata object, String finalizer) {
+  private static boolean hasFinalizer(HasMetadata object, String finalizer) {
     return object.getMetadata().getFinalizers().contains("kubernetes.io/" + finalizer);
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void aClaimStaysWhileAPodHasIt(long seed) {
-    Simulation simulation = new Simulation(seed);
+  void protectsPvcUsedByPod(long seed) {
+    ControllerSimulation simulation = new ControllerSimulation(seed);
     simulation.addNode("n1");
     createClaim(simulation, "data", null);
     simulation
@@ -63,7 +64,7 @@ class StorageProtectionSimulationTest {
                 .endVolume()
                 .endSpec()
                 .build());
-    simulation.settle(() -> isHeld(claims(simulation).get("data"), "pvc-protection"));
+    simulation.settle(() -> hasFinalizer(claims(simulation).get("data"), "pvc-protection"));
     claims(simulation).delete("data", DeleteOptions.DEFAULT);
     simulation.invariant(() ->
         claims(simulation).find("data").isPresent() || simulation.pods().find("user").isEmpty());
@@ -76,8 +77,8 @@ class StorageProtectionSimulationTest {
   }
 
   @Test
-  void aVolumeStaysWhileItIsBound() {
-    Simulation simulation = new Simulation(5);
+  void protectsBoundVolume() {
+    ControllerSimulation simulation = new ControllerSimulation(5);
     Resource<PersistentVolume> volumes = simulation.client.resource(PersistentVolume.class);
     volumes.create(
         new PersistentVolumeBuilder()
@@ -90,7 +91,7 @@ class StorageProtectionSimulationTest {
     createClaim(simulation, "data", null);
     simulation.settle(() ->
         VolumeMatch.phase(volumes.get("v")).equals("Bound")
-            && isHeld(volumes.get("v"), "pv-protection"));
+            && hasFinalizer(volumes.get("v"), "pv-protection"));
     volumes.delete("v", DeleteOptions.DEFAULT);
     simulation.settle(() -> volumes.find("v").isPresent());
     claims(simulation).delete("data", DeleteOptions.DEFAULT);
@@ -98,8 +99,8 @@ class StorageProtectionSimulationTest {
   }
 
   @Test
-  void aClassStaysWhileAClaimNamesIt() {
-    Simulation simulation = new Simulation(6);
+  void protectsAttributesClassReferencedByPvc() {
+    ControllerSimulation simulation = new ControllerSimulation(6);
     Resource<VolumeAttributesClass> classes =
         simulation.client.resource(VolumeAttributesClass.class);
     classes.create(
@@ -110,7 +111,7 @@ class StorageProtectionSimulationTest {
             .withDriverName("example.com")
             .build());
     createClaim(simulation, "data", "fast");
-    simulation.settle(() -> isHeld(classes.get("fast"), "vac-protection"));
+    simulation.settle(() -> hasFinalizer(classes.get("fast"), "vac-protection"));
     classes.delete("fast", DeleteOptions.DEFAULT);
     simulation.settle(() -> classes.find("fast").isPresent());
     claims(simulation).delete("data", DeleteOptions.DEFAULT);

@@ -24,10 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that PVCs bind to matching PVs, and that no PV is ever bound to two PVCs. */
 class VolumeSimulationTest {
-  private Simulation sim = new Simulation(600);
+  private ControllerSimulation sim = new ControllerSimulation(600);
 
   private void start(long seed) {
-    sim = new Simulation(seed);
+    sim = new ControllerSimulation(seed);
   }
 
   private Resource<PersistentVolumeClaim> claims() {
@@ -97,7 +97,7 @@ class VolumeSimulationTest {
   }
 
   /** Every bound PVC has its own PV, whose claimRef points back to it. */
-  private boolean isSound() {
+  private boolean invariantHolds() {
     Set<String> taken = new HashSet<>();
     for (PersistentVolumeClaim claim : claims().listAll(ListOptions.ALL).items()) {
       String name = claim.getSpec().getVolumeName();
@@ -115,20 +115,20 @@ class VolumeSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {601, 602, 603, 604, 605, 606})
-  void eachClaimGetsOneVolumeWhateverFails(long seed) {
+  void bindsEachClaimToOneVolumeUnderFaults(long seed) {
     start(seed);
-    sim.invariant(this::isSound);
+    sim.invariant(this::invariantHolds);
     for (int i = 0; i < 5; i++) {
       volumes().create(volume("v" + i, (i + 1) + "Gi", ""));
       claims().create(claim("c" + i, (i + 1) + "Gi", ""));
     }
     sim.faults(true);
     sim.run(600);
-    sim.standBy();
+    sim.startStandby();
     sim.run(100);
     sim.takeOver();
     sim.run(400);
-    sim.settle(() -> nobodyWaitsForNothing() && boundVolumes() == boundClaims());
+    sim.settle(() -> noPendingClaimHasMatch() && boundVolumes() == boundClaims());
     assertThat(boundClaims()).isGreaterThanOrEqualTo(3);
   }
 
@@ -145,7 +145,7 @@ class VolumeSimulationTest {
   }
 
   /** No pending PVC has an available PV that is large enough. */
-  private boolean nobodyWaitsForNothing() {
+  private boolean noPendingClaimHasMatch() {
     List<Long> free =
         volumes().listAll(ListOptions.ALL).items().stream()
             .filter(volume -> !VolumeMatch.phase(volume).equals("Bound"))
@@ -162,7 +162,7 @@ class VolumeSimulationTest {
   }
 
   @Test
-  void theSmallestVolumeThatSuitsIsTakenAndReleased() {
+  void bindsAndReleasesSmallestMatchingVolume() {
     volumes().create(volume("large", "10Gi", "fast"));
     volumes().create(volume("small", "1Gi", "fast"));
     volumes().create(volume("right", "5Gi", "fast"));
@@ -187,7 +187,7 @@ class VolumeSimulationTest {
   }
 
   @Test
-  void aReservedVolumeWaitsForItsClaim() {
+  void reservedVolumeWaitsForItsClaim() {
     PersistentVolume reserved =
         new PersistentVolumeBuilder(volume("v", "1Gi", ""))
             .editSpec()
@@ -210,7 +210,7 @@ class VolumeSimulationTest {
   }
 
   @Test
-  void aClaimMayWaitForItsPod() {
+  void claimWaitsForFirstConsumer() {
     storageClass("local", "kubernetes.io/no-provisioner", "WaitForFirstConsumer", false);
     volumes().create(volume("v", "1Gi", "local"));
     claims().create(claim("data", "1Gi", "local"));
@@ -238,7 +238,7 @@ class VolumeSimulationTest {
   }
 
   @Test
-  void aProvisionerIsToldOfClaimsOfItsClass() {
+  void annotatesClaimForExternalProvisioner() {
     claims().create(claim("data", "1Gi", "fast"));
     sim.settle(() -> phase("data").equals("Pending"));
     assertThat(sim.events)
@@ -253,7 +253,7 @@ class VolumeSimulationTest {
    *
    * @return the PV's name
    */
-  private String onDisk(long seed) {
+  private String provisionOnNodeDisk(long seed) {
     start(seed);
     sim.addNode("n1");
     claims().create(claim("data", "1Gi", null));
@@ -268,8 +268,8 @@ class VolumeSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {611, 612, 613})
-  void aClaimGetsADirectoryOnItsNodeAndLeavesNothing(long seed) {
-    String volume = onDisk(seed);
+  void provisionsAndCleansUpNodeDirectory(long seed) {
+    String volume = provisionOnNodeDisk(seed);
     assertThat(volumes().get(volume).getSpec().getCsi().getVolumeHandle()).isEqualTo(volume);
     assertThat(sim.api.proxied()).as("nothing is deleted while there is a claim").isEmpty();
     claims().mergePatch("data", Map.of("spec", claim("data", "3Gi", "standard").getSpec()));
@@ -284,8 +284,8 @@ class VolumeSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {621, 622, 623})
-  void aVolumeThatIsDeletedByHandTakesItsDirectoryAlongAfterItsClaim(long seed) {
-    String volume = onDisk(seed);
+  void manuallyDeletedVolumeRemovesDirectoryAfterClaimIsGone(long seed) {
+    String volume = provisionOnNodeDisk(seed);
     // Simulate a PV without the finalizer.
     volumes().mergePatch(volume, Map.of("metadata", Map.of("finalizers", List.of())));
     sim.settle(() -> volumes().get(volume).getMetadata().getFinalizers().size() == 2);
@@ -299,8 +299,8 @@ class VolumeSimulationTest {
   }
 
   @Test
-  void aVolumeThatIsToBeRetainedLeavesItsDirectory() {
-    String volume = onDisk(631);
+  void retainedVolumeKeepsDirectory() {
+    String volume = provisionOnNodeDisk(631);
     volumes().mergePatch(volume, Map.of("spec", Map.of("persistentVolumeReclaimPolicy", "Retain")));
     claims().delete("data", DeleteOptions.DEFAULT);
     sim.settle(() -> volumePhase(volume).equals("Released"));
@@ -310,7 +310,7 @@ class VolumeSimulationTest {
   }
 
   @Test
-  void aClaimWithoutItsVolumeIsLost() {
+  void claimBecomesLostWithoutItsVolume() {
     volumes().create(volume("v", "1Gi", ""));
     claims().create(claim("data", "1Gi", ""));
     sim.settle(() -> phase("data").equals("Bound"));
@@ -325,7 +325,7 @@ class VolumeSimulationTest {
   }
 
   @Test
-  void anEphemeralVolumeHasAClaimOfItsPod() {
+  void createsPodOwnedClaimForEphemeralVolume() {
     sim.pods()
         .create(
             new PodBuilder()

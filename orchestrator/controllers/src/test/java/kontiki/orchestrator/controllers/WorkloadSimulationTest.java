@@ -41,19 +41,19 @@ class WorkloadSimulationTest {
         .withNewSelector()
         .addToMatchLabels("app", "web")
         .endSelector()
-        .withTemplate(Workloads.template("web", "one"))
+        .withTemplate(WorkloadFixtures.template("web", "one"))
         .endSpec()
         .build();
   }
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void keepsTheNumberOfPodsAndNeverMakesTooMany(long seed) {
-    Simulation sim = new Simulation(seed);
+  void maintainsReplicaCountWithoutExcessPods(long seed) {
+    ControllerSimulation sim = new ControllerSimulation(seed);
     sim.addNode("n1");
     sim.addNode("n2");
     Resource<ReplicaSet> sets = sim.client.resource(ReplicaSet.class).inNamespace("default");
-    sets.create(Workloads.replicaSet(3));
+    sets.create(WorkloadFixtures.replicaSet(3));
     int[] most = {3};
     sim.invariant(() -> sim.activePods().size() <= most[0]);
     sim.run(400);
@@ -76,10 +76,10 @@ class WorkloadSimulationTest {
 
   @Test
   void adoptsAndReleasesByLabel() {
-    Simulation sim = new Simulation(11);
+    ControllerSimulation sim = new ControllerSimulation(11);
     sim.addNode("n1");
     Resource<ReplicaSet> sets = sim.client.resource(ReplicaSet.class).inNamespace("default");
-    sets.create(Workloads.replicaSet(2));
+    sets.create(WorkloadFixtures.replicaSet(2));
     sim.settle(() -> sim.activePods().size() == 2);
     Pod released = sim.activePods().get(0);
     sim.pods()
@@ -99,15 +99,15 @@ class WorkloadSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {21, 22, 23, 24, 25, 26})
-  void rollsOutWithinItsBounds(long seed) {
-    Simulation sim = new Simulation(seed);
+  void rollsOutWithinSurgeAndUnavailableLimits(long seed) {
+    ControllerSimulation sim = new ControllerSimulation(seed);
     sim.addNode("n1");
     sim.addNode("n2");
     Resource<Deployment> deployments = sim.client.resource(Deployment.class).inNamespace("default");
     deployments.create(deployment(4, "RollingUpdate"));
     sim.settle(() -> complete(deployments, 4));
     // 25% of 4: never more than 5 desired pods, and never fewer than 3 available.
-    sim.invariant(() -> asked(sim) <= 5 && ready(sim) >= 3);
+    sim.invariant(() -> desiredReplicas(sim) <= 5 && ready(sim) >= 3);
     change(deployments, "two");
     sim.faults(true);
     sim.run(1500);
@@ -123,8 +123,8 @@ class WorkloadSimulationTest {
   }
 
   @Test
-  void recreatesWithNoTwoVersionsAtOnce() {
-    Simulation sim = new Simulation(31);
+  void recreateNeverRunsTwoVersions() {
+    ControllerSimulation sim = new ControllerSimulation(31);
     sim.addNode("n1");
     Resource<Deployment> deployments = sim.client.resource(Deployment.class).inNamespace("default");
     deployments.create(deployment(3, "Recreate"));
@@ -137,8 +137,8 @@ class WorkloadSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {91, 92, 93})
-  void keepsADaemonOnEachNodeAndReplacesOneAtATime(long seed) {
-    Simulation sim = new Simulation(seed);
+  void runsDaemonPodPerNodeAndUpdatesOneAtATime(long seed) {
+    ControllerSimulation sim = new ControllerSimulation(seed);
     sim.addNode("n1");
     sim.addNode("n2");
     Resource<DaemonSet> sets = sim.client.resource(DaemonSet.class).inNamespace("default");
@@ -152,7 +152,7 @@ class WorkloadSimulationTest {
             .withNewSelector()
             .addToMatchLabels("app", "web")
             .endSelector()
-            .withTemplate(Workloads.template("web", "one"))
+            .withTemplate(WorkloadFixtures.template("web", "one"))
             .endSpec()
             .build());
     sim.settle(() -> daemons(sim, sets) == 2);
@@ -162,7 +162,7 @@ class WorkloadSimulationTest {
     sets.update(
         new DaemonSetBuilder(sets.get("agent"))
             .editSpec()
-            .withTemplate(Workloads.template("web", "two"))
+            .withTemplate(WorkloadFixtures.template("web", "two"))
             .endSpec()
             .build());
     sim.faults(true);
@@ -176,8 +176,8 @@ class WorkloadSimulationTest {
   }
 
   @Test
-  void aDaemonGoesWhenTheNewOneHasTakenOver() {
-    Simulation sim = new Simulation(33);
+  void surgeDeletesOldDaemonPodOnceNewOneIsAvailable() {
+    ControllerSimulation sim = new ControllerSimulation(33);
     sim.addNode("n1");
     sim.addNode("n2");
     sim.addNode("n3");
@@ -199,7 +199,7 @@ class WorkloadSimulationTest {
             .withNewMaxUnavailable(0)
             .endRollingUpdate()
             .endUpdateStrategy()
-            .withTemplate(Workloads.template("web", "one"))
+            .withTemplate(WorkloadFixtures.template("web", "one"))
             .endSpec()
             .build());
     sim.settle(() -> daemons(sim, sets) == 3);
@@ -207,13 +207,13 @@ class WorkloadSimulationTest {
     sets.update(
         new DaemonSetBuilder(sets.get("agent"))
             .editSpec()
-            .withTemplate(Workloads.template("web", "two"))
+            .withTemplate(WorkloadFixtures.template("web", "two"))
             .endSpec()
             .build());
     sim.settle(() -> images(sim).equals(Set.of("two")) && daemons(sim, sets) == 3);
   }
 
-  private static int daemons(Simulation sim, Resource<DaemonSet> sets) {
+  private static int daemons(ControllerSimulation sim, Resource<DaemonSet> sets) {
     Set<String> nodes = sim.activePods().stream().map(Pods::nodeName).collect(Collectors.toSet());
     DaemonSet now = sets.get("agent");
     boolean agreed =
@@ -224,8 +224,8 @@ class WorkloadSimulationTest {
   }
 
   @Test
-  void sharesAScaleWhilePausedHalfWay() {
-    Simulation sim = new Simulation(41);
+  void scalesProportionallyWhilePausedMidRollout() {
+    ControllerSimulation sim = new ControllerSimulation(41);
     sim.addNode("n1");
     Resource<Deployment> deployments = sim.client.resource(Deployment.class).inNamespace("default");
     deployments.create(deployment(4, "RollingUpdate"));
@@ -246,8 +246,8 @@ class WorkloadSimulationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Background", "Foreground"})
-  void deletesWhatADeletedDeploymentOwned(String policy) {
-    Simulation sim = new Simulation(61);
+  void deletesDependentsOfDeletedDeployment(String policy) {
+    ControllerSimulation sim = new ControllerSimulation(61);
     sim.addNode("n1");
     Resource<Deployment> deployments = sim.client.resource(Deployment.class).inNamespace("default");
     deployments.create(deployment(2, "RollingUpdate"));
@@ -259,10 +259,10 @@ class WorkloadSimulationTest {
   }
 
   @Test
-  void whatATemplateSaysOfAContainerComesToThePod() {
-    Simulation sim = new Simulation(63);
+  void copiesContainerFieldsFromTemplateToPod() {
+    ControllerSimulation sim = new ControllerSimulation(63);
     sim.addNode("n1");
-    ReplicaSet set = Workloads.replicaSet(1);
+    ReplicaSet set = WorkloadFixtures.replicaSet(1);
     Container container = set.getSpec().getTemplate().getSpec().getContainers().getFirst();
     container.setArgs(List.of("one"));
     container.setEnv(List.of(new EnvVar("A", "b", null)));
@@ -274,11 +274,11 @@ class WorkloadSimulationTest {
   }
 
   @Test
-  void leavesOrphansAlone() {
-    Simulation sim = new Simulation(62);
+  void orphanDeletionKeepsDependents() {
+    ControllerSimulation sim = new ControllerSimulation(62);
     sim.addNode("n1");
     Resource<ReplicaSet> sets = sim.client.resource(ReplicaSet.class).inNamespace("default");
-    sets.create(Workloads.replicaSet(2));
+    sets.create(WorkloadFixtures.replicaSet(2));
     sim.settle(() -> sim.activePods().size() == 2);
     sets.delete("web", DeleteOptions.DEFAULT.propagating("Orphan"));
     sim.settle(() -> sets.find("web").isEmpty());
@@ -289,7 +289,7 @@ class WorkloadSimulationTest {
     deployments.update(
         new DeploymentBuilder(deployments.get("web"))
             .editSpec()
-            .withTemplate(Workloads.template("web", image))
+            .withTemplate(WorkloadFixtures.template("web", image))
             .endSpec()
             .build());
   }
@@ -303,23 +303,23 @@ class WorkloadSimulationTest {
         && now.getStatus().getAvailableReplicas() == replicas;
   }
 
-  private static long ready(Simulation sim) {
+  private static long ready(ControllerSimulation sim) {
     return sim.activePods().stream().filter(Pods::isReady).count();
   }
 
-  private static int asked(Simulation sim) {
+  private static int desiredReplicas(ControllerSimulation sim) {
     return sim.client.resource(ReplicaSet.class).listAll(ListOptions.ALL).items().stream()
         .mapToInt(set -> set.getSpec().getReplicas())
         .sum();
   }
 
-  private static Set<String> images(Simulation sim) {
+  private static Set<String> images(ControllerSimulation sim) {
     return sim.activePods().stream()
         .map(pod -> pod.getSpec().getContainers().get(0).getImage())
         .collect(Collectors.toSet());
   }
 
-  private static List<String> revisions(Simulation sim) {
+  private static List<String> revisions(ControllerSimulation sim) {
     return sim.client.resource(ReplicaSet.class).listAll(ListOptions.ALL).items().stream()
         .map(set -> set.getMetadata().getAnnotations().get("deployment.kubernetes.io/revision"))
         .toList();

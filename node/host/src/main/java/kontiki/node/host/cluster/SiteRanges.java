@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.controllers.nodeipam.PodRangeFlags;
+import kontiki.orchestrator.controllers.nodeipam.PodCidrFlags;
 
 /**
  * Checks that the pod and Service CIDRs are compatible with each other and with the host's
@@ -44,7 +44,7 @@ final class SiteRanges {
         return problem;
       }
     }
-    return PodRangeFlags.problem(site.podRange());
+    return PodCidrFlags.problem(site.podRange());
   }
 
   /** Validates a single CIDR. */

@@ -62,7 +62,7 @@ public final class Discovery {
   public JoinTarget find() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     JsonObject data = read();
-    while (!data.has(ClusterInfo.SIGNATURE + token.id())) {
+    while (!data.has(ClusterInfo.SIGNATURE_PREFIX + token.id())) {
       if (System.nanoTime() > deadline) {
         throw new IOException(
             endpoint
@@ -108,8 +108,8 @@ public final class Discovery {
    */
   JoinTarget check(JsonObject data) throws IOException {
     String content = data.string(ClusterInfo.KUBECONFIG, "");
-    String signature = data.string(ClusterInfo.SIGNATURE + token.id(), "");
-    if (!DetachedSignature.isGood(signature, content, token)) {
+    String signature = data.string(ClusterInfo.SIGNATURE_PREFIX + token.id(), "");
+    if (!DetachedSignature.verify(signature, content, token)) {
       throw new IOException(
           "the cluster-info from "
               + endpoint

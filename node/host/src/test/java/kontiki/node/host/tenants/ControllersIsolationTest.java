@@ -12,20 +12,20 @@ import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.controllers.Cluster;
+import kontiki.orchestrator.controllers.BatchParallelizer;
+import kontiki.orchestrator.controllers.ClusterInformers;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
-import kontiki.orchestrator.controllers.SideBySide;
-import kontiki.orchestrator.controllers.autoscaling.AutoscalerController;
 import kontiki.orchestrator.controllers.autoscaling.AutoscalerOptions;
+import kontiki.orchestrator.controllers.autoscaling.HorizontalPodAutoscalerController;
 import kontiki.orchestrator.controllers.cronjob.CronJobController;
 import kontiki.orchestrator.controllers.daemonset.DaemonSetController;
 import kontiki.orchestrator.controllers.deployment.DeploymentController;
 import kontiki.orchestrator.controllers.disruption.DisruptionController;
 import kontiki.orchestrator.controllers.endpoint.EndpointSliceController;
 import kontiki.orchestrator.controllers.endpoint.EndpointsController;
-import kontiki.orchestrator.controllers.job.FinishedJobController;
 import kontiki.orchestrator.controllers.job.JobController;
+import kontiki.orchestrator.controllers.job.TtlAfterFinishedController;
 import kontiki.orchestrator.controllers.replicaset.ReplicaSetController;
 import kontiki.orchestrator.controllers.resourcequota.ResourceQuotaController;
 import kontiki.orchestrator.controllers.statefulset.StatefulSetController;
@@ -122,7 +122,8 @@ class ControllersIsolationTest extends IsolationProperty {
   Object plan(Snapshot objects) throws InterruptedException {
     FrozenApi api = new FrozenApi(objects.all());
     ApiClient client = new ApiClient(api);
-    Cluster cluster = new Cluster(new InformerSet(client, () -> NOW, new Random(1)));
+    ClusterInformers cluster =
+        new ClusterInformers(new InformerSet(client, () -> NOW, new Random(1)));
     List<String> failures = new ArrayList<>();
     Events events =
         new Events() {
@@ -139,7 +140,12 @@ class ControllersIsolationTest extends IsolationProperty {
     List<Controller> controllers =
         controllers(
             new ControllerContext(
-                client, cluster, _ -> events, () -> NOW, new Random(1), SideBySide.IN_TURN));
+                client,
+                cluster,
+                _ -> events,
+                () -> NOW,
+                new Random(1),
+                BatchParallelizer.SEQUENTIAL));
     cluster.informers().all().forEach(Informer::poll);
     for (Controller controller : controllers) {
       for (WorkLoop<?> loop : controller.loops()) {
@@ -153,13 +159,13 @@ class ControllersIsolationTest extends IsolationProperty {
   private static List<Controller> controllers(ControllerContext context) {
     return List.of(
         new DeploymentController(context),
-        ReplicaSetController.ofSets(context),
+        ReplicaSetController.ofReplicaSets(context),
         new StatefulSetController(context),
         new DaemonSetController(context),
         new JobController(context),
-        new FinishedJobController(context),
+        new TtlAfterFinishedController(context),
         new CronJobController(context),
-        new AutoscalerController(context, new AutoscalerOptions()),
+        new HorizontalPodAutoscalerController(context, new AutoscalerOptions()),
         new DisruptionController(context),
         new EndpointSliceController(context),
         new EndpointsController(context),

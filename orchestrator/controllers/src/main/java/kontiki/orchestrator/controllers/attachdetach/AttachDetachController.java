@@ -36,7 +36,7 @@ import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Attaching;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeMatch;
-import kontiki.orchestrator.controllers.Cluster;
+import kontiki.orchestrator.controllers.ClusterInformers;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ public final class AttachDetachController implements Controller {
   /**
    * How often to recheck a volume that is attached to another node, in addition to watch events.
    */
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(15);
+  private static final Duration RESYNC_PERIOD = Duration.ofSeconds(15);
 
   private final Resource<Node> nodes;
   private final Resource<VolumeAttachment> attachments;
@@ -68,7 +68,7 @@ public final class AttachDetachController implements Controller {
   private final WorkLoop<String> loop;
 
   public AttachDetachController(ControllerContext context) {
-    Cluster cluster = context.cluster();
+    ClusterInformers cluster = context.cluster();
     this.nodes = context.client().resource(Node.class);
     this.attachments = context.client().resource(VolumeAttachment.class);
     this.volumes = context.client().resource(PersistentVolume.class);
@@ -82,37 +82,37 @@ public final class AttachDetachController implements Controller {
     this.clock = context.clock();
     this.queue = new WorkQueue<>(context.clock());
     this.loop = context.loop("attachdetach", context.cluster().volumes, queue, this::reconcile);
-    follow(cluster);
+    registerHandlers(cluster);
   }
 
-  private void follow(Cluster cluster) {
+  private void registerHandlers(ClusterInformers cluster) {
     cluster.volumes.handler(
         ResourceHandler.each(volume -> {
           if (volume.getSpec().getCsi() != null) {
             queue.add(Store.key(volume));
           }
         }));
-    cluster.volumeClaims.handler(ResourceHandler.each(this::look));
+    cluster.volumeClaims.handler(ResourceHandler.each(this::enqueue));
     cluster.pods.handler(
-        ResourceHandler.each(
-            pod -> Indexes.claims(pod).forEach(key -> claimStore.get(key).ifPresent(this::look))));
-    cluster.volumeAttachments.handler(ResourceHandler.each(this::look));
+        ResourceHandler.each(pod ->
+            Indexes.claims(pod).forEach(key -> claimStore.get(key).ifPresent(this::enqueue))));
+    cluster.volumeAttachments.handler(ResourceHandler.each(this::enqueue));
     cluster.nodes.handler(
         ResourceHandler.each(node ->
             attachmentStore
                 .byIndex(Indexes.NODE, node.getMetadata().getName())
-                .forEach(this::look)));
+                .forEach(this::enqueue)));
     cluster.csiDrivers.handler(
         ResourceHandler.each(_ -> volumeStore.list().forEach(each -> queue.add(Store.key(each)))));
   }
 
-  private void look(PersistentVolumeClaim claim) {
+  private void enqueue(PersistentVolumeClaim claim) {
     if (!Claims.volumeName(claim).isEmpty()) {
       queue.add(Claims.volumeName(claim));
     }
   }
 
-  private void look(VolumeAttachment attachment) {
+  private void enqueue(VolumeAttachment attachment) {
     String volume = attachment.getSpec().getSource().getPersistentVolumeName();
     if (volume != null) {
       queue.add(volume);
@@ -130,28 +130,35 @@ public final class AttachDetachController implements Controller {
   }
 
   private @Nullable Duration reconcile(String name) {
-    List<VolumeAttachment> known = attachmentStore.byIndex(Cluster.VOLUME, name);
+    List<VolumeAttachment> existing = attachmentStore.byIndex(ClusterInformers.VOLUME, name);
     Optional<PersistentVolume> volume =
-        volumeStore.get(name).or(() -> gone(name, known)).filter(this::isAttachable);
+        volumeStore
+            .get(name)
+            .or(() -> reconstructDeletedVolume(name, existing))
+            .filter(this::isAttachable);
     if (volume.isEmpty()) {
       return null;
     }
-    Map<String, List<Pod>> users = users(volume.get());
-    AttachPlan plan = plan(volume.get(), users.keySet(), known);
-    Duration later = null;
+    Map<String, List<Pod>> podsByNode = podsByNode(volume.get());
+    AttachPlan plan = plan(volume.get(), podsByNode.keySet(), existing);
+    Duration requeueAfter = null;
     for (AttachStep step : plan.decide(clock.instant())) {
-      Duration wait = carryOut(volume.get(), plan, step, users);
-      later = wait != null && (later == null || wait.compareTo(later) < 0) ? wait : later;
+      Duration wait = execute(volume.get(), plan, step, podsByNode);
+      requeueAfter =
+          wait != null && (requeueAfter == null || wait.compareTo(requeueAfter) < 0)
+              ? wait
+              : requeueAfter;
     }
-    return later;
+    return requeueAfter;
   }
 
   /**
    * Reconstructs a PV that was deleted while still attached, from its attachments and the status of
    * their nodes. Checks with the API server first because the PV cache may be stale.
    */
-  private Optional<PersistentVolume> gone(String name, List<VolumeAttachment> known) {
-    return known.isEmpty() || volumes.find(name).isPresent()
+  private Optional<PersistentVolume> reconstructDeletedVolume(
+      String name, List<VolumeAttachment> existing) {
+    return existing.isEmpty() || volumes.find(name).isPresent()
         ? Optional.empty()
         : Optional.of(
             new PersistentVolumeBuilder()
@@ -160,16 +167,16 @@ public final class AttachDetachController implements Controller {
                 .endMetadata()
                 .withNewSpec()
                 .withNewCsi()
-                .withDriver(known.getFirst().getSpec().getAttacher())
+                .withDriver(existing.getFirst().getSpec().getAttacher())
                 .withVolumeHandle(
-                    known.stream().flatMap(this::handle).findFirst().orElse("unknown"))
+                    existing.stream().flatMap(this::volumeHandle).findFirst().orElse("unknown"))
                 .endCsi()
                 .endSpec()
                 .build());
   }
 
   /** Finds the CSI volume handle of an attachment in the status of its node. */
-  private Stream<String> handle(VolumeAttachment attachment) {
+  private Stream<String> volumeHandle(VolumeAttachment attachment) {
     String driver = attachment.getSpec().getAttacher();
     String node = attachment.getSpec().getNodeName();
     String prefix = Attaching.volume(driver, "");
@@ -177,8 +184,9 @@ public final class AttachDetachController implements Controller {
         .map(Node::getStatus)
         .flatMap(status ->
             Stream.concat(
-                AttachPlan.list(status.getVolumesInUse()).stream(),
-                AttachPlan.list(status.getVolumesAttached()).stream().map(AttachedVolume::getName)))
+                AttachPlan.orEmpty(status.getVolumesInUse()).stream(),
+                AttachPlan.orEmpty(status.getVolumesAttached()).stream()
+                    .map(AttachedVolume::getName)))
         .filter(volume -> volume.startsWith(prefix))
         .map(volume -> volume.substring(prefix.length()))
         .filter(handle ->
@@ -191,15 +199,15 @@ public final class AttachDetachController implements Controller {
   }
 
   /** Returns the pods that need a volume, grouped by node name. */
-  private Map<String, List<Pod>> users(PersistentVolume volume) {
+  private Map<String, List<Pod>> podsByNode(PersistentVolume volume) {
     var reference = volume.getSpec().getClaimRef();
     if (reference == null) {
       return Map.of();
     }
     String key = Store.key(reference.getNamespace(), reference.getName());
-    boolean isIts =
+    boolean isBoundToClaim =
         claimStore.get(key).filter(claim -> VolumeMatch.isFor(volume, claim)).isPresent();
-    return isIts
+    return isBoundToClaim
         ? podStore.byIndex(Indexes.CLAIM, key).stream()
             .filter(pod -> !Pods.isFinished(pod) && !Pods.nodeName(pod).isEmpty())
             .collect(Collectors.groupingBy(Pods::nodeName))
@@ -207,11 +215,11 @@ public final class AttachDetachController implements Controller {
   }
 
   private AttachPlan plan(
-      PersistentVolume volume, Set<String> needed, List<VolumeAttachment> known) {
-    Map<String, Node> there = new HashMap<>();
-    for (VolumeAttachment each : known) {
+      PersistentVolume volume, Set<String> needed, List<VolumeAttachment> existing) {
+    Map<String, Node> attachedNodes = new HashMap<>();
+    for (VolumeAttachment each : existing) {
       String node = each.getSpec().getNodeName();
-      nodeStore.get(node).ifPresent(found -> there.put(node, found));
+      nodeStore.get(node).ifPresent(found -> attachedNodes.put(node, found));
       if (needed.contains(node)) {
         idleSince.remove(each.getMetadata().getName());
       } else {
@@ -219,36 +227,39 @@ public final class AttachDetachController implements Controller {
       }
     }
     var csi = volume.getSpec().getCsi();
-    List<String> modes = AttachPlan.list(volume.getSpec().getAccessModes());
+    List<String> modes = AttachPlan.orEmpty(volume.getSpec().getAccessModes());
     return new AttachPlan(
         Attaching.volume(csi.getDriver(), csi.getVolumeHandle()),
         !modes.contains("ReadWriteMany") && !modes.contains("ReadOnlyMany"),
         needed,
-        known,
-        there,
+        existing,
+        attachedNodes,
         idleSince);
   }
 
-  private @Nullable Duration carryOut(
-      PersistentVolume volume, AttachPlan plan, AttachStep step, Map<String, List<Pod>> users) {
+  private @Nullable Duration execute(
+      PersistentVolume volume,
+      AttachPlan plan,
+      AttachStep step,
+      Map<String, List<Pod>> podsByNode) {
     String name = volume.getMetadata().getName();
     switch (step) {
       case AttachStep.Attach attach -> {
-        if (!plan.exclusive() || stored(name).findAny().isEmpty()) {
+        if (!plan.exclusive() || liveAttachments(name).findAny().isEmpty()) {
           attach(volume, attach.node());
           return null;
         }
       }
-      case AttachStep.Tell tell -> {
-        String node = tell.node().getMetadata().getName();
-        if (stored(name)
+      case AttachStep.ReportAttached report -> {
+        String node = report.node().getMetadata().getName();
+        if (liveAttachments(name)
             .noneMatch(each ->
                 each.getSpec().getNodeName().equals(node)
                     && each.getMetadata().getDeletionTimestamp() == null)) {
           return null;
         }
-        tell(tell.node(), plan.volume(), true);
-        users
+        updateVolumesAttached(report.node(), plan.volume(), true);
+        podsByNode
             .getOrDefault(node, List.of())
             .forEach(pod ->
                 events.normal(
@@ -258,41 +269,41 @@ public final class AttachDetachController implements Controller {
         return null;
       }
       case AttachStep.Detach detach -> {
-        detach.node().ifPresent(node -> tell(node, plan.volume(), false));
+        detach.node().ifPresent(node -> updateVolumesAttached(node, plan.volume(), false));
         String attachment = detach.attachment().getMetadata().getName();
         var _ = attachments.deleteIfPresent(attachment, DeleteOptions.DEFAULT);
         idleSince.remove(attachment);
         return null;
       }
-      case AttachStep.Fail fail -> {
+      case AttachStep.AttachError fail -> {
         warn(
-            users.get(fail.node()),
+            podsByNode.get(fail.node()),
             "AttachVolume.Attach failed for volume \"" + name + "\" : " + fail.message());
         return null;
       }
-      case AttachStep.Refuse refuse ->
+      case AttachStep.MultiAttachError conflict ->
           warn(
-              users.get(refuse.node()),
+              podsByNode.get(conflict.node()),
               "Multi-Attach error for volume \""
                   + name
                   + "\" Volume is already exclusively attached to one node and can't be attached to"
                   + " another");
-      case AttachStep.Wait wait -> {
-        return wait.rest();
+      case AttachStep.WaitForUnmount wait -> {
+        return wait.remaining();
       }
     }
-    return LOOK_AGAIN;
+    return RESYNC_PERIOD;
   }
 
   private void warn(@Nullable List<Pod> pods, String message) {
-    AttachPlan.list(pods).forEach(pod -> events.warning(pod, "FailedAttachVolume", message));
+    AttachPlan.orEmpty(pods).forEach(pod -> events.warning(pod, "FailedAttachVolume", message));
   }
 
   /**
    * Lists a volume's attachments from the API server. The cache may be stale, so it is not enough
    * when attaching an exclusive volume or reporting a volume as attached.
    */
-  private Stream<VolumeAttachment> stored(String volume) {
+  private Stream<VolumeAttachment> liveAttachments(String volume) {
     return attachments.listAll(ListOptions.ALL).items().stream()
         .filter(each -> volume.equals(each.getSpec().getSource().getPersistentVolumeName()));
   }
@@ -314,9 +325,9 @@ public final class AttachDetachController implements Controller {
                   .endSource()
                   .endSpec()
                   .build());
-    } catch (ApiException refused) {
-      if (!refused.isAlreadyExists()) {
-        throw refused;
+    } catch (ApiException e) {
+      if (!e.isAlreadyExists()) {
+        throw e;
       }
     }
   }
@@ -325,9 +336,9 @@ public final class AttachDetachController implements Controller {
    * Updates {@code status.volumesAttached}, provided the node is unchanged since it was cached. A
    * node that has started using the volume in the meantime therefore keeps it.
    */
-  private void tell(Node node, String volume, boolean isAttached) {
+  private void updateVolumesAttached(Node node, String volume, boolean isAttached) {
     List<AttachedVolume> all =
-        new ArrayList<>(AttachPlan.list(node.getStatus().getVolumesAttached()));
+        new ArrayList<>(AttachPlan.orEmpty(node.getStatus().getVolumesAttached()));
     all.removeIf(each -> volume.equals(each.getName()));
     if (isAttached) {
       all.add(new AttachedVolume("", volume));

@@ -34,57 +34,60 @@ record AttachPlan(
     Map<String, Node> nodes,
     Map<String, Instant> idleSince) {
   /** How long to wait for a NotReady node to unmount a volume before force-detaching it. */
-  static final Duration LONGEST_USE = Duration.ofMinutes(6);
+  static final Duration MAX_WAIT_FOR_UNMOUNT = Duration.ofMinutes(6);
 
   private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
   List<AttachStep> decide(Instant now) {
     List<AttachStep> steps = new ArrayList<>();
-    Set<String> having = new TreeSet<>();
+    Set<String> attachedNodes = new TreeSet<>();
     for (VolumeAttachment each : attachments) {
       String node = each.getSpec().getNodeName();
-      having.add(node);
+      attachedNodes.add(node);
       if (each.getMetadata().getDeletionTimestamp() != null) {
         continue;
       }
       if (!needed.contains(node)) {
-        steps.add(idle(each, now));
-      } else if (isAttached(each) && nodes.containsKey(node) && !isTold(nodes.get(node))) {
-        steps.add(new AttachStep.Tell(nodes.get(node)));
+        steps.add(planDetach(each, now));
+      } else if (isAttached(each)
+          && nodes.containsKey(node)
+          && !isReportedAttached(nodes.get(node))) {
+        steps.add(new AttachStep.ReportAttached(nodes.get(node)));
       } else if (each.getStatus() != null && each.getStatus().getAttachError() != null) {
-        String why = String.valueOf(each.getStatus().getAttachError().getMessage());
-        steps.add(new AttachStep.Fail(node, why));
+        String message = String.valueOf(each.getStatus().getAttachError().getMessage());
+        steps.add(new AttachStep.AttachError(node, message));
       }
     }
     for (String node : new TreeSet<>(needed)) {
-      if (!having.contains(node)) {
-        boolean taken = exclusive && !having.isEmpty();
-        steps.add(taken ? new AttachStep.Refuse(node) : new AttachStep.Attach(node));
-        having.add(node);
+      if (!attachedNodes.contains(node)) {
+        boolean taken = exclusive && !attachedNodes.isEmpty();
+        steps.add(taken ? new AttachStep.MultiAttachError(node) : new AttachStep.Attach(node));
+        attachedNodes.add(node);
       }
     }
     return steps;
   }
 
-  private AttachStep idle(VolumeAttachment attachment, Instant now) {
+  private AttachStep planDetach(VolumeAttachment attachment, Instant now) {
     Optional<Node> node = Optional.ofNullable(nodes.get(attachment.getSpec().getNodeName()));
     Instant since = idleSince.getOrDefault(attachment.getMetadata().getName(), now);
-    Duration rest = Duration.between(now, since.plus(LONGEST_USE));
-    boolean isLost =
-        rest.compareTo(Duration.ZERO) <= 0 && node.filter(AttachPlan::isWell).isEmpty();
-    return isLost || node.filter(this::isFreeOn).isPresent()
+    Duration remaining = Duration.between(now, since.plus(MAX_WAIT_FOR_UNMOUNT));
+    boolean forceDetach =
+        remaining.compareTo(Duration.ZERO) <= 0 && node.filter(AttachPlan::isReady).isEmpty();
+    return forceDetach || node.filter(this::isSafeToDetach).isPresent()
         ? new AttachStep.Detach(attachment, node)
-        : new AttachStep.Wait(attachment, rest.isPositive() ? rest : LONGEST_USE);
+        : new AttachStep.WaitForUnmount(
+            attachment, remaining.isPositive() ? remaining : MAX_WAIT_FOR_UNMOUNT);
   }
 
-  private boolean isFreeOn(Node node) {
+  private boolean isSafeToDetach(Node node) {
     List<Taint> taints = node.getSpec() == null ? null : node.getSpec().getTaints();
-    return !list(node.getStatus().getVolumesInUse()).contains(volume)
-        || list(taints).stream().anyMatch(taint -> OUT_OF_SERVICE.equals(taint.getKey()));
+    return !orEmpty(node.getStatus().getVolumesInUse()).contains(volume)
+        || orEmpty(taints).stream().anyMatch(taint -> OUT_OF_SERVICE.equals(taint.getKey()));
   }
 
-  private static boolean isWell(Node node) {
-    return list(node.getStatus().getConditions()).stream()
+  private static boolean isReady(Node node) {
+    return orEmpty(node.getStatus().getConditions()).stream()
         .anyMatch(each -> each.getType().equals("Ready") && each.getStatus().equals("True"));
   }
 
@@ -93,13 +96,13 @@ record AttachPlan(
         && Boolean.TRUE.equals(attachment.getStatus().getAttached());
   }
 
-  private boolean isTold(Node node) {
-    return list(node.getStatus().getVolumesAttached()).stream()
+  private boolean isReportedAttached(Node node) {
+    return orEmpty(node.getStatus().getVolumesAttached()).stream()
         .map(AttachedVolume::getName)
         .anyMatch(volume::equals);
   }
 
-  static <T> List<T> list(@Nullable List<T> some) {
-    return Objects.requireNonNullElse(some, List.of());
+  static <T> List<T> orEmpty(@Nullable List<T> list) {
+    return Objects.requireNonNullElse(list, List.of());
   }
 }

@@ -11,7 +11,7 @@ sealed interface AttachStep {
   record Attach(String node) implements AttachStep {}
 
   /** Record in the node's status that the volume is attached. */
-  record Tell(Node node) implements AttachStep {}
+  record ReportAttached(Node node) implements AttachStep {}
 
   /**
    * Remove the volume from the node's status, then ask the driver to detach it.
@@ -21,11 +21,11 @@ sealed interface AttachStep {
   record Detach(VolumeAttachment attachment, Optional<Node> node) implements AttachStep {}
 
   /** The driver failed to attach the volume and retries on its own. */
-  record Fail(String node, String message) implements AttachStep {}
+  record AttachError(String node, String message) implements AttachStep {}
 
   /** The volume is exclusive and attached to another node. */
-  record Refuse(String node) implements AttachStep {}
+  record MultiAttachError(String node) implements AttachStep {}
 
   /** The node still uses the volume, although none of its pods needs it. */
-  record Wait(VolumeAttachment attachment, Duration rest) implements AttachStep {}
+  record WaitForUnmount(VolumeAttachment attachment, Duration remaining) implements AttachStep {}
 }

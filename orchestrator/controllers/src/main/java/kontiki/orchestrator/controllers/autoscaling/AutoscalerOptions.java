@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 
 /** HPA settings that apply unless an HPA overrides them. */
 public final class AutoscalerOptions {
-  private static final Duration SHORTEST_PERIOD = Duration.ofSeconds(1);
+  private static final Duration MIN_SYNC_PERIOD = Duration.ofSeconds(1);
 
   @Option(
       names = "--horizontal-pod-autoscaler-sync-period",
@@ -57,8 +57,8 @@ public final class AutoscalerOptions {
    *
    * @throws IllegalArgumentException naming the invalid flag
    */
-  public void check() {
-    if (period.compareTo(SHORTEST_PERIOD) < 0) {
+  public void validate() {
+    if (period.compareTo(MIN_SYNC_PERIOD) < 0) {
       throw new IllegalArgumentException(
           "--horizontal-pod-autoscaler-sync-period must be at least 1s, got " + period);
     }

@@ -5,59 +5,62 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import kontiki.orchestrator.controllers.autoscaling.Pace.Cause;
+import kontiki.orchestrator.controllers.autoscaling.ScalingBehavior.Cause;
 
 /** The next action for an HPA. */
 sealed interface AutoscalerPlan {
   /** The status to write, the events to record and the history to keep. */
   record Outcome(
-      HorizontalPodAutoscalerStatus status, List<StatusDraft.Note> notes, History history) {}
+      HorizontalPodAutoscalerStatus status,
+      List<AutoscalerStatusDraft.PendingEvent> events,
+      ScalingHistory history) {}
 
   /** The workload needs no scaling. */
-  record Rest(Outcome outcome) implements AutoscalerPlan {}
+  record NoChange(Outcome outcome) implements AutoscalerPlan {}
 
   /**
    * The workload needs a different replica count.
    *
-   * @param why the reason given in the event
-   * @param kept how long to keep the scale event in the history; zero if no policy needs it
+   * @param reason the reason given in the event
+   * @param retention how long to keep the scale event in the history; zero if no policy needs it
    */
-  record Resize(
+  record Rescale(
       int from,
       int to,
-      String why,
+      String reason,
       List<MetricStatus> metrics,
-      StatusDraft draft,
-      History history,
-      Duration kept)
+      AutoscalerStatusDraft draft,
+      ScalingHistory history,
+      Duration retention)
       implements AutoscalerPlan {
     /** Returns the outcome after the scale update succeeded. */
-    Outcome done(Instant now) {
-      StatusDraft after = draft.copy();
-      after.condition(
-          StatusDraft.ABLE,
+    Outcome succeeded(Instant now) {
+      AutoscalerStatusDraft after = draft.copy();
+      after.setCondition(
+          AutoscalerStatusDraft.ABLE_TO_SCALE,
           true,
           new Cause(
               "SucceededRescale",
               "the HPA controller was able to update the target scale to " + to));
-      after.normal("SuccessfulRescale", "New size: " + to + "; reason: " + why);
+      after.normal("SuccessfulRescale", "New size: " + to + "; reason: " + reason);
       return new Outcome(
           after.decided(from, to, metrics, true),
-          after.notes(),
-          kept.isZero() ? history : history.scaled(from, to, now, kept));
+          after.events(),
+          retention.isZero() ? history : history.withScaleEvent(from, to, now, retention));
     }
 
     /** Returns the outcome after the scale update failed. */
-    Outcome refused(String error) {
-      StatusDraft after = draft.copy();
-      after.warning("FailedRescale", "New size: " + to + "; reason: " + why + "; error: " + error);
-      after.condition(
-          StatusDraft.ABLE,
+    Outcome failed(String error) {
+      AutoscalerStatusDraft after = draft.copy();
+      after.warning(
+          "FailedRescale", "New size: " + to + "; reason: " + reason + "; error: " + error);
+      after.setCondition(
+          AutoscalerStatusDraft.ABLE_TO_SCALE,
           false,
           new Cause(
               "FailedUpdateScale",
               "the HPA controller was unable to update the target scale: " + error));
-      return new Outcome(after.undecided(from, metrics), after.notes(), history);
+      return new Outcome(after.undecided(from, metrics), after.events(), history);
     }
   }
 }

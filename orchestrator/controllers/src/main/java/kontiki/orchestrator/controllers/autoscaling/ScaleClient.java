@@ -11,21 +11,21 @@ import kontiki.orchestrator.client.ResourceRef;
 /** Reads and writes the {@code scale} subresource of any kind. Thread-safe. */
 final class ScaleClient {
   private final ApiClient client;
-  private final Kinds kinds;
+  private final RestMapper restMapper;
 
-  ScaleClient(ApiClient client, Kinds kinds) {
+  ScaleClient(ApiClient client, RestMapper restMapper) {
     this.client = client;
-    this.kinds = kinds;
+    this.restMapper = restMapper;
   }
 
   /** A Scale object and its API path. */
-  record Found(String path, Scale scale) {
+  record TargetScale(String path, Scale scale) {
     int replicas() {
       Integer replicas = scale.getSpec() == null ? null : scale.getSpec().getReplicas();
       return replicas == null ? 0 : replicas;
     }
 
-    int running() {
+    int statusReplicas() {
       Integer running = scale.getStatus() == null ? null : scale.getStatus().getReplicas();
       return running == null ? 0 : running;
     }
@@ -42,14 +42,14 @@ final class ScaleClient {
    *
    * @throws ApiException if the target has no scale subresource or the request fails
    */
-  Found find(String namespace, CrossVersionObjectReference target) {
-    ResourceRef kind = kinds.find(target.getApiVersion(), target.getKind());
+  TargetScale find(String namespace, CrossVersionObjectReference target) {
+    ResourceRef kind = restMapper.find(target.getApiVersion(), target.getKind());
     String path = kind.path(namespace, target.getName(), "scale");
     try {
-      return new Found(path, Json.read(client.get(path), Scale.class));
+      return new TargetScale(path, Json.read(client.get(path), Scale.class));
     } catch (ApiException e) {
       if (e.isNotFound()) {
-        kinds.forget(kind);
+        restMapper.invalidate(kind);
       }
       throw e;
     }
@@ -60,10 +60,10 @@ final class ScaleClient {
    *
    * @throws ApiException if the request fails, including a conflict with a concurrent change
    */
-  void resize(Found found, int replicas) {
-    Scale wanted = Json.copy(found.scale(), Scale.class);
-    wanted.getSpec().setReplicas(replicas);
+  void update(TargetScale found, int replicas) {
+    Scale desired = Json.copy(found.scale(), Scale.class);
+    desired.getSpec().setReplicas(replicas);
     var unused =
-        client.send(ApiRequest.of("PUT", found.path(), "application/json", Json.write(wanted)));
+        client.send(ApiRequest.of("PUT", found.path(), "application/json", Json.write(desired)));
   }
 }

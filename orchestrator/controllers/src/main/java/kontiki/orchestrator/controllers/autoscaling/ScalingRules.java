@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
  */
 record ScalingRules(Duration window, String select, List<HPAScalingPolicy> policies) {
   private static final int PERIOD_SECONDS = 15;
-  private static final HPAScalingPolicy DOUBLE =
+  private static final HPAScalingPolicy HUNDRED_PERCENT =
       new HPAScalingPolicy(PERIOD_SECONDS, "Percent", 100);
-  private static final HPAScalingPolicy FOUR = new HPAScalingPolicy(PERIOD_SECONDS, "Pods", 4);
+  private static final HPAScalingPolicy FOUR_PODS = new HPAScalingPolicy(PERIOD_SECONDS, "Pods", 4);
 
   static ScalingRules up(@Nullable HPAScalingRules rules) {
-    return of(rules, Duration.ZERO, List.of(FOUR, DOUBLE));
+    return of(rules, Duration.ZERO, List.of(FOUR_PODS, HUNDRED_PERCENT));
   }
 
   static ScalingRules down(@Nullable HPAScalingRules rules, Duration stabilization) {
-    return of(rules, stabilization, List.of(DOUBLE));
+    return of(rules, stabilization, List.of(HUNDRED_PERCENT));
   }
 
   private static ScalingRules of(
@@ -35,11 +35,11 @@ record ScalingRules(Duration window, String select, List<HPAScalingPolicy> polic
       return new ScalingRules(window, "Max", policies);
     }
     Integer seconds = rules.getStabilizationWindowSeconds();
-    boolean own = rules.getPolicies() != null && !rules.getPolicies().isEmpty();
+    boolean hasPolicies = rules.getPolicies() != null && !rules.getPolicies().isEmpty();
     return new ScalingRules(
         seconds == null ? window : Duration.ofSeconds(seconds),
         rules.getSelectPolicy() == null ? "Max" : rules.getSelectPolicy(),
-        own ? List.copyOf(rules.getPolicies()) : policies);
+        hasPolicies ? List.copyOf(rules.getPolicies()) : policies);
   }
 
   /** Returns how long scale events must be retained. */
@@ -51,38 +51,38 @@ record ScalingRules(Duration window, String select, List<HPAScalingPolicy> polic
   /**
    * Returns the highest replica count that the policies allow now; never below the current count.
    */
-  int most(int current, History history, Instant now) {
+  int scaleUpLimit(int current, ScalingHistory history, Instant now) {
     IntStream limits =
         policies.stream()
             .mapToInt(policy -> {
-              int before = current - history.changeSince(begin(policy, now));
+              int before = current - history.changeSince(periodStart(policy, now));
               return policy.getType().equals("Pods")
                   ? Math.clamp((long) before + policy.getValue(), 0, Integer.MAX_VALUE)
                   : (int) Math.ceil(before * (1 + policy.getValue() / 100.0));
             });
-    return Math.max(current, chosen(limits, select.equals("Max")).orElse(current));
+    return Math.max(current, selectLimit(limits, select.equals("Max")).orElse(current));
   }
 
   /**
    * Returns the lowest replica count that the policies allow now; never above the current count.
    */
-  int fewest(int current, History history, Instant now) {
+  int scaleDownLimit(int current, ScalingHistory history, Instant now) {
     IntStream limits =
         policies.stream()
             .mapToInt(policy -> {
-              int before = current - history.changeSince(begin(policy, now));
+              int before = current - history.changeSince(periodStart(policy, now));
               return policy.getType().equals("Pods")
                   ? before - policy.getValue()
                   : (int) (before * (1 - policy.getValue() / 100.0));
             });
-    return Math.min(current, chosen(limits, select.equals("Min")).orElse(current));
+    return Math.min(current, selectLimit(limits, select.equals("Min")).orElse(current));
   }
 
-  private static Instant begin(HPAScalingPolicy policy, Instant now) {
+  private static Instant periodStart(HPAScalingPolicy policy, Instant now) {
     return now.minusSeconds(policy.getPeriodSeconds());
   }
 
-  private OptionalInt chosen(IntStream limits, boolean greatest) {
+  private OptionalInt selectLimit(IntStream limits, boolean greatest) {
     return select.equals("Disabled") ? OptionalInt.empty() : greatest ? limits.max() : limits.min();
   }
 }

@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 public final class BootstrapSigner implements Controller {
   private static final String KEY = ClusterInfo.NAMESPACE + "/" + ClusterInfo.NAME;
 
-  private final Resource<ConfigMap> maps;
-  private final Store<ConfigMap> mapStore;
+  private final Resource<ConfigMap> configMaps;
+  private final Store<ConfigMap> configMapStore;
   private final Store<Secret> tokens;
   private final InstantSource clock;
   private final WorkLoop<String> loop;
 
   public BootstrapSigner(ControllerContext context) {
-    this.maps = context.client().resource(ConfigMap.class);
-    this.mapStore = context.cluster().configMaps.store();
+    this.configMaps = context.client().resource(ConfigMap.class);
+    this.configMapStore = context.cluster().configMaps.store();
     this.tokens = context.cluster().bootstrapTokens.store();
     this.clock = context.clock();
     WorkQueue<String> queue = new WorkQueue<>(context.clock());
@@ -56,7 +56,7 @@ public final class BootstrapSigner implements Controller {
   }
 
   private @Nullable Duration reconcile(String key) {
-    ConfigMap map = mapStore.get(key).orElse(null);
+    ConfigMap map = configMapStore.get(key).orElse(null);
     if (map == null) {
       return null;
     }
@@ -65,7 +65,7 @@ public final class BootstrapSigner implements Controller {
         tokens.list().stream().flatMap(secret -> BootstrapToken.of(secret).stream()).toList();
     Map<String, String> signed = ClusterInfo.signed(data, all, clock.instant());
     if (!signed.equals(data)) {
-      maps.update(new ConfigMapBuilder(map).withData(signed).build());
+      configMaps.update(new ConfigMapBuilder(map).withData(signed).build());
     }
     return null;
   }

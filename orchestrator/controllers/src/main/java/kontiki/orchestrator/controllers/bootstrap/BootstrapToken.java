@@ -46,9 +46,9 @@ public record BootstrapToken(
   public static final String NAMESPACE = "kube-system";
   public static final String TYPE = "bootstrap.kubernetes.io/token";
 
-  private static final String NAME = "bootstrap-token-";
-  private static final String USAGE = "usage-bootstrap-";
-  private static final Pattern FORM = Pattern.compile("([a-z0-9]{6})\\.([a-z0-9]{16})");
+  private static final String SECRET_NAME_PREFIX = "bootstrap-token-";
+  private static final String USAGE_PREFIX = "usage-bootstrap-";
+  private static final Pattern TOKEN_PATTERN = Pattern.compile("([a-z0-9]{6})\\.([a-z0-9]{16})");
 
   public BootstrapToken {
     usages = List.copyOf(usages);
@@ -62,7 +62,7 @@ public record BootstrapToken(
    *     token
    */
   public static BootstrapToken parse(String text) {
-    Matcher parts = FORM.matcher(text.strip());
+    Matcher parts = TOKEN_PATTERN.matcher(text.strip());
     if (!parts.matches()) {
       throw new IllegalArgumentException(
           "invalid bootstrap token: expected 6 and 16 lowercase letters or digits separated by a"
@@ -83,25 +83,25 @@ public record BootstrapToken(
     if (!TYPE.equals(secret.getType())
         || !NAMESPACE.equals(secret.getMetadata().getNamespace())
         || !secretName(id).equals(secret.getMetadata().getName())
-        || !FORM.matcher(id + "." + password).matches()) {
+        || !TOKEN_PATTERN.matcher(id + "." + password).matches()) {
       return Optional.empty();
     }
-    String end = value(data, "expiration");
+    String expiry = value(data, "expiration");
     return Optional.of(
         new BootstrapToken(
             id,
             password,
             value(data, "description"),
             Stream.of(AUTHENTICATION, SIGNING)
-                .filter(usage -> value(data, USAGE + usage).equals("true"))
+                .filter(usage -> value(data, USAGE_PREFIX + usage).equals("true"))
                 .toList(),
             Arrays.stream(value(data, "auth-extra-groups").split(","))
                 .filter(group -> !group.isEmpty())
                 .toList(),
             // An unparsable expiration counts as expired, as it does in the authenticator.
-            end.isEmpty()
+            expiry.isEmpty()
                 ? Optional.empty()
-                : Timestamps.parse(end).or(() -> Optional.of(Instant.EPOCH))));
+                : Timestamps.parse(expiry).or(() -> Optional.of(Instant.EPOCH))));
   }
 
   private static String value(Map<String, String> data, String key) {
@@ -110,7 +110,7 @@ public record BootstrapToken(
   }
 
   public static String secretName(String id) {
-    return NAME + id;
+    return SECRET_NAME_PREFIX + id;
   }
 
   /** Returns the Secret that stores this token. */
@@ -118,14 +118,14 @@ public record BootstrapToken(
     Map<String, String> data = new LinkedHashMap<>();
     put(data, "token-id", id);
     put(data, "token-secret", secret);
-    usages.forEach(usage -> put(data, USAGE + usage, "true"));
+    usages.forEach(usage -> put(data, USAGE_PREFIX + usage, "true"));
     if (!description.isEmpty()) {
       put(data, "description", description);
     }
     if (!groups.isEmpty()) {
       put(data, "auth-extra-groups", String.join(",", groups));
     }
-    expiration.ifPresent(end -> put(data, "expiration", Timestamps.format(end)));
+    expiration.ifPresent(expiry -> put(data, "expiration", Timestamps.format(expiry)));
     return new SecretBuilder()
         .withNewMetadata()
         .withName(secretName(id))
@@ -140,8 +140,8 @@ public record BootstrapToken(
     data.put(key, Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8)));
   }
 
-  public boolean isOver(Instant now) {
-    return expiration.filter(end -> !now.isBefore(end)).isPresent();
+  public boolean isExpired(Instant now) {
+    return expiration.filter(expiry -> !now.isBefore(expiry)).isPresent();
   }
 
   /** Returns the full token, {@code id.secret}. */

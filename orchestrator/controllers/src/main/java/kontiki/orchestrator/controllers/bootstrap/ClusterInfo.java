@@ -17,7 +17,7 @@ public final class ClusterInfo {
   public static final String KUBECONFIG = "kubeconfig";
 
   /** The prefix of a signature's key, which is followed by the token ID. */
-  public static final String SIGNATURE = "jws-kubeconfig-";
+  public static final String SIGNATURE_PREFIX = "jws-kubeconfig-";
 
   private ClusterInfo() {}
 
@@ -25,15 +25,15 @@ public final class ClusterInfo {
   static Map<String, String> signed(
       Map<String, String> data, Collection<BootstrapToken> tokens, Instant now) {
     Map<String, String> signed = new LinkedHashMap<>(data);
-    signed.keySet().removeIf(key -> key.startsWith(SIGNATURE));
+    signed.keySet().removeIf(key -> key.startsWith(SIGNATURE_PREFIX));
     String content = data.get(KUBECONFIG);
     if (content != null) {
       tokens.stream()
-          .filter(token -> token.usages().contains(BootstrapToken.SIGNING) && !token.isOver(now))
+          .filter(token -> token.usages().contains(BootstrapToken.SIGNING) && !token.isExpired(now))
           .forEach(token ->
               signed.put(
-                  SIGNATURE + token.id(),
-                  DetachedSignature.of(content, token.id(), token.secret())));
+                  SIGNATURE_PREFIX + token.id(),
+                  DetachedSignature.sign(content, token.id(), token.secret())));
     }
     return signed;
   }

@@ -21,7 +21,7 @@ public final class DetachedSignature {
    *
    * @param id the token ID; must not need JSON escaping
    */
-  public static String of(String content, String id, String secret) {
+  public static String sign(String content, String id, String secret) {
     String header = encode(("{\"alg\":\"HS256\",\"kid\":\"" + id + "\"}"));
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
@@ -35,10 +35,10 @@ public final class DetachedSignature {
   }
 
   /** Returns whether the signature was created with this token. Compares in constant time. */
-  public static boolean isGood(String signature, String content, BootstrapToken token) {
+  public static boolean verify(String signature, String content, BootstrapToken token) {
     return MessageDigest.isEqual(
         signature.getBytes(StandardCharsets.UTF_8),
-        of(content, token.id(), token.secret()).getBytes(StandardCharsets.UTF_8));
+        sign(content, token.id(), token.secret()).getBytes(StandardCharsets.UTF_8));
   }
 
   private static String encode(String text) {

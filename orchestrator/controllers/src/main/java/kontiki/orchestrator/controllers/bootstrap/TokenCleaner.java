@@ -47,16 +47,16 @@ public final class TokenCleaner implements Controller {
 
   private @Nullable Duration reconcile(String key) {
     Secret secret = store.get(key).orElse(null);
-    Optional<Instant> end =
+    Optional<Instant> expiration =
         secret == null
             ? Optional.empty()
             : BootstrapToken.of(secret).flatMap(BootstrapToken::expiration);
-    if (secret == null || end.isEmpty()) {
+    if (secret == null || expiration.isEmpty()) {
       return null;
     }
-    Duration left = Duration.between(clock.instant(), end.get());
-    if (left.isPositive()) {
-      return left;
+    Duration remaining = Duration.between(clock.instant(), expiration.get());
+    if (remaining.isPositive()) {
+      return remaining;
     }
     secrets.deleteIfPresent(
         secret.getMetadata().getName(), DeleteOptions.ofUid(secret.getMetadata().getUid()));

@@ -27,8 +27,8 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
-import kontiki.orchestrator.controllers.Written;
-import kontiki.orchestrator.controllers.cronjob.CronJobPlan.Notice;
+import kontiki.orchestrator.controllers.WrittenVersionTracker;
+import kontiki.orchestrator.controllers.cronjob.CronJobPlan.PendingEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +43,7 @@ public final class CronJobController implements Controller {
   private final Events events;
   private final InstantSource clock;
   private final WorkLoop<String> loop;
-  private final Written written = new Written();
+  private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
 
   /** The name of the last Job started for each CronJob key, until the status records it. */
   private final Map<String, String> started = new ConcurrentHashMap<>();
@@ -82,16 +82,16 @@ public final class CronJobController implements Controller {
   private @Nullable Duration reconcile(String key) {
     Optional<CronJob> found = cronJobStore.get(key);
     if (found.isEmpty()) {
-      written.forget(key);
+      writtenVersions.forget(key);
       started.remove(key);
       return null;
     }
     CronJob cronJob = found.get();
-    if (written.isOutdated(cronJob)) {
+    if (writtenVersions.isOutdated(cronJob)) {
       return null;
     }
     CronJobPlan plan = CronJobPlan.decide(cronJob, jobsOf(key, cronJob), clock.instant());
-    plan.outlook().notices().forEach(notice -> tell(cronJob, notice));
+    plan.followUp().events().forEach(event -> recordEvent(cronJob, event));
     plan.replace().forEach(job -> delete(cronJob, job));
     CronJobStatus status = plan.status();
     if (plan.start().isPresent()) {
@@ -101,10 +101,10 @@ public final class CronJobController implements Controller {
       }
       status = withStarted(cronJob, plan, job.get());
     }
-    store(cronJob, status);
+    updateStatus(cronJob, status);
     started.remove(key);
-    plan.old().forEach(job -> delete(cronJob, job));
-    return plan.outlook().again().orElse(null);
+    plan.expired().forEach(job -> delete(cronJob, job));
+    return plan.followUp().requeueAfter().orElse(null);
   }
 
   /**
@@ -136,9 +136,9 @@ public final class CronJobController implements Controller {
     String name = job.getMetadata().getName();
     started.put(key, name);
     try {
-      Job made = jobs.create(job);
+      Job created = jobs.create(job);
       events.normal(cronJob, "SuccessfulCreate", "Created job " + name);
-      return Optional.of(made);
+      return Optional.of(created);
     } catch (ApiException e) {
       if (e.isAlreadyExists()) {
         return Optional.of(jobs.inNamespace(job.getMetadata().getNamespace()).get(name));
@@ -162,14 +162,15 @@ public final class CronJobController implements Controller {
     return new CronJobStatusBuilder(plan.status())
         .withActive(active)
         .withLastScheduleTime(
-            plan.start().flatMap(ScheduledJobs::time).map(Timestamps::format).orElse(null))
+            plan.start().flatMap(ScheduledJobs::scheduledTime).map(Timestamps::format).orElse(null))
         .build();
   }
 
-  private void store(CronJob cronJob, CronJobStatus status) {
+  private void updateStatus(CronJob cronJob, CronJobStatus status) {
     CronJobStatus old = cronJob.getStatus() == null ? new CronJobStatus() : cronJob.getStatus();
     if (!status.equals(old)) {
-      written.wrote(cronJobs.updateStatus(new CronJobBuilder(cronJob).withStatus(status).build()));
+      writtenVersions.recordWrite(
+          cronJobs.updateStatus(new CronJobBuilder(cronJob).withStatus(status).build()));
     }
   }
 
@@ -187,11 +188,11 @@ public final class CronJobController implements Controller {
     }
   }
 
-  private void tell(CronJob cronJob, Notice notice) {
-    if (notice.warning()) {
-      events.warning(cronJob, notice.reason(), notice.message());
+  private void recordEvent(CronJob cronJob, PendingEvent event) {
+    if (event.warning()) {
+      events.warning(cronJob, event.reason(), event.message());
     } else {
-      events.normal(cronJob, notice.reason(), notice.message());
+      events.normal(cronJob, event.reason(), event.message());
     }
   }
 }

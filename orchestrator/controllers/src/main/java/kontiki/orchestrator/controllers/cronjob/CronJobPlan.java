@@ -17,20 +17,24 @@ import java.util.Optional;
  * @param status the new status, excluding the Job to start
  * @param start the Job to start, if any
  * @param replace running Jobs that the new one replaces
- * @param old finished Jobs beyond the history limits
+ * @param expired finished Jobs beyond the history limits
  */
 record CronJobPlan(
-    CronJobStatus status, Optional<Job> start, List<Job> replace, List<Job> old, Outlook outlook) {
+    CronJobStatus status,
+    Optional<Job> start,
+    List<Job> replace,
+    List<Job> expired,
+    FollowUp followUp) {
 
   /** An event to record on the CronJob. */
-  record Notice(boolean warning, String reason, String message) {}
+  record PendingEvent(boolean warning, String reason, String message) {}
 
   /**
    * The events to record and when to reconcile next.
    *
-   * @param again the time until the next scheduled run
+   * @param requeueAfter the time until the next scheduled run
    */
-  record Outlook(List<Notice> notices, Optional<Duration> again) {}
+  record FollowUp(List<PendingEvent> events, Optional<Duration> requeueAfter) {}
 
   /**
    * Computes the plan.
@@ -38,8 +42,8 @@ record CronJobPlan(
    * @param jobs all Jobs that the CronJob controls
    */
   static CronJobPlan decide(CronJob cronJob, List<Job> jobs, Instant now) {
-    RunningJobs running = RunningJobs.of(cronJob, jobs);
-    NextStart next = NextStart.decide(cronJob, running.status(), now);
+    CronJobStatusUpdate running = CronJobStatusUpdate.of(cronJob, jobs);
+    ScheduleDecision next = ScheduleDecision.decide(cronJob, running.status(), now);
     List<String> active =
         running.status().getActive().stream().map(ObjectReference::getUid).toList();
     boolean replaces =
@@ -48,13 +52,13 @@ record CronJobPlan(
         replaces
             ? jobs.stream().filter(job -> active.contains(job.getMetadata().getUid())).toList()
             : List.of();
-    List<Notice> notices = new ArrayList<>(running.notices());
-    notices.addAll(next.notices());
+    List<PendingEvent> events = new ArrayList<>(running.events());
+    events.addAll(next.events());
     return new CronJobPlan(
         running.status(),
         next.start(),
         replace,
-        JobHistory.surplus(cronJob, jobs),
-        new Outlook(notices, next.again()));
+        JobHistoryLimits.surplus(cronJob, jobs),
+        new FollowUp(events, next.requeueAfter()));
   }
 }

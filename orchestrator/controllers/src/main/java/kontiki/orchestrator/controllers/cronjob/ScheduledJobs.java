@@ -23,21 +23,23 @@ import org.jspecify.annotations.Nullable;
  * Pure.
  */
 final class ScheduledJobs {
-  private static final String TIME = "batch.kubernetes.io/cronjob-scheduled-timestamp";
-  private static final String HOW = "cronjob.kubernetes.io/instantiate";
-  private static final int MINUTE = 60;
+  private static final String SCHEDULED_TIMESTAMP =
+      "batch.kubernetes.io/cronjob-scheduled-timestamp";
+  private static final String INSTANTIATE = "cronjob.kubernetes.io/instantiate";
+  private static final int SECONDS_PER_MINUTE = 60;
 
   private ScheduledJobs() {}
 
   static String name(CronJob owner, Instant time) {
-    return owner.getMetadata().getName() + "-" + time.getEpochSecond() / MINUTE;
+    return owner.getMetadata().getName() + "-" + time.getEpochSecond() / SECONDS_PER_MINUTE;
   }
 
-  static Job make(CronJob owner, Instant time, ZoneId zone) {
+  static Job build(CronJob owner, Instant time, ZoneId zone) {
     var template = owner.getSpec().getJobTemplate();
     ObjectMeta meta = template.getMetadata();
     Map<String, String> annotations = copy(meta == null ? null : meta.getAnnotations());
-    annotations.put(TIME, DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(time.atZone(zone)));
+    annotations.put(
+        SCHEDULED_TIMESTAMP, DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(time.atZone(zone)));
     return new JobBuilder()
         .withNewMetadata()
         .withName(name(owner, time))
@@ -51,13 +53,13 @@ final class ScheduledJobs {
   }
 
   /** Returns the Job's scheduled time; empty if the Job was not created by the schedule. */
-  static Optional<Instant> time(Job job) {
-    return Timestamps.parse(copy(job.getMetadata().getAnnotations()).get(TIME));
+  static Optional<Instant> scheduledTime(Job job) {
+    return Timestamps.parse(copy(job.getMetadata().getAnnotations()).get(SCHEDULED_TIMESTAMP));
   }
 
   /** Returns whether the Job was created manually, as by {@code kubectl create job --from}. */
   static boolean isManual(Job job) {
-    return "manual".equals(copy(job.getMetadata().getAnnotations()).get(HOW));
+    return "manual".equals(copy(job.getMetadata().getAnnotations()).get(INSTANTIATE));
   }
 
   static ObjectReference reference(Job job) {

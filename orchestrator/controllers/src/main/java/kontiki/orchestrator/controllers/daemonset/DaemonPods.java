@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.client.NodeSelectors;
 import kontiki.orchestrator.client.Tolerations;
-import kontiki.orchestrator.controllers.history.Revisions;
+import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import kontiki.orchestrator.controllers.pod.PodTemplates;
 import org.jspecify.annotations.Nullable;
 
@@ -34,20 +34,20 @@ final class DaemonPods {
   /**
    * Builds the pod for a node. The scheduler binds it, and its node affinity allows only that node.
    */
-  static Pod make(DaemonSet set, String node, String hash) {
+  static Pod build(DaemonSet set, String node, String hash) {
     Pod pod = PodTemplates.pod(set.getSpec().getTemplate(), set);
     return new PodBuilder(pod)
         .editMetadata()
-        .addToLabels(Revisions.HASH, hash)
+        .addToLabels(ControllerRevisions.HASH, hash)
         .endMetadata()
         .editSpec()
-        .withAffinity(only(pod.getSpec().getAffinity(), node))
+        .withAffinity(pinToNode(pod.getSpec().getAffinity(), node))
         .addAllToTolerations(tolerations(pod.getSpec()))
         .endSpec()
         .build();
   }
 
-  private static Affinity only(@Nullable Affinity affinity, String node) {
+  private static Affinity pinToNode(@Nullable Affinity affinity, String node) {
     NodeSelectorRequirement rule =
         new NodeSelectorRequirementBuilder()
             .withKey(NAME_FIELD)
@@ -124,14 +124,14 @@ final class DaemonPods {
   }
 
   /** Returns whether an existing daemon pod may keep running on the node. */
-  static boolean mayStay(DaemonSet set, Node node) {
+  static boolean shouldContinueRunning(DaemonSet set, Node node) {
     return fits(set, node, true);
   }
 
-  private static boolean fits(DaemonSet set, Node node, boolean there) {
+  private static boolean fits(DaemonSet set, Node node, boolean alreadyRunning) {
     PodSpec spec = set.getSpec().getTemplate().getSpec();
-    String named = spec.getNodeName();
-    if (named != null && !named.isEmpty() && !named.equals(node.getMetadata().getName())) {
+    String nodeName = spec.getNodeName();
+    if (nodeName != null && !nodeName.isEmpty() && !nodeName.equals(node.getMetadata().getName())) {
       return false;
     }
     if (!NodeSelectors.matches(spec, node)) {
@@ -143,7 +143,7 @@ final class DaemonPods {
     return taints.stream()
         .filter(taint ->
             "NoExecute".equals(taint.getEffect())
-                || (!there && "NoSchedule".equals(taint.getEffect())))
+                || (!alreadyRunning && "NoSchedule".equals(taint.getEffect())))
         .allMatch(taint -> Tolerations.tolerated(taint, tolerations));
   }
 }

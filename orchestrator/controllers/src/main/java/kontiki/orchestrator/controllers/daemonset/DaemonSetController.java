@@ -20,12 +20,12 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
-import kontiki.orchestrator.controllers.Expectations;
+import kontiki.orchestrator.controllers.ControllerExpectations;
+import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import kontiki.orchestrator.controllers.history.RevisionHistory;
-import kontiki.orchestrator.controllers.history.Revisions;
-import kontiki.orchestrator.controllers.pod.OwnedPods;
-import kontiki.orchestrator.controllers.pod.PodClaim;
+import kontiki.orchestrator.controllers.pod.OwnedPodHandler;
 import kontiki.orchestrator.controllers.pod.PodControl;
+import kontiki.orchestrator.controllers.pod.PodOwnership;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one pod of each DaemonSet on every eligible node. Level-triggered by DaemonSet key. */
@@ -35,7 +35,7 @@ public final class DaemonSetController implements Controller {
   private final Store<DaemonSet> setStore;
   private final Store<Node> nodes;
   private final Store<Pod> podStore;
-  private final Expectations expectations;
+  private final ControllerExpectations expectations;
   private final PodControl podControl;
   private final InstantSource clock;
   private final WorkQueue<String> queue;
@@ -48,13 +48,13 @@ public final class DaemonSetController implements Controller {
     this.nodes = context.cluster().nodes.store();
     this.podStore = context.cluster().pods.store();
     this.clock = context.clock();
-    this.expectations = new Expectations(clock);
+    this.expectations = new ControllerExpectations(clock);
     this.podControl =
         new PodControl(
             context.client().resource(Pod.class),
             context.events().apply("daemonset-controller"),
             expectations,
-            context.sideBySide());
+            context.parallelizer());
     this.queue = new WorkQueue<>(clock);
     this.loop = context.loop("daemonset", context.cluster().daemonSets, queue, this::reconcile);
     context.cluster().daemonSets.handler(ResourceHandler.each(s -> queue.add(Store.key(s))));
@@ -63,7 +63,7 @@ public final class DaemonSetController implements Controller {
         .cluster()
         .pods
         .handler(
-            new OwnedPods<>(
+            new OwnedPodHandler<>(
                 DaemonSet.class, setStore, s -> s.getSpec().getSelector(), expectations, queue));
   }
 
@@ -88,9 +88,10 @@ public final class DaemonSetController implements Controller {
       return null;
     }
     history.adopt(sets, set, set.getSpec().getSelector());
-    String hash = Revisions.hashOf(history.current(set, set.getSpec().getTemplate()));
-    PodClaim claim =
-        PodClaim.of(
+    String hash =
+        ControllerRevisions.hashOf(history.ensureCurrent(set, set.getSpec().getTemplate()));
+    PodOwnership claim =
+        PodOwnership.of(
             set,
             set.getSpec().getSelector(),
             podStore.inNamespace(set.getMetadata().getNamespace()));
@@ -99,57 +100,58 @@ public final class DaemonSetController implements Controller {
     }
     DaemonSetPlan plan =
         DaemonSetPlan.decide(set, nodes.list(), claim.owned(), hash, clock.instant());
-    Optional<ApiException> refused =
-        podControl.isSettled(set) ? act(key, set, plan, hash) : Optional.empty();
+    Optional<ApiException> failure =
+        podControl.satisfiesExpectations(set) ? syncPods(key, set, plan, hash) : Optional.empty();
     if (differs(set.getStatus(), plan.status())) {
       sets.updateStatus(new DaemonSetBuilder(set).withStatus(plan.status()).build());
     }
     history.prune(
         set,
         set.getSpec().getTemplate(),
-        claim.owned().stream().map(Revisions::hashOf).collect(Collectors.toSet()),
+        claim.owned().stream().map(ControllerRevisions::hashOf).collect(Collectors.toSet()),
         set.getSpec().getRevisionHistoryLimit());
-    if (refused.isPresent()) {
-      throw refused.get();
+    if (failure.isPresent()) {
+      throw failure.get();
     }
     Integer minReady = set.getSpec().getMinReadySeconds();
-    return plan.isRipening() && minReady != null && minReady > 0
+    return plan.awaitsMinReady() && minReady != null && minReady > 0
         ? Duration.ofSeconds(minReady)
         : null;
   }
 
-  private Optional<ApiException> act(String key, DaemonSet set, DaemonSetPlan plan, String hash) {
+  private Optional<ApiException> syncPods(
+      String key, DaemonSet set, DaemonSetPlan plan, String hash) {
     if (plan.create().isEmpty() && plan.delete().isEmpty()) {
       return Optional.empty();
     }
     expectations.expect(key, plan.create().size(), plan.delete().stream().map(Store::key).toList());
     Optional<ApiException> failure =
         podControl.create(
-            set, plan.create().stream().map(node -> DaemonPods.make(set, node, hash)).toList());
+            set, plan.create().stream().map(node -> DaemonPods.build(set, node, hash)).toList());
     Optional<ApiException> second = podControl.delete(set, plan.delete());
     return failure.or(() -> second);
   }
 
-  private static boolean differs(@Nullable DaemonSetStatus now, DaemonSetStatus wanted) {
+  private static boolean differs(@Nullable DaemonSetStatus now, DaemonSetStatus desired) {
     return now == null
-        || !Objects.equals(now.getObservedGeneration(), wanted.getObservedGeneration())
-        || number(now.getDesiredNumberScheduled()) != wanted.getDesiredNumberScheduled()
-        || number(now.getCurrentNumberScheduled()) != wanted.getCurrentNumberScheduled()
-        || number(now.getNumberMisscheduled()) != wanted.getNumberMisscheduled()
-        || number(now.getNumberReady()) != wanted.getNumberReady()
-        || number(now.getUpdatedNumberScheduled()) != wanted.getUpdatedNumberScheduled()
-        || number(now.getNumberAvailable()) != wanted.getNumberAvailable()
-        || number(now.getNumberUnavailable()) != wanted.getNumberUnavailable();
+        || !Objects.equals(now.getObservedGeneration(), desired.getObservedGeneration())
+        || orZero(now.getDesiredNumberScheduled()) != desired.getDesiredNumberScheduled()
+        || orZero(now.getCurrentNumberScheduled()) != desired.getCurrentNumberScheduled()
+        || orZero(now.getNumberMisscheduled()) != desired.getNumberMisscheduled()
+        || orZero(now.getNumberReady()) != desired.getNumberReady()
+        || orZero(now.getUpdatedNumberScheduled()) != desired.getUpdatedNumberScheduled()
+        || orZero(now.getNumberAvailable()) != desired.getNumberAvailable()
+        || orZero(now.getNumberUnavailable()) != desired.getNumberUnavailable();
   }
 
-  private static int number(@Nullable Integer value) {
+  private static int orZero(@Nullable Integer value) {
     return value == null ? 0 : value;
   }
 
   private final class NodeHandler implements ResourceHandler<Node> {
     @Override
     public void added(Node node) {
-      all();
+      enqueueAll();
     }
 
     @Override
@@ -158,16 +160,16 @@ public final class DaemonSetController implements Controller {
           LabelSelectors.labels(old).equals(LabelSelectors.labels(node))
               && Objects.equals(old.getSpec(), node.getSpec());
       if (!same) {
-        all();
+        enqueueAll();
       }
     }
 
     @Override
     public void deleted(Node node) {
-      all();
+      enqueueAll();
     }
 
-    private void all() {
+    private void enqueueAll() {
       setStore.list().forEach(set -> queue.add(Store.key(set)));
     }
   }

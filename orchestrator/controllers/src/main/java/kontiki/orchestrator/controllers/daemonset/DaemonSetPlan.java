@@ -17,8 +17,8 @@ import java.util.Optional;
 import kontiki.orchestrator.client.IntOrPercent;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
-import kontiki.orchestrator.controllers.history.Revisions;
-import kontiki.orchestrator.controllers.pod.CreationLimit;
+import kontiki.orchestrator.controllers.history.ControllerRevisions;
+import kontiki.orchestrator.controllers.pod.PodCreationLimit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,51 +27,51 @@ import org.jspecify.annotations.Nullable;
  * @param create the nodes that need a pod
  * @param delete pods that are surplus, finished, on the wrong node, or outdated and due for
  *     replacement
- * @param isRipening whether a pod is still waiting for {@code minReadySeconds} to pass
+ * @param awaitsMinReady whether a pod is still waiting for {@code minReadySeconds} to pass
  */
 record DaemonSetPlan(
-    List<String> create, List<Pod> delete, DaemonSetStatus status, boolean isRipening) {
+    List<String> create, List<Pod> delete, DaemonSetStatus status, boolean awaitsMinReady) {
   static DaemonSetPlan decide(
       DaemonSet set, List<Node> nodes, List<Pod> owned, String hash, Instant now) {
     Map<String, List<Pod>> byNode = new LinkedHashMap<>();
     for (Pod pod : owned) {
       byNode.computeIfAbsent(DaemonPods.nodeOf(pod), n -> new ArrayList<>()).add(pod);
     }
-    Counter counter = new Counter(set, hash, now);
+    Planner planner = new Planner(set, hash, now);
     for (Node node : nodes) {
-      counter.node(node, byNode.getOrDefault(node.getMetadata().getName(), List.of()));
+      planner.addNode(node, byNode.getOrDefault(node.getMetadata().getName(), List.of()));
     }
-    counter.replace();
+    planner.planRollingUpdate();
     return new DaemonSetPlan(
-        counter.create.stream().limit(CreationLimit.burst(set.getSpec())).toList(),
-        counter.delete,
-        counter.status(),
-        counter.ready > counter.available || counter.surging > 0);
+        planner.create.stream().limit(PodCreationLimit.burst(set.getSpec())).toList(),
+        planner.delete,
+        planner.status(),
+        planner.ready > planner.available || planner.surging > 0);
   }
 
-  private static final class Counter {
+  private static final class Planner {
     private final DaemonSet set;
     private final String hash;
     private final Instant now;
     private final int minReady;
     private final List<String> create = new ArrayList<>();
     private final List<Pod> delete = new ArrayList<>();
-    private final List<Pod> oldWorking = new ArrayList<>();
-    private final List<Pod> oldBroken = new ArrayList<>();
+    private final List<Pod> oldAvailable = new ArrayList<>();
+    private final List<Pod> oldUnavailable = new ArrayList<>();
 
     /** Nodes that have a ready old pod and no updated pod. */
-    private final List<String> behind = new ArrayList<>();
+    private final List<String> surgeCandidates = new ArrayList<>();
 
     private int surging;
     private int desired;
     private int current;
-    private int misplaced;
+    private int misscheduled;
     private int ready;
     private int available;
     private int updated;
-    private int missing;
+    private int unavailable;
 
-    Counter(DaemonSet set, String hash, Instant now) {
+    Planner(DaemonSet set, String hash, Instant now) {
       this.set = set;
       this.hash = hash;
       this.now = now;
@@ -79,23 +79,23 @@ record DaemonSetPlan(
       this.minReady = seconds == null ? 0 : seconds;
     }
 
-    void node(Node node, List<Pod> pods) {
-      boolean wanted = DaemonPods.shouldRun(set, node);
-      boolean stays = DaemonPods.mayStay(set, node);
+    void addNode(Node node, List<Pod> pods) {
+      boolean shouldRun = DaemonPods.shouldRun(set, node);
+      boolean shouldContinueRunning = DaemonPods.shouldContinueRunning(set, node);
       List<Pod> active = pods.stream().filter(pod -> !Pods.isTerminating(pod)).toList();
-      if (wanted) {
+      if (shouldRun) {
         desired++;
         current += pods.isEmpty() ? 0 : 1;
       } else {
-        misplaced += pods.isEmpty() ? 0 : 1;
+        misscheduled += pods.isEmpty() ? 0 : 1;
       }
-      if (!wanted && !stays) {
+      if (!shouldRun && !shouldContinueRunning) {
         delete.addAll(active);
         return;
       }
-      if (wanted && pods.isEmpty()) {
+      if (shouldRun && pods.isEmpty()) {
         create.add(node.getMetadata().getName());
-        missing++;
+        unavailable++;
         return;
       }
       List<Pod> running = new ArrayList<>();
@@ -108,12 +108,12 @@ record DaemonSetPlan(
         }
       }
       running.sort(Comparator.comparing(pod -> pod.getMetadata().getCreationTimestamp()));
-      if (wanted && surges()) {
-        relieve(node.getMetadata().getName(), running);
+      if (shouldRun && allowsSurge()) {
+        planSurge(node.getMetadata().getName(), running);
       } else if (running.size() > 1) {
         delete.addAll(running.subList(1, running.size()));
       }
-      if (wanted) {
+      if (shouldRun) {
         count(running);
       }
     }
@@ -126,7 +126,7 @@ record DaemonSetPlan(
     }
 
     /** Returns whether an update creates the new pod before deleting the old one. */
-    private boolean surges() {
+    private boolean allowsSurge() {
       RollingUpdateDaemonSet rolling = rolling();
       return rolling != null
           && rolling.getMaxSurge() != null
@@ -134,14 +134,14 @@ record DaemonSetPlan(
     }
 
     private boolean isUpdated(Pod pod) {
-      return hash.equals(LabelSelectors.labels(pod).get(Revisions.HASH));
+      return hash.equals(LabelSelectors.labels(pod).get(ControllerRevisions.HASH));
     }
 
     /**
      * Plans a surge update on one node. The old pod is deleted once the new one is available, or if
      * the old one is not ready.
      */
-    private void relieve(String node, List<Pod> running) {
+    private void planSurge(String node, List<Pod> running) {
       Optional<Pod> next = running.stream().filter(this::isUpdated).findFirst();
       Optional<Pod> old = running.stream().filter(pod -> !isUpdated(pod)).findFirst();
       for (Pod pod : running) {
@@ -152,12 +152,12 @@ record DaemonSetPlan(
       if (old.isEmpty()) {
         return;
       }
-      boolean works = Pods.isReady(old.get());
-      if (next.isEmpty() && works) {
-        behind.add(node);
+      boolean healthy = Pods.isReady(old.get());
+      if (next.isEmpty() && healthy) {
+        surgeCandidates.add(node);
       } else if (next.isEmpty()) {
         create.add(node);
-      } else if (!works || Pods.isAvailable(next.get(), minReady, now)) {
+      } else if (!healthy || Pods.isAvailable(next.get(), minReady, now)) {
         delete.add(old.get());
       } else {
         surging++;
@@ -166,20 +166,20 @@ record DaemonSetPlan(
 
     private void count(List<Pod> running) {
       if (running.isEmpty()) {
-        missing++;
+        unavailable++;
         return;
       }
       Pod pod = running.get(0);
-      boolean works = Pods.isAvailable(pod, minReady, now);
+      boolean healthy = Pods.isAvailable(pod, minReady, now);
       ready += Pods.isReady(pod) ? 1 : 0;
-      available += works ? 1 : 0;
-      missing += works ? 0 : 1;
+      available += healthy ? 1 : 0;
+      unavailable += healthy ? 0 : 1;
       if (isUpdated(pod)) {
         updated++;
-      } else if (works) {
-        oldWorking.add(pod);
+      } else if (healthy) {
+        oldAvailable.add(pod);
       } else {
-        oldBroken.add(pod);
+        oldUnavailable.add(pod);
       }
     }
 
@@ -187,22 +187,26 @@ record DaemonSetPlan(
      * Deletes old pods within {@code maxUnavailable}, or creates new pods next to them within
      * {@code maxSurge}.
      */
-    void replace() {
+    void planRollingUpdate() {
       var strategy = set.getSpec().getUpdateStrategy();
       if (strategy != null && "OnDelete".equals(strategy.getType())) {
         return;
       }
       RollingUpdateDaemonSet rolling = rolling();
-      if (rolling != null && surges()) {
-        int more = IntOrPercent.of(rolling.getMaxSurge(), desired, true) - surging;
-        create.addAll(behind.subList(0, Math.clamp(more, 0, behind.size())));
+      if (rolling != null && allowsSurge()) {
+        int surgeBudget = IntOrPercent.of(rolling.getMaxSurge(), desired, true) - surging;
+        create.addAll(
+            surgeCandidates.subList(0, Math.clamp(surgeBudget, 0, surgeCandidates.size())));
         return;
       }
-      delete.addAll(oldBroken);
-      IntOrString most = rolling == null ? null : rolling.getMaxUnavailable();
+      delete.addAll(oldUnavailable);
+      IntOrString maxUnavailable = rolling == null ? null : rolling.getMaxUnavailable();
       int allowed =
-          Math.max(0, (most == null ? 1 : IntOrPercent.of(most, desired, true)) - missing);
-      delete.addAll(oldWorking.subList(0, Math.min(allowed, oldWorking.size())));
+          Math.max(
+              0,
+              (maxUnavailable == null ? 1 : IntOrPercent.of(maxUnavailable, desired, true))
+                  - unavailable);
+      delete.addAll(oldAvailable.subList(0, Math.min(allowed, oldAvailable.size())));
     }
 
     DaemonSetStatus status() {
@@ -212,7 +216,7 @@ record DaemonSetPlan(
           .withObservedGeneration(set.getMetadata().getGeneration())
           .withDesiredNumberScheduled(desired)
           .withCurrentNumberScheduled(current)
-          .withNumberMisscheduled(misplaced)
+          .withNumberMisscheduled(misscheduled)
           .withNumberReady(ready)
           .withUpdatedNumberScheduled(updated)
           .withNumberAvailable(available)

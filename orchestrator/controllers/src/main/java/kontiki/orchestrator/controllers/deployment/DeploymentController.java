@@ -53,7 +53,7 @@ public final class DeploymentController implements Controller {
         .deployments
         .handler(ResourceHandler.each(deployment -> queue.add(Store.key(deployment))));
     context.cluster().replicaSets.handler(ResourceHandler.each(this::setChanged));
-    context.cluster().pods.handler(new PodsGone());
+    context.cluster().pods.handler(new PodDeletionHandler());
   }
 
   @Override
@@ -85,7 +85,7 @@ public final class DeploymentController implements Controller {
   }
 
   /** Resumes a Recreate rollout when its last old pod is deleted. */
-  private final class PodsGone implements ResourceHandler<Pod> {
+  private final class PodDeletionHandler implements ResourceHandler<Pod> {
     @Override
     public void added(Pod pod) {}
 
@@ -100,7 +100,7 @@ public final class DeploymentController implements Controller {
           .flatMap(owner -> setStore.get(namespace, owner.getName()))
           .flatMap(Owners::controllerOf)
           .flatMap(owner -> deploymentStore.get(namespace, owner.getName()))
-          .filter(Rollout::isRecreate)
+          .filter(RolloutCalculator::isRecreate)
           .ifPresent(deployment -> queue.add(Store.key(deployment)));
     }
   }
@@ -118,7 +118,7 @@ public final class DeploymentController implements Controller {
           "This deployment is selecting all pods. A non-empty selector is required.");
       return null;
     }
-    List<ReplicaSet> owned = claim(deployment);
+    List<ReplicaSet> owned = claimReplicaSets(deployment);
     List<Pod> pods = new ArrayList<>();
     for (ReplicaSet set : owned) {
       pods.addAll(podStore.ownedBy(set));
@@ -131,18 +131,18 @@ public final class DeploymentController implements Controller {
         collisions = collisions == null ? 1 : collisions + 1;
       }
     }
-    report(deployment, owned, plan, collisions);
-    return DeploymentStatuses.untilTimeout(deployment, clock.instant()).orElse(null);
+    updateStatus(deployment, owned, plan, collisions);
+    return DeploymentStatusCalculator.untilTimeout(deployment, clock.instant()).orElse(null);
   }
 
   /** Adopts and releases ReplicaSets, and returns those that the Deployment controls. */
-  private List<ReplicaSet> claim(Deployment deployment) {
+  private List<ReplicaSet> claimReplicaSets(Deployment deployment) {
     List<ReplicaSet> owned = new ArrayList<>();
-    boolean ending = deployment.getMetadata().getDeletionTimestamp() != null;
+    boolean deleting = deployment.getMetadata().getDeletionTimestamp() != null;
     for (ReplicaSet set : setStore.inNamespace(deployment.getMetadata().getNamespace())) {
       boolean matches = LabelSelectors.matches(deployment.getSpec().getSelector(), set);
       if (Owners.isControlledBy(set, deployment)) {
-        if (matches || ending) {
+        if (matches || deleting) {
           owned.add(set);
         } else {
           var others = new ArrayList<>(set.getMetadata().getOwnerReferences());
@@ -154,7 +154,7 @@ public final class DeploymentController implements Controller {
                   .endMetadata()
                   .build());
         }
-      } else if (matches && !ending && isFree(set)) {
+      } else if (matches && !deleting && isAdoptable(set)) {
         owned.add(
             sets.update(
                 new ReplicaSetBuilder(set)
@@ -167,7 +167,7 @@ public final class DeploymentController implements Controller {
     return owned;
   }
 
-  private static boolean isFree(ReplicaSet set) {
+  private static boolean isAdoptable(ReplicaSet set) {
     return Owners.controllerOf(set).isEmpty() && set.getMetadata().getDeletionTimestamp() == null;
   }
 
@@ -183,10 +183,10 @@ public final class DeploymentController implements Controller {
       case DeploymentPlan.Step.Update update -> {
         ReplicaSet set = update.set();
         sets.update(set);
-        int size = Rollout.replicas(set);
+        int size = RolloutCalculator.replicas(set);
         if (size != update.before()) {
           String direction = size > update.before() ? "up" : "down";
-          scaled(deployment, set, direction, update.before(), size);
+          recordScaleEvent(deployment, set, direction, update.before(), size);
         }
       }
       case DeploymentPlan.Step.Delete delete -> {
@@ -203,7 +203,9 @@ public final class DeploymentController implements Controller {
                       "metadata",
                       Map.of(
                           "annotations",
-                          Map.of(Annotations.REVISION, Long.toString(revision.revision())))));
+                          Map.of(
+                              DeploymentAnnotations.REVISION,
+                              Long.toString(revision.revision())))));
     }
     return false;
   }
@@ -215,20 +217,20 @@ public final class DeploymentController implements Controller {
       if (!e.isAlreadyExists()) {
         throw e;
       }
-      ReplicaSet there =
+      ReplicaSet existing =
           sets.inNamespace(set.getMetadata().getNamespace()).get(set.getMetadata().getName());
       boolean own =
-          Owners.isControlledBy(there, deployment)
-              && Templates.newest(deployment, List.of(there)).isPresent();
+          Owners.isControlledBy(existing, deployment)
+              && DeploymentTemplates.newest(deployment, List.of(existing)).isPresent();
       return !own;
     }
-    if (Rollout.replicas(set) > 0) {
-      scaled(deployment, set, "up", 0, Rollout.replicas(set));
+    if (RolloutCalculator.replicas(set) > 0) {
+      recordScaleEvent(deployment, set, "up", 0, RolloutCalculator.replicas(set));
     }
     return false;
   }
 
-  private void scaled(
+  private void recordScaleEvent(
       Deployment deployment, ReplicaSet set, String direction, int before, int after) {
     events.normal(
         deployment,
@@ -237,37 +239,43 @@ public final class DeploymentController implements Controller {
             .formatted(direction, set.getMetadata().getName(), before, after));
   }
 
-  private void report(
+  private void updateStatus(
       Deployment deployment,
       List<ReplicaSet> owned,
       DeploymentPlan plan,
       @Nullable Integer collisions) {
     DeploymentStatus status =
-        DeploymentStatuses.of(deployment, owned, plan.newest(), collisions, clock.instant());
+        DeploymentStatusCalculator.of(
+            deployment, owned, plan.newest(), collisions, clock.instant());
     if (differs(deployment.getStatus(), status)) {
       String name = deployment.getMetadata().getName();
-      Resource<Deployment> here = deployments.inNamespace(deployment.getMetadata().getNamespace());
+      Resource<Deployment> namespaced =
+          deployments.inNamespace(deployment.getMetadata().getNamespace());
       // Read it again: a step may have just changed it, and another client may have changed its
       // conditions.
-      here.find(name)
+      namespaced
+          .find(name)
           .ifPresent(newest -> {
             Map<String, Object> version =
                 Map.of("resourceVersion", newest.getMetadata().getResourceVersion());
-            DeploymentStatus kept = DeploymentStatuses.withForeign(status, newest);
-            here.mergePatchStatus(name, Map.of("metadata", version, "status", kept));
+            DeploymentStatus merged =
+                DeploymentStatusCalculator.withForeignConditions(status, newest);
+            namespaced.mergePatchStatus(name, Map.of("metadata", version, "status", merged));
           });
     }
   }
 
-  private static boolean differs(@Nullable DeploymentStatus now, DeploymentStatus wanted) {
+  private static boolean differs(@Nullable DeploymentStatus now, DeploymentStatus desired) {
     return now == null
-        || Rollout.number(now.getReplicas(), 0) != wanted.getReplicas()
-        || Rollout.number(now.getUpdatedReplicas(), 0) != wanted.getUpdatedReplicas()
-        || Rollout.number(now.getReadyReplicas(), 0) != wanted.getReadyReplicas()
-        || Rollout.number(now.getAvailableReplicas(), 0) != wanted.getAvailableReplicas()
-        || Rollout.number(now.getUnavailableReplicas(), 0) != wanted.getUnavailableReplicas()
-        || !Objects.equals(now.getObservedGeneration(), wanted.getObservedGeneration())
-        || !Objects.equals(now.getCollisionCount(), wanted.getCollisionCount())
-        || !Objects.equals(now.getConditions(), wanted.getConditions());
+        || RolloutCalculator.orDefault(now.getReplicas(), 0) != desired.getReplicas()
+        || RolloutCalculator.orDefault(now.getUpdatedReplicas(), 0) != desired.getUpdatedReplicas()
+        || RolloutCalculator.orDefault(now.getReadyReplicas(), 0) != desired.getReadyReplicas()
+        || RolloutCalculator.orDefault(now.getAvailableReplicas(), 0)
+            != desired.getAvailableReplicas()
+        || RolloutCalculator.orDefault(now.getUnavailableReplicas(), 0)
+            != desired.getUnavailableReplicas()
+        || !Objects.equals(now.getObservedGeneration(), desired.getObservedGeneration())
+        || !Objects.equals(now.getCollisionCount(), desired.getCollisionCount())
+        || !Objects.equals(now.getConditions(), desired.getConditions());
   }
 }

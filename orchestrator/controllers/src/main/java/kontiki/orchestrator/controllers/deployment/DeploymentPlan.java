@@ -41,23 +41,23 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
   }
 
   static DeploymentPlan decide(Deployment deployment, List<ReplicaSet> sets, List<Pod> pods) {
-    Optional<ReplicaSet> newest = Templates.newest(deployment, sets);
+    Optional<ReplicaSet> newest = DeploymentTemplates.newest(deployment, sets);
     List<Step> steps = new ArrayList<>();
     if (deployment.getMetadata().getDeletionTimestamp() != null) {
       return new DeploymentPlan(newest, steps);
     }
     Planner planner = new Planner(deployment, sets, newest, pods);
     boolean paused = Boolean.TRUE.equals(deployment.getSpec().getPaused());
-    if (paused || planner.isScaled()) {
+    if (paused || planner.isScalingEvent()) {
       planner.scale(steps);
     } else {
-      planner.revise(steps);
+      planner.syncRevision(steps);
       if (steps.isEmpty()) {
-        planner.roll(steps);
+        planner.advanceRollout(steps);
       }
     }
     if (steps.isEmpty()) {
-      planner.forget(steps);
+      planner.cleanUpHistory(steps);
     }
     return new DeploymentPlan(newest, steps);
   }
@@ -68,7 +68,7 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
     private final Optional<ReplicaSet> newest;
     private final List<ReplicaSet> old;
     private final List<Pod> pods;
-    private final Rollout rollout;
+    private final RolloutCalculator rollout;
 
     Planner(
         Deployment deployment, List<ReplicaSet> sets, Optional<ReplicaSet> newest, List<Pod> pods) {
@@ -77,7 +77,7 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
       this.newest = newest;
       this.old = sets.stream().filter(s -> newest.isEmpty() || !isSame(s, newest.get())).toList();
       this.pods = pods;
-      this.rollout = Rollout.of(deployment);
+      this.rollout = RolloutCalculator.of(deployment);
     }
 
     private static boolean isSame(ReplicaSet a, ReplicaSet b) {
@@ -85,18 +85,20 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
     }
 
     private List<ReplicaSet> active() {
-      return sets.stream().filter(s -> Rollout.replicas(s) > 0).toList();
+      return sets.stream().filter(s -> RolloutCalculator.replicas(s) > 0).toList();
     }
 
     /**
      * Returns whether the Deployment's replica count changed since its ReplicaSets were last sized.
      */
-    boolean isScaled() {
+    boolean isScalingEvent() {
       return active().stream()
           .anyMatch(set -> {
-            String sized = Annotations.of(set).get(Annotations.DESIRED);
-            return sized != null
-                && Annotations.number(sized, rollout.desired()) != rollout.desired();
+            String annotatedReplicas =
+                DeploymentAnnotations.of(set).get(DeploymentAnnotations.DESIRED_REPLICAS);
+            return annotatedReplicas != null
+                && DeploymentAnnotations.parseInt(annotatedReplicas, rollout.desired())
+                    != rollout.desired();
           });
     }
 
@@ -116,106 +118,117 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
             .forEach(set -> resize(set, 0, steps));
         return;
       }
-      if (!Rollout.isRecreate(deployment)) {
+      if (!RolloutCalculator.isRecreate(deployment)) {
         int status =
             deployment.getStatus() == null
                 ? 0
-                : Rollout.number(deployment.getStatus().getReplicas(), 0);
-        rollout.shared(active, status).forEach((set, size) -> resize(set, size, steps));
+                : RolloutCalculator.orDefault(deployment.getStatus().getReplicas(), 0);
+        rollout
+            .scaleProportionally(active, status)
+            .forEach((set, size) -> resize(set, size, steps));
       }
     }
 
     private boolean isSaturated(ReplicaSet set) {
-      int sized = Annotations.number(Annotations.of(set).get(Annotations.DESIRED), -1);
-      return Rollout.replicas(set) == rollout.desired()
-          && sized == rollout.desired()
-          && Rollout.available(set) == rollout.desired();
+      int annotatedReplicas =
+          DeploymentAnnotations.parseInt(
+              DeploymentAnnotations.of(set).get(DeploymentAnnotations.DESIRED_REPLICAS), -1);
+      return RolloutCalculator.replicas(set) == rollout.desired()
+          && annotatedReplicas == rollout.desired()
+          && RolloutCalculator.available(set) == rollout.desired();
     }
 
     /** Sets the revision of the new ReplicaSet, creating the ReplicaSet if necessary. */
-    void revise(List<Step> steps) {
-      long revision = old.stream().mapToLong(Annotations::revision).max().orElse(0) + 1;
+    void syncRevision(List<Step> steps) {
+      long revision = old.stream().mapToLong(DeploymentAnnotations::revision).max().orElse(0) + 1;
       if (newest.isEmpty()) {
         create(revision, steps);
         return;
       }
       ReplicaSet set = newest.get();
-      Map<String, String> wanted = Annotations.ofNewest(deployment, set, revision);
+      Map<String, String> desired =
+          DeploymentAnnotations.forNewReplicaSet(deployment, set, revision);
       Integer minReady = deployment.getSpec().getMinReadySeconds();
-      if (!wanted.equals(Annotations.of(set))
+      if (!desired.equals(DeploymentAnnotations.of(set))
           || !Objects.equals(minReady, set.getSpec().getMinReadySeconds())) {
         ReplicaSet changed =
             new ReplicaSetBuilder(set)
                 .editMetadata()
-                .withAnnotations(wanted)
+                .withAnnotations(desired)
                 .endMetadata()
                 .editSpec()
                 .withMinReadySeconds(minReady)
                 .endSpec()
                 .build();
-        steps.add(new Step.Update(changed, Rollout.replicas(set)));
+        steps.add(new Step.Update(changed, RolloutCalculator.replicas(set)));
       }
-      long now = Annotations.revision(wanted);
-      if (Annotations.revision(deployment) != now) {
+      long now = DeploymentAnnotations.revision(desired);
+      if (DeploymentAnnotations.revision(deployment) != now) {
         steps.add(new Step.SetRevision(now));
       }
     }
 
     private void create(long revision, List<Step> steps) {
-      if (Rollout.isRecreate(deployment)) {
+      if (RolloutCalculator.isRecreate(deployment)) {
         for (ReplicaSet set : active()) {
           resize(set, 0, steps);
         }
-        if (!steps.isEmpty() || oldPodsRun()) {
+        if (!steps.isEmpty() || hasOldPodsRunning()) {
           return;
         }
       }
-      int size = rollout.newestSize(0, Rollout.total(old));
+      int size = rollout.newestSize(0, RolloutCalculator.total(old));
       Map<String, String> annotations =
-          Annotations.withSizes(
-              Annotations.ofNewest(deployment, null, revision), rollout.desired(), rollout.most());
-      steps.add(new Step.Create(Templates.newSet(deployment, size, annotations)));
-      if (Annotations.revision(deployment) != revision) {
+          DeploymentAnnotations.withReplicaCounts(
+              DeploymentAnnotations.forNewReplicaSet(deployment, null, revision),
+              rollout.desired(),
+              rollout.maxReplicas());
+      steps.add(new Step.Create(DeploymentTemplates.newSet(deployment, size, annotations)));
+      if (DeploymentAnnotations.revision(deployment) != revision) {
         steps.add(new Step.SetRevision(revision));
       }
     }
 
-    private boolean oldPodsRun() {
+    private boolean hasOldPodsRunning() {
       return pods.stream()
           .filter(pod -> !Pods.isFinished(pod))
           .anyMatch(pod -> old.stream().anyMatch(set -> Owners.isControlledBy(pod, set)));
     }
 
-    void roll(List<Step> steps) {
+    void advanceRollout(List<Step> steps) {
       if (newest.isEmpty()) {
         return;
       }
       ReplicaSet set = newest.get();
-      if (Rollout.isRecreate(deployment)) {
+      if (RolloutCalculator.isRecreate(deployment)) {
         old.forEach(one -> resize(one, 0, steps));
-        if (steps.isEmpty() && !oldPodsRun()) {
+        if (steps.isEmpty() && !hasOldPodsRunning()) {
           resize(set, rollout.desired(), steps);
         }
         return;
       }
-      resize(set, rollout.newestSize(Rollout.replicas(set), Rollout.total(sets)), steps);
+      resize(
+          set,
+          rollout.newestSize(RolloutCalculator.replicas(set), RolloutCalculator.total(sets)),
+          steps);
       if (steps.isEmpty()) {
-        rollout.shrunk(newest, old).forEach((one, size) -> resize(one, size, steps));
+        rollout.scaleDownOld(newest, old).forEach((one, size) -> resize(one, size, steps));
       }
     }
 
     private void resize(ReplicaSet set, int size, List<Step> steps) {
-      Map<String, String> now = Annotations.of(set);
-      Map<String, String> wanted = Annotations.withSizes(now, rollout.desired(), rollout.most());
-      int before = Rollout.replicas(set);
+      Map<String, String> now = DeploymentAnnotations.of(set);
+      Map<String, String> desired =
+          DeploymentAnnotations.withReplicaCounts(now, rollout.desired(), rollout.maxReplicas());
+      int before = RolloutCalculator.replicas(set);
       boolean idle = before == 0 && size == 0;
-      if (idle || (before == size && wanted.equals(now))) {
+      if (idle || (before == size && desired.equals(now))) {
         return;
       }
       ReplicaSet changed =
           new ReplicaSetBuilder(set)
               .editMetadata()
-              .withAnnotations(wanted)
+              .withAnnotations(desired)
               .endMetadata()
               .editSpec()
               .withReplicas(size)
@@ -225,17 +238,17 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
     }
 
     /** Deletes the oldest empty ReplicaSets beyond {@code revisionHistoryLimit}. */
-    void forget(List<Step> steps) {
-      if (!DeploymentStatuses.isComplete(deployment)) {
+    void cleanUpHistory(List<Step> steps) {
+      if (!DeploymentStatusCalculator.isComplete(deployment)) {
         return;
       }
       List<ReplicaSet> empty = new ArrayList<>();
       for (ReplicaSet set : old) {
         boolean idle =
-            Rollout.replicas(set) == 0
+            RolloutCalculator.replicas(set) == 0
                 && set.getMetadata().getDeletionTimestamp() == null
                 && set.getStatus() != null
-                && Rollout.number(set.getStatus().getReplicas(), 0) == 0
+                && RolloutCalculator.orDefault(set.getStatus().getReplicas(), 0) == 0
                 && Objects.equals(
                     set.getStatus().getObservedGeneration(), set.getMetadata().getGeneration());
         if (idle) {
@@ -243,14 +256,14 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
         }
       }
       empty.sort(byRevision());
-      int keep = Rollout.number(deployment.getSpec().getRevisionHistoryLimit(), 10);
+      int keep = RolloutCalculator.orDefault(deployment.getSpec().getRevisionHistoryLimit(), 10);
       for (int i = 0; i < empty.size() - keep; i++) {
         steps.add(new Step.Delete(empty.get(i)));
       }
     }
 
     private static Comparator<ReplicaSet> byRevision() {
-      return Comparator.comparing((ReplicaSet set) -> Annotations.revision(set))
+      return Comparator.comparing((ReplicaSet set) -> DeploymentAnnotations.revision(set))
           .thenComparing(set -> set.getMetadata().getCreationTimestamp());
     }
   }

@@ -24,7 +24,7 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
-import kontiki.orchestrator.controllers.pod.DisruptionTarget;
+import kontiki.orchestrator.controllers.pod.DisruptionTargetCondition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,11 +36,11 @@ public final class DisruptionController implements Controller {
   private final Resource<Pod> pods;
   private final Store<PodDisruptionBudget> budgetStore;
   private final Store<Pod> podStore;
-  private final Scales scales;
+  private final WorkloadScaleFinder scales;
   private final Events events;
   private final InstantSource clock;
   private final WorkQueue<String> queue;
-  private final WorkQueue<String> targets;
+  private final WorkQueue<String> staleTargetQueue;
   private final List<WorkLoop<?>> loops;
 
   public DisruptionController(ControllerContext context) {
@@ -48,15 +48,19 @@ public final class DisruptionController implements Controller {
     this.pods = context.client().resource(Pod.class);
     this.budgetStore = context.cluster().disruptionBudgets.store();
     this.podStore = context.cluster().pods.store();
-    this.scales = new Scales(context);
+    this.scales = new WorkloadScaleFinder(context);
     this.events = context.events().apply("controllermanager");
     this.clock = context.clock();
     this.queue = new WorkQueue<>(clock);
-    this.targets = new WorkQueue<>(clock);
+    this.staleTargetQueue = new WorkQueue<>(clock);
     this.loops =
         List.of(
             context.loop("disruption", context.cluster().disruptionBudgets, queue, this::reconcile),
-            context.loop("disruption-target", context.cluster().pods, targets, this::forgive));
+            context.loop(
+                "disruption-target",
+                context.cluster().pods,
+                staleTargetQueue,
+                this::clearStaleDisruptionTarget));
     context
         .cluster()
         .disruptionBudgets
@@ -87,31 +91,31 @@ public final class DisruptionController implements Controller {
             .toList();
     int scale;
     try {
-      scale = BudgetPlan.needsScale(budget) ? scales.of(selected) : 0;
+      scale = DisruptionBudgetPlan.needsScale(budget) ? scales.expectedScale(selected) : 0;
     } catch (ApiException e) {
-      String why = String.valueOf(e.getMessage());
+      String message = String.valueOf(e.getMessage());
       events.warning(
           budget,
           "CalculateExpectedPodCountFailed",
-          "Failed to calculate the number of expected pods: " + why);
-      write(budget, BudgetPlan.failed(budget, why, now));
+          "Failed to calculate the number of expected pods: " + message);
+      updateStatus(budget, DisruptionBudgetPlan.failed(budget, message, now));
       throw e;
     }
-    report(budget, selected);
-    BudgetPlan plan = BudgetPlan.decide(budget, selected, scale, now);
+    recordEvents(budget, selected);
+    DisruptionBudgetPlan plan = DisruptionBudgetPlan.decide(budget, selected, scale, now);
     for (Pod pod : plan.notDeleted()) {
       events.warning(
           pod, "NotDeleted", "Pod was expected by PDB " + key + " to be deleted but it wasn't");
     }
-    write(budget, plan.status());
+    updateStatus(budget, plan.status());
     return plan.recheck().map(at -> Duration.between(now, at).plusSeconds(1)).orElse(null);
   }
 
-  private void report(PodDisruptionBudget budget, List<Pod> selected) {
+  private void recordEvents(PodDisruptionBudget budget, List<Pod> selected) {
     if (selected.isEmpty()) {
       events.normal(budget, "NoPods", "No matching pods found");
     }
-    if (BudgetPlan.needsScale(budget)
+    if (DisruptionBudgetPlan.needsScale(budget)
         && selected.stream().anyMatch(pod -> Owners.controllerOf(pod).isEmpty())) {
       events.warning(
           budget,
@@ -121,32 +125,32 @@ public final class DisruptionController implements Controller {
     }
   }
 
-  private void write(PodDisruptionBudget budget, PodDisruptionBudgetStatus status) {
+  private void updateStatus(PodDisruptionBudget budget, PodDisruptionBudgetStatus status) {
     if (!status.equals(budget.getStatus())) {
       budgets.updateStatus(new PodDisruptionBudgetBuilder(budget).withStatus(status).build());
     }
   }
 
   /** Resets the DisruptionTarget condition of a pod that was not deleted within the timeout. */
-  private @Nullable Duration forgive(String key) {
+  private @Nullable Duration clearStaleDisruptionTarget(String key) {
     Pod pod = podStore.get(key).orElse(null);
     Instant since = pod == null ? null : targetSince(pod).orElse(null);
     if (pod == null || since == null) {
       return null;
     }
     Instant now = clock.instant();
-    Instant end = since.plus(BudgetPlan.DELETION_TIMEOUT);
-    if (end.isAfter(now)) {
-      return Duration.between(now, end);
+    Instant deadline = since.plus(DisruptionBudgetPlan.DELETION_TIMEOUT);
+    if (deadline.isAfter(now)) {
+      return Duration.between(now, deadline);
     }
-    Pod kept = new PodBuilder(pod).build();
-    for (PodCondition condition : kept.getStatus().getConditions()) {
-      if (condition.getType().equals(DisruptionTarget.TYPE)) {
+    Pod updated = new PodBuilder(pod).build();
+    for (PodCondition condition : updated.getStatus().getConditions()) {
+      if (condition.getType().equals(DisruptionTargetCondition.TYPE)) {
         condition.setStatus("False");
         condition.setLastTransitionTime(Timestamps.format(now));
       }
     }
-    pods.updateStatus(kept);
+    pods.updateStatus(updated);
     return null;
   }
 
@@ -156,7 +160,7 @@ public final class DisruptionController implements Controller {
    */
   private static Optional<Instant> targetSince(Pod pod) {
     return Pods.isActive(pod)
-        ? Pods.condition(pod, DisruptionTarget.TYPE)
+        ? Pods.condition(pod, DisruptionTargetCondition.TYPE)
             .filter(condition -> condition.getStatus().equals("True"))
             .filter(condition -> !"TerminationByKubelet".equals(condition.getReason()))
             .flatMap(condition -> Timestamps.parse(condition.getLastTransitionTime()))
@@ -166,30 +170,30 @@ public final class DisruptionController implements Controller {
   private final class PodHandler implements ResourceHandler<Pod> {
     @Override
     public void added(Pod pod) {
-      look(pod);
+      enqueue(pod);
     }
 
     @Override
     public void updated(Pod old, Pod pod) {
       if (!LabelSelectors.labels(old).equals(LabelSelectors.labels(pod))) {
-        look(old);
+        enqueue(old);
       }
-      look(pod);
+      enqueue(pod);
     }
 
     @Override
     public void deleted(Pod pod) {
-      look(pod);
+      enqueue(pod);
     }
 
-    private void look(Pod pod) {
+    private void enqueue(Pod pod) {
       for (PodDisruptionBudget budget : budgetStore.inNamespace(pod.getMetadata().getNamespace())) {
         if (LabelSelectors.matches(budget.getSpec().getSelector(), pod)) {
           queue.add(Store.key(budget));
         }
       }
       if (targetSince(pod).isPresent()) {
-        targets.add(Store.key(pod));
+        staleTargetQueue.add(Store.key(pod));
       }
     }
   }

@@ -71,7 +71,7 @@ public final class DnsServiceController implements Controller {
   private @Nullable Duration reconcile(String name) {
     if (store.get(NAMESPACE, name).isEmpty()) {
       try {
-        services.create(wanted());
+        services.create(buildService());
       } catch (ApiException e) {
         if (!e.isAlreadyExists()) {
           throw e;
@@ -81,7 +81,7 @@ public final class DnsServiceController implements Controller {
     return null;
   }
 
-  private Service wanted() {
+  private Service buildService() {
     return new ServiceBuilder()
         .withNewMetadata()
         .withName(NAME)

@@ -24,7 +24,7 @@ public final class EndpointSliceController implements Controller {
   private final Store<Service> services;
   private final Store<Pod> pods;
   private final Store<Node> nodes;
-  private final SliceKeeper slices;
+  private final EndpointSliceReconciler slices;
   private final Events events;
   private final WorkLoop<String> loop;
 
@@ -35,8 +35,8 @@ public final class EndpointSliceController implements Controller {
     this.events = context.events().apply("endpoint-slice-controller");
     WorkQueue<String> queue = new WorkQueue<>(context.clock());
     this.loop = context.loop("endpointslice", context.cluster().services, queue, this::reconcile);
-    new ServiceQueue(context.cluster(), queue);
-    this.slices = new SliceKeeper(context, SlicePlan.CONTROLLER, queue);
+    new ServiceEnqueuer(context.cluster(), queue);
+    this.slices = new EndpointSliceReconciler(context, EndpointSlicePlan.CONTROLLER, queue);
     context.cluster().nodes.handler(new NodeHandler());
   }
 
@@ -44,25 +44,25 @@ public final class EndpointSliceController implements Controller {
   private final class NodeHandler implements ResourceHandler<Node> {
     @Override
     public void added(Node node) {
-      enqueue(Hints::areWanted);
+      enqueue(TopologyHints::isEnabled);
     }
 
     @Override
     public void updated(Node old, Node node) {
-      if (!ZoneShares.zone(old).equals(ZoneShares.zone(node))) {
-        enqueue(Backend::isSelecting);
-      } else if (!ZoneShares.weight(old).equals(ZoneShares.weight(node))) {
-        enqueue(Hints::areWanted);
+      if (!ZoneCpuDistribution.zone(old).equals(ZoneCpuDistribution.zone(node))) {
+        enqueue(ServiceBackend::hasSelector);
+      } else if (!ZoneCpuDistribution.weight(old).equals(ZoneCpuDistribution.weight(node))) {
+        enqueue(TopologyHints::isEnabled);
       }
     }
 
     @Override
     public void deleted(Node node) {
-      enqueue(Hints::areWanted);
+      enqueue(TopologyHints::isEnabled);
     }
 
-    private void enqueue(Predicate<Service> concerned) {
-      services.list().stream().filter(concerned).map(Store::key).forEach(loop.queue()::add);
+    private void enqueue(Predicate<Service> affected) {
+      services.list().stream().filter(affected).map(Store::key).forEach(loop.queue()::add);
     }
   }
 
@@ -80,27 +80,31 @@ public final class EndpointSliceController implements Controller {
     Optional<Service> found = services.get(key);
     if (found.isEmpty()) {
       slices.forget(key);
-      slices.of(key).forEach(slices::delete);
+      slices.forService(key).forEach(slices::delete);
       return null;
     }
     Service service = found.get();
-    boolean waits = !slices.isUpToDate(key) || service.getMetadata().getDeletionTimestamp() != null;
-    if (!Backend.isSelecting(service) || waits) {
+    boolean skip = !slices.isUpToDate(key) || service.getMetadata().getDeletionTimestamp() != null;
+    if (!ServiceBackend.hasSelector(service) || skip) {
       return null;
     }
     List<Pod> candidates = pods.inNamespace(Store.namespaceOf(key));
-    if (Backend.isOverLimit(service, candidates)) {
+    if (ServiceBackend.isOverLimit(service, candidates)) {
       events.warning(
           service,
           "TooManyPorts",
           "Some pods get no traffic: the EndpointSlices would have more than "
-              + Backend.MAX_SLICE_ENTRIES
+              + ServiceBackend.MAX_SLICE_ENTRIES
               + " ports and labels in total. Use fewer ports or labels.");
     }
     slices.apply(
         key,
-        SlicePlan.decide(
-            service, candidates, slices.of(key), nodes::get, () -> ZoneShares.of(nodes.list())));
+        EndpointSlicePlan.decide(
+            service,
+            candidates,
+            slices.forService(key),
+            nodes::get,
+            () -> ZoneCpuDistribution.of(nodes.list())));
     return null;
   }
 }

@@ -39,7 +39,7 @@ public final class EndpointsController implements Controller {
     this.pods = context.cluster().pods.store();
     this.queue = new WorkQueue<>(context.clock());
     this.loop = context.loop("endpoint", context.cluster().services, queue, this::reconcile);
-    new ServiceQueue(context.cluster(), queue);
+    new ServiceEnqueuer(context.cluster(), queue);
     context.cluster().endpoints.handler(ResourceHandler.each(e -> queue.add(Store.key(e))));
   }
 
@@ -55,35 +55,36 @@ public final class EndpointsController implements Controller {
 
   private @Nullable Duration reconcile(String key) {
     Optional<Service> found = services.get(key);
-    Optional<Endpoints> there = endpointStore.get(key);
+    Optional<Endpoints> existing = endpointStore.get(key);
     if (found.isEmpty()) {
-      there.filter(EndpointsController::isMine).ifPresent(this::delete);
+      existing.filter(EndpointsController::isManaged).ifPresent(this::delete);
       return null;
     }
     Service service = found.get();
-    if (!Backend.isSelecting(service) || service.getMetadata().getDeletionTimestamp() != null) {
+    if (!ServiceBackend.hasSelector(service)
+        || service.getMetadata().getDeletionTimestamp() != null) {
       return null;
     }
     List<EndpointSubset> subsets =
         EndpointsPlan.subsets(service, pods.inNamespace(Store.namespaceOf(key)));
     Map<String, String> labels = EndpointsPlan.labels(service);
     boolean same =
-        there
+        existing
             .filter(e -> subsets.equals(e.getSubsets()) && labels.equals(LabelSelectors.labels(e)))
             .isPresent();
     if (!same) {
-      write(service, there, labels, subsets);
+      write(service, existing, labels, subsets);
     }
     return null;
   }
 
   private void write(
       Service service,
-      Optional<Endpoints> there,
+      Optional<Endpoints> existing,
       Map<String, String> labels,
       List<EndpointSubset> subsets) {
-    EndpointsBuilder builder = there.map(EndpointsBuilder::new).orElseGet(EndpointsBuilder::new);
-    Endpoints wanted =
+    EndpointsBuilder builder = existing.map(EndpointsBuilder::new).orElseGet(EndpointsBuilder::new);
+    Endpoints desired =
         builder
             .editOrNewMetadata()
             .withName(service.getMetadata().getName())
@@ -93,10 +94,10 @@ public final class EndpointsController implements Controller {
             .withSubsets(subsets)
             .build();
     try {
-      if (there.isPresent()) {
-        endpoints.update(wanted);
+      if (existing.isPresent()) {
+        endpoints.update(desired);
       } else {
-        endpoints.create(wanted);
+        endpoints.create(desired);
       }
     } catch (ApiException e) {
       // AlreadyExists means that the cache is stale. The watch event will requeue the key.
@@ -110,15 +111,15 @@ public final class EndpointsController implements Controller {
    * Returns whether this controller created the object. Endpoints that a user created ahead of
    * their Service must be kept.
    */
-  private static boolean isMine(Endpoints endpoints) {
+  private static boolean isManaged(Endpoints endpoints) {
     return "endpoint-controller"
         .equals(LabelSelectors.labels(endpoints).get("endpoints.kubernetes.io/managed-by"));
   }
 
-  private void delete(Endpoints there) {
+  private void delete(Endpoints existing) {
     endpoints
-        .inNamespace(there.getMetadata().getNamespace())
+        .inNamespace(existing.getMetadata().getNamespace())
         .deleteIfPresent(
-            there.getMetadata().getName(), DeleteOptions.ofUid(there.getMetadata().getUid()));
+            existing.getMetadata().getName(), DeleteOptions.ofUid(existing.getMetadata().getUid()));
   }
 }

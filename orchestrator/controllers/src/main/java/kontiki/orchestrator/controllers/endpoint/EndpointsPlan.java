@@ -18,17 +18,17 @@ import kontiki.orchestrator.client.Pods;
 /** Computes the content of a Service's legacy Endpoints object. Pure. */
 final class EndpointsPlan {
   /** The maximum number of addresses in one Endpoints object; the rest are dropped. */
-  static final int MOST = 1000;
+  static final int MAX_ADDRESSES = 1000;
 
   private EndpointsPlan() {}
 
   static Map<String, String> labels(Service service) {
     Map<String, String> labels = new LinkedHashMap<>(LabelSelectors.labels(service));
     labels.put("endpoints.kubernetes.io/managed-by", "endpoint-controller");
-    if (Backend.isHeadless(service)) {
-      labels.put(SlicePlan.HEADLESS, "");
+    if (ServiceBackend.isHeadless(service)) {
+      labels.put(EndpointSlicePlan.HEADLESS, "");
     } else {
-      labels.remove(SlicePlan.HEADLESS);
+      labels.remove(EndpointSlicePlan.HEADLESS);
     }
     return labels;
   }
@@ -36,11 +36,12 @@ final class EndpointsPlan {
   /** Returns the addresses, grouped by their pods' ports. */
   static List<EndpointSubset> subsets(Service service, List<Pod> pods) {
     boolean publishAll = Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
-    Map<List<Backend.Port>, EndpointSubsetBuilder> groups = new LinkedHashMap<>();
+    Map<List<ServiceBackend.Port>, EndpointSubsetBuilder> groups = new LinkedHashMap<>();
     int count = 0;
-    for (Backend backend : Backend.of(service, pods, Backend.families(service).get(0))) {
-      boolean counts = publishAll || !backend.terminating();
-      if (!counts || backend.ports().isEmpty() || count == MOST) {
+    for (ServiceBackend backend :
+        ServiceBackend.of(service, pods, ServiceBackend.families(service).get(0))) {
+      boolean included = publishAll || !backend.terminating();
+      if (!included || backend.ports().isEmpty() || count == MAX_ADDRESSES) {
         continue;
       }
       count++;
@@ -56,9 +57,9 @@ final class EndpointsPlan {
     return groups.values().stream().map(EndpointSubsetBuilder::build).toList();
   }
 
-  private static List<EndpointPort> ports(List<Backend.Port> ports) {
+  private static List<EndpointPort> ports(List<ServiceBackend.Port> ports) {
     List<EndpointPort> out = new ArrayList<>();
-    for (Backend.Port port : ports) {
+    for (ServiceBackend.Port port : ports) {
       out.add(
           new EndpointPortBuilder()
               .withName(port.name().isEmpty() ? null : port.name())
@@ -70,14 +71,14 @@ final class EndpointsPlan {
     return out;
   }
 
-  private static EndpointAddress address(Service service, Backend backend) {
+  private static EndpointAddress address(Service service, ServiceBackend backend) {
     Pod pod = backend.pod();
-    boolean named =
+    boolean hasHostname =
         pod.getSpec().getHostname() != null
             && service.getMetadata().getName().equals(pod.getSpec().getSubdomain());
     return new EndpointAddressBuilder()
         .withIp(backend.address())
-        .withHostname(named ? pod.getSpec().getHostname() : null)
+        .withHostname(hasHostname ? pod.getSpec().getHostname() : null)
         .withNodeName(Pods.nodeName(pod).isEmpty() ? null : Pods.nodeName(pod))
         .withNewTargetRef()
         .withKind("Pod")

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GarbageCollector implements Controller {
   private static final String KINDS = "kinds";
-  private static final Duration REFRESH = Duration.ofSeconds(30);
+  private static final Duration DISCOVERY_PERIOD = Duration.ofSeconds(30);
 
   /**
    * The maximum number of owner lookups per object and sync. The remaining owners count as present
@@ -48,11 +48,11 @@ public final class GarbageCollector implements Controller {
 
   private final ApiClient client;
   private final OwnerGraph graph = new OwnerGraph();
-  private final MetadataViews views;
-  private final Consumer<Informer<PartialObjectMetadata>> opener;
+  private final MetadataInformers metadataInformers;
+  private final Consumer<Informer<PartialObjectMetadata>> informerStarter;
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
-  private final WorkLoop<String> refresher;
+  private final WorkLoop<String> discoveryLoop;
   private volatile Map<String, ResourceRef> kinds = Map.of();
 
   /**
@@ -63,14 +63,14 @@ public final class GarbageCollector implements Controller {
    */
   public GarbageCollector(
       ControllerContext context,
-      Consumer<Informer<PartialObjectMetadata>> opener,
+      Consumer<Informer<PartialObjectMetadata>> informerStarter,
       Function<ResourceRef, ResourceHandler<HasMetadata>> observer) {
     this.client = context.client();
-    this.opener = opener;
+    this.informerStarter = informerStarter;
     this.queue = new WorkQueue<>(context.clock());
     this.loop = new WorkLoop<>("garbage-collector", queue, this::reconcile);
     WorkQueue<String> refresh = new WorkQueue<>(context.clock());
-    this.refresher = new WorkLoop<>("garbage-collector-kinds", refresh, key -> refresh());
+    this.discoveryLoop = new WorkLoop<>("garbage-collector-kinds", refresh, key -> refresh());
     refresh.add(KINDS);
     Set<String> watched = new LinkedHashSet<>();
     for (Informer<? extends HasMetadata> informer : context.cluster().informers().all()) {
@@ -81,7 +81,8 @@ public final class GarbageCollector implements Controller {
       informer.handler(new Handler(informer.ref()));
       watched.add(informer.name());
     }
-    this.views = new MetadataViews(context, watched, List.of(Handler::new, observer));
+    this.metadataInformers =
+        new MetadataInformers(context, watched, List.of(Handler::new, observer));
   }
 
   @Override
@@ -91,7 +92,7 @@ public final class GarbageCollector implements Controller {
 
   @Override
   public List<WorkLoop<?>> loops() {
-    return List.of(refresher, loop);
+    return List.of(discoveryLoop, loop);
   }
 
   private @Nullable Duration refresh() {
@@ -101,8 +102,8 @@ public final class GarbageCollector implements Controller {
       found.putIfAbsent(one.ref().apiVersion() + "/" + one.ref().kind(), one.ref());
     }
     kinds = Map.copyOf(found);
-    views.refresh(served).forEach(opener);
-    return REFRESH;
+    metadataInformers.refresh(served).forEach(informerStarter);
+    return DISCOVERY_PERIOD;
   }
 
   private final class Handler implements ResourceHandler<HasMetadata> {
@@ -124,14 +125,14 @@ public final class GarbageCollector implements Controller {
 
     @Override
     public void deleted(HasMetadata object) {
-      OwnerGraph.Item item = OwnerGraph.Item.of(ref, object);
+      OwnerGraph.Item item = OwnerGraph.Item.siblings(ref, object);
       graph.remove(item.uid());
       graph.dependentsOf(item.uid()).forEach(dependent -> queue.add(dependent.uid()));
       item.owners().forEach(owner -> queue.add(owner.getUid()));
     }
 
     private void put(HasMetadata object) {
-      OwnerGraph.Item item = OwnerGraph.Item.of(ref, object);
+      OwnerGraph.Item item = OwnerGraph.Item.siblings(ref, object);
       Optional<OwnerGraph.Item> old = graph.put(item);
       boolean same =
           old.filter(o ->
@@ -156,27 +157,30 @@ public final class GarbageCollector implements Controller {
   }
 
   private @Nullable Duration reconcile(String uid) {
-    Optional<OwnerGraph.Item> seen = graph.get(uid);
-    if (seen.isEmpty()) {
+    Optional<OwnerGraph.Item> cached = graph.get(uid);
+    if (cached.isEmpty()) {
       return null;
     }
     boolean idle =
-        seen.get().owners().isEmpty() && !seen.get().isForeground() && !seen.get().isOrphaning();
+        cached.get().owners().isEmpty()
+            && !cached.get().isForeground()
+            && !cached.get().isOrphaning();
     if (idle) {
       return null;
     }
-    List<GcPlan.Known> known = owners(seen.get());
+    List<GarbageCollectionPlan.ClassifiedOwner> known = owners(cached.get());
     Supplier<List<OwnerGraph.Item>> dependents = () -> graph.dependentsOf(uid);
-    if (GcPlan.decide(seen.get(), dependents, known) instanceof GcPlan.Keep) {
+    if (GarbageCollectionPlan.decide(cached.get(), dependents, known)
+        instanceof GarbageCollectionPlan.Keep) {
       return null;
     }
     // Decide again on the live object before acting, since the cached one may be stale.
-    Optional<PartialObjectMetadata> live = live(seen.get());
+    Optional<PartialObjectMetadata> live = fetchLive(cached.get());
     if (live.isEmpty()) {
       return null;
     }
-    OwnerGraph.Item item = OwnerGraph.Item.of(seen.get().ref(), live.get());
-    perform(item, live.get(), GcPlan.decide(item, dependents, owners(item)));
+    OwnerGraph.Item item = OwnerGraph.Item.siblings(cached.get().ref(), live.get());
+    perform(item, live.get(), GarbageCollectionPlan.decide(item, dependents, owners(item)));
     return null;
   }
 
@@ -186,37 +190,40 @@ public final class GarbageCollector implements Controller {
     return namespace == null ? all : all.inNamespace(namespace);
   }
 
-  private Optional<PartialObjectMetadata> live(OwnerGraph.Item item) {
+  private Optional<PartialObjectMetadata> fetchLive(OwnerGraph.Item item) {
     return resource(item)
         .find(item.name())
         .filter(object -> item.uid().equals(object.getMetadata().getUid()));
   }
 
-  private List<GcPlan.Known> owners(OwnerGraph.Item item) {
-    List<GcPlan.Known> out = new ArrayList<>();
+  private List<GarbageCollectionPlan.ClassifiedOwner> owners(OwnerGraph.Item item) {
+    List<GarbageCollectionPlan.ClassifiedOwner> out = new ArrayList<>();
     int lookups = 0;
     for (OwnerReference reference : item.owners()) {
       boolean deferred = graph.get(reference.getUid()).isEmpty() && ++lookups > MAX_OWNER_LOOKUPS;
-      out.add(new GcPlan.Known(reference, deferred ? GcPlan.Owner.SOLID : state(item, reference)));
+      out.add(
+          new GarbageCollectionPlan.ClassifiedOwner(
+              reference,
+              deferred ? GarbageCollectionPlan.OwnerState.SOLID : state(item, reference)));
     }
     return out;
   }
 
-  private GcPlan.Owner state(OwnerGraph.Item item, OwnerReference reference) {
+  private GarbageCollectionPlan.OwnerState state(OwnerGraph.Item item, OwnerReference reference) {
     Optional<OwnerGraph.Item> owner = graph.get(reference.getUid());
     if (owner.isPresent()) {
       return owner.get().isForeground() && item.blocks(reference.getUid())
-          ? GcPlan.Owner.GOING
-          : GcPlan.Owner.SOLID;
+          ? GarbageCollectionPlan.OwnerState.WAITING_FOR_DEPENDENTS
+          : GarbageCollectionPlan.OwnerState.SOLID;
     }
     ResourceRef ref = kinds.get(reference.getApiVersion() + "/" + reference.getKind());
     if (ref == null || (ref.namespaced() && item.namespace() == null)) {
       // An unknown kind may be discovered later, and a namespaced owner of a cluster-scoped object
       // cannot be looked up. Never delete in either case.
 
-      return GcPlan.Owner.SOLID;
+      return GarbageCollectionPlan.OwnerState.SOLID;
     }
-    OwnerGraph.Item sought =
+    OwnerGraph.Item ownerItem =
         new OwnerGraph.Item(
             reference.getUid(),
             ref,
@@ -225,36 +232,41 @@ public final class GarbageCollector implements Controller {
             List.of(),
             List.of(),
             false);
-    return live(sought).isPresent() ? GcPlan.Owner.SOLID : GcPlan.Owner.GONE;
+    return fetchLive(ownerItem).isPresent()
+        ? GarbageCollectionPlan.OwnerState.SOLID
+        : GarbageCollectionPlan.OwnerState.DANGLING;
   }
 
-  private void perform(OwnerGraph.Item item, PartialObjectMetadata live, GcPlan plan) {
+  private void perform(
+      OwnerGraph.Item item, PartialObjectMetadata live, GarbageCollectionPlan plan) {
     try {
       switch (plan) {
-        case GcPlan.Keep keep -> {}
-        case GcPlan.Delete delete ->
+        case GarbageCollectionPlan.Keep keep -> {}
+        case GarbageCollectionPlan.Delete delete ->
             resource(item)
                 .deleteIfPresent(
                     item.name(), new DeleteOptions(null, item.uid(), null, delete.propagation()));
-        case GcPlan.DropOwners drop -> dropOwners(item, live, drop.uids());
-        case GcPlan.Unblock unblock -> {
+        case GarbageCollectionPlan.RemoveOwnerReferences drop ->
+            dropOwners(item, live, drop.uids());
+        case GarbageCollectionPlan.UnblockOwners unblock -> {
           List<OwnerReference> owners =
               live.getMetadata().getOwnerReferences().stream()
                   .map(o -> new OwnerReferenceBuilder(o).withBlockOwnerDeletion(false).build())
                   .toList();
           patch(item, live, "ownerReferences", owners);
         }
-        case GcPlan.LetGo go -> {
-          for (OwnerGraph.Item dependent : go.dependents()) {
-            Optional<PartialObjectMetadata> now = live(dependent);
+        case GarbageCollectionPlan.OrphanDependents orphan -> {
+          for (OwnerGraph.Item dependent : orphan.dependents()) {
+            Optional<PartialObjectMetadata> now = fetchLive(dependent);
             if (now.isPresent()) {
               dropOwners(dependent, now.get(), List.of(item.uid()));
             }
           }
           dropFinalizer(item, live, OwnerGraph.ORPHAN);
         }
-        case GcPlan.Await await -> await.uids().forEach(queue::add);
-        case GcPlan.Release release -> dropFinalizer(item, live, OwnerGraph.FOREGROUND);
+        case GarbageCollectionPlan.AwaitDependents await -> await.uids().forEach(queue::add);
+        case GarbageCollectionPlan.RemoveForegroundFinalizer release ->
+            dropFinalizer(item, live, OwnerGraph.FOREGROUND);
       }
     } catch (ApiException e) {
       if (!e.isNotFound()) {
@@ -264,16 +276,16 @@ public final class GarbageCollector implements Controller {
   }
 
   private void dropOwners(OwnerGraph.Item item, PartialObjectMetadata live, List<String> uids) {
-    List<OwnerReference> left = new ArrayList<>(live.getMetadata().getOwnerReferences());
-    if (left.removeIf(o -> uids.contains(o.getUid()))) {
-      patch(item, live, "ownerReferences", left);
+    List<OwnerReference> remaining = new ArrayList<>(live.getMetadata().getOwnerReferences());
+    if (remaining.removeIf(o -> uids.contains(o.getUid()))) {
+      patch(item, live, "ownerReferences", remaining);
     }
   }
 
   private void dropFinalizer(OwnerGraph.Item item, PartialObjectMetadata live, String finalizer) {
-    List<String> left = new ArrayList<>(live.getMetadata().getFinalizers());
-    if (left.remove(finalizer)) {
-      patch(item, live, "finalizers", left);
+    List<String> remaining = new ArrayList<>(live.getMetadata().getFinalizers());
+    if (remaining.remove(finalizer)) {
+      patch(item, live, "finalizers", remaining);
     }
   }
 

@@ -34,7 +34,7 @@ final class OwnerGraph {
       finalizers = List.copyOf(finalizers);
     }
 
-    static Item of(ResourceRef ref, HasMetadata object) {
+    static Item siblings(ResourceRef ref, HasMetadata object) {
       ObjectMeta meta = object.getMetadata();
       return new Item(
           meta.getUid(),
@@ -87,10 +87,10 @@ final class OwnerGraph {
 
   private void unlink(Item item) {
     for (OwnerReference owner : item.owners()) {
-      Set<String> of = dependents.get(owner.getUid());
-      if (of != null) {
-        of.remove(item.uid());
-        if (of.isEmpty()) {
+      Set<String> siblings = dependents.get(owner.getUid());
+      if (siblings != null) {
+        siblings.remove(item.uid());
+        if (siblings.isEmpty()) {
           dependents.remove(owner.getUid());
         }
       }

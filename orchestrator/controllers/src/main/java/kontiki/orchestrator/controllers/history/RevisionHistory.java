@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Manages the ControllerRevisions of workloads, which {@code kubectl rollout history} shows. */
 public final class RevisionHistory {
-  private static final int LIMIT = 10;
+  private static final int DEFAULT_HISTORY_LIMIT = 10;
 
   private final Resource<ControllerRevision> revisions;
   private final Store<ControllerRevision> store;
@@ -33,7 +33,7 @@ public final class RevisionHistory {
   }
 
   /** Returns the owner's cached revisions, unordered. */
-  public List<ControllerRevision> of(HasMetadata owner) {
+  public List<ControllerRevision> list(HasMetadata owner) {
     return store.ownedBy(owner);
   }
 
@@ -45,7 +45,7 @@ public final class RevisionHistory {
             .filter(revision -> Owners.controllerOf(revision).isEmpty())
             .filter(revision -> LabelSelectors.matches(selector, revision))
             .toList();
-    if (!orphans.isEmpty() && PodControl.isThere(owners, owner)) {
+    if (!orphans.isEmpty() && PodControl.canAdopt(owners, owner)) {
       orphans.forEach(orphan -> adopt(owner, orphan));
     }
   }
@@ -54,31 +54,32 @@ public final class RevisionHistory {
     Map<String, Object> meta = new LinkedHashMap<>();
     meta.put("resourceVersion", orphan.getMetadata().getResourceVersion());
     meta.put("ownerReferences", List.of(Owners.controller(owner)));
-    return in(orphan).mergePatch(orphan.getMetadata().getName(), Map.of("metadata", meta));
+    return clientFor(orphan).mergePatch(orphan.getMetadata().getName(), Map.of("metadata", meta));
   }
 
   /**
    * Returns the revision of the current template, creating it or giving it the highest number if
    * needed.
    */
-  public ControllerRevision current(HasMetadata owner, PodTemplateSpec template) {
-    List<ControllerRevision> history = of(owner);
-    long next = Revisions.next(history);
-    ControllerRevision found = Revisions.find(template, history).orElse(null);
+  public ControllerRevision ensureCurrent(HasMetadata owner, PodTemplateSpec template) {
+    List<ControllerRevision> history = list(owner);
+    long next = ControllerRevisions.next(history);
+    ControllerRevision found = ControllerRevisions.find(template, history).orElse(null);
     if (found == null) {
       return create(
           owner,
-          Revisions.make(owner, template, LabelSelectors.labels(template.getMetadata()), next));
+          ControllerRevisions.build(
+              owner, template, LabelSelectors.labels(template.getMetadata()), next));
     }
     if (found.getRevision() == next - 1) {
       return found;
     }
-    return in(found).mergePatch(found.getMetadata().getName(), Map.of("revision", next));
+    return clientFor(found).mergePatch(found.getMetadata().getName(), Map.of("revision", next));
   }
 
   /** Returns the owner's revision with this name, from the API server if it is not cached yet. */
-  public Optional<ControllerRevision> named(HasMetadata owner, String name) {
-    return of(owner).stream()
+  public Optional<ControllerRevision> findByName(HasMetadata owner, String name) {
+    return list(owner).stream()
         .filter(revision -> revision.getMetadata().getName().equals(name))
         .findFirst()
         .or(() -> revisions.inNamespace(owner.getMetadata().getNamespace()).find(name))
@@ -96,14 +97,14 @@ public final class RevisionHistory {
       if (!e.isAlreadyExists()) {
         throw e;
       }
-      ControllerRevision there = in(revision).get(revision.getMetadata().getName());
-      if (Owners.isControlledBy(there, owner)) {
-        return there;
+      ControllerRevision existing = clientFor(revision).get(revision.getMetadata().getName());
+      if (Owners.isControlledBy(existing, owner)) {
+        return existing;
       }
-      if (Owners.controllerOf(there).isPresent()) {
+      if (Owners.controllerOf(existing).isPresent()) {
         throw e;
       }
-      return adopt(owner, there);
+      return adopt(owner, existing);
     }
   }
 
@@ -116,17 +117,20 @@ public final class RevisionHistory {
    */
   public void prune(
       HasMetadata owner, PodTemplateSpec template, Set<String> hashes, @Nullable Integer limit) {
-    List<ControllerRevision> history = of(owner);
+    List<ControllerRevision> history = list(owner);
     Set<String> used = new HashSet<>(hashes);
-    Revisions.find(template, history).map(Revisions::hashOf).ifPresent(used::add);
-    for (ControllerRevision old : Revisions.surplus(history, used, limit == null ? LIMIT : limit)) {
-      in(old)
+    ControllerRevisions.find(template, history)
+        .map(ControllerRevisions::hashOf)
+        .ifPresent(used::add);
+    for (ControllerRevision old :
+        ControllerRevisions.surplus(history, used, limit == null ? DEFAULT_HISTORY_LIMIT : limit)) {
+      clientFor(old)
           .deleteIfPresent(
               old.getMetadata().getName(), DeleteOptions.ofUid(old.getMetadata().getUid()));
     }
   }
 
-  private Resource<ControllerRevision> in(ControllerRevision revision) {
+  private Resource<ControllerRevision> clientFor(ControllerRevision revision) {
     return revisions.inNamespace(revision.getMetadata().getNamespace());
   }
 }

@@ -8,8 +8,8 @@ import kontiki.orchestrator.client.Pods;
 
 /** The exponential backoff, from 10 s to 10 min, before a Job replaces failed pods. Pure. */
 final class JobBackoff {
-  static final Duration FIRST = Duration.ofSeconds(10);
-  static final Duration MOST = Duration.ofMinutes(10);
+  static final Duration INITIAL_DELAY = Duration.ofSeconds(10);
+  static final Duration MAX_DELAY = Duration.ofMinutes(10);
 
   private static final int MAX_DOUBLINGS = 6;
 
@@ -19,7 +19,7 @@ final class JobBackoff {
    * Returns the remaining backoff for the failures since the last success; zero or negative if
    * none.
    */
-  static Duration left(List<Pod> pods, Instant now) {
+  static Duration remaining(List<Pod> pods, Instant now) {
     Instant success =
         pods.stream()
             .filter(pod -> Pods.phase(pod).equals("Succeeded"))
@@ -35,12 +35,12 @@ final class JobBackoff {
             .toList();
     return failures.isEmpty()
         ? Duration.ZERO
-        : left(failures.size(), failures.get(failures.size() - 1), now);
+        : remaining(failures.size(), failures.get(failures.size() - 1), now);
   }
 
   /** Returns the remaining backoff, given the number of failures and the time of the last one. */
-  static Duration left(int failures, Instant last, Instant now) {
-    Duration wait = FIRST.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
-    return Duration.between(now, last.plus(wait.compareTo(MOST) > 0 ? MOST : wait));
+  static Duration remaining(int failures, Instant last, Instant now) {
+    Duration wait = INITIAL_DELAY.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
+    return Duration.between(now, last.plus(wait.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : wait));
   }
 }

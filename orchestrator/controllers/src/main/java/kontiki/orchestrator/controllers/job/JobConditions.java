@@ -22,7 +22,7 @@ public final class JobConditions {
   private JobConditions() {}
 
   /** Returns the condition of this type if its status is True. */
-  static Optional<JobCondition> holding(@Nullable JobStatus status, String type) {
+  static Optional<JobCondition> findTrue(@Nullable JobStatus status, String type) {
     return find(status, type).filter(condition -> "True".equals(condition.getStatus()));
   }
 
@@ -33,19 +33,20 @@ public final class JobConditions {
   }
 
   /** Returns the Complete or Failed condition if the Job has finished. */
-  public static Optional<JobCondition> end(Job job) {
-    return holding(job.getStatus(), COMPLETE).or(() -> holding(job.getStatus(), FAILED));
+  public static Optional<JobCondition> finishedCondition(Job job) {
+    return findTrue(job.getStatus(), COMPLETE).or(() -> findTrue(job.getStatus(), FAILED));
   }
 
   /** Returns whether the Job finished successfully. */
   public static boolean isComplete(Job job) {
-    return holding(job.getStatus(), COMPLETE).isPresent();
+    return findTrue(job.getStatus(), COMPLETE).isPresent();
   }
 
-  static JobCondition make(String type, boolean holds, String reason, String message, Instant now) {
+  static JobCondition build(
+      String type, boolean isTrue, String reason, String message, Instant now) {
     return new JobConditionBuilder()
         .withType(type)
-        .withStatus(holds ? "True" : "False")
+        .withStatus(isTrue ? "True" : "False")
         .withReason(reason)
         .withMessage(message)
         .withLastProbeTime(Timestamps.format(now))

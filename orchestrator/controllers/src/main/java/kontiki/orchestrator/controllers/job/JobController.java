@@ -21,12 +21,12 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
-import kontiki.orchestrator.controllers.Expectations;
-import kontiki.orchestrator.controllers.Written;
-import kontiki.orchestrator.controllers.pod.OwnedPods;
-import kontiki.orchestrator.controllers.pod.PodClaim;
+import kontiki.orchestrator.controllers.ControllerExpectations;
+import kontiki.orchestrator.controllers.WrittenVersionTracker;
+import kontiki.orchestrator.controllers.pod.OwnedPodHandler;
 import kontiki.orchestrator.controllers.pod.PodControl;
-import kontiki.orchestrator.controllers.pod.PodWords;
+import kontiki.orchestrator.controllers.pod.PodEventMessages;
+import kontiki.orchestrator.controllers.pod.PodOwnership;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,24 +35,24 @@ import org.jspecify.annotations.Nullable;
  * previous step.
  */
 public final class JobController implements Controller {
-  private static final Duration ADOPTION = Duration.ofSeconds(1);
-  private static final Duration BEHIND = Duration.ofMillis(200);
-  private static final Duration EXPIRY = Expectations.EXPIRY.plusSeconds(1);
-  private static final String LETTERS = "bcdfghjklmnpqrstvwxz2456789";
-  private static final int SUFFIX = 5;
+  private static final Duration ADOPTION_DELAY = Duration.ofSeconds(1);
+  private static final Duration STALE_CACHE_RETRY = Duration.ofMillis(200);
+  private static final Duration MAX_REQUEUE_DELAY = ControllerExpectations.TIMEOUT.plusSeconds(1);
+  private static final String NAME_ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
+  private static final int NAME_SUFFIX_LENGTH = 5;
 
   private final Resource<Job> jobs;
   private final Store<Job> jobStore;
   private final Store<Pod> podStore;
-  private final Expectations expectations;
+  private final ControllerExpectations expectations;
   private final PodControl podControl;
   private final Events events;
   private final InstantSource clock;
   private final Random random;
-  private final Written written = new Written();
+  private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
   private final WorkLoop<String> loop;
-  private final OrphanedPods orphans;
-  private final FirstLook firstLook;
+  private final OrphanedJobPodCleaner orphans;
+  private final JobCacheSyncGate syncGate;
 
   public JobController(ControllerContext context) {
     this.jobs = context.client().resource(Job.class);
@@ -61,25 +61,25 @@ public final class JobController implements Controller {
     this.clock = context.clock();
     this.random = new Random(context.random().nextLong());
     this.events = context.events().apply("job-controller");
-    this.expectations = new Expectations(clock);
+    this.expectations = new ControllerExpectations(clock);
     this.podControl =
         new PodControl(
             context.client().resource(Pod.class),
             events,
             expectations,
-            context.sideBySide(),
+            context.parallelizer(),
             List.of(JobPods.FINALIZER),
-            PodWords.plain());
+            PodEventMessages.standard());
     WorkQueue<String> queue = new WorkQueue<>(clock);
     this.loop = context.loop("job", context.cluster().jobs, queue, this::reconcile);
-    this.orphans = new OrphanedPods(context, podControl);
-    this.firstLook = new FirstLook(context.client(), podStore);
+    this.orphans = new OrphanedJobPodCleaner(context, podControl);
+    this.syncGate = new JobCacheSyncGate(context.client(), podStore);
     context.cluster().jobs.handler(ResourceHandler.each(job -> queue.add(Store.key(job))));
     context
         .cluster()
         .pods
         .handler(
-            new OwnedPods<>(
+            new OwnedPodHandler<>(
                 Job.class, jobStore, j -> j.getSpec().getSelector(), expectations, queue));
   }
 
@@ -97,75 +97,77 @@ public final class JobController implements Controller {
     Optional<Job> found = jobStore.get(key);
     if (found.isEmpty()) {
       podControl.forget(key);
-      written.forget(key);
-      firstLook.forget(key);
+      writtenVersions.forget(key);
+      syncGate.forget(key);
       return null;
     }
     Job job = found.get();
-    if (!JobRules.isOurs(job) || written.isOutdated(job)) {
+    if (!EffectiveJobSpec.isManagedByThisController(job) || writtenVersions.isOutdated(job)) {
       return null;
     }
-    if (JobConditions.end(job).isPresent()) {
-      clear(job);
+    if (JobConditions.finishedCondition(job).isPresent()) {
+      cleanUpFinished(job);
       return null;
     }
-    if (!firstLook.isDone(job)) {
-      return BEHIND;
+    if (!syncGate.checkSynced(job)) {
+      return STALE_CACHE_RETRY;
     }
-    boolean settled = podControl.isSettled(job);
+    boolean expectationsSatisfied = podControl.satisfiesExpectations(job);
     List<Pod> candidates = podStore.inNamespace(job.getMetadata().getNamespace());
-    PodClaim claim = PodClaim.of(job, job.getSpec().getSelector(), candidates);
+    PodOwnership claim = PodOwnership.of(job, job.getSpec().getSelector(), candidates);
     if (!podControl.claim(jobs, job, claim)) {
       return null;
     }
     if (!claim.adopt().isEmpty()) {
-      return ADOPTION;
+      return ADOPTION_DELAY;
     }
-    JobPlan plan = JobPlan.decide(job, claim.owned(), settled, clock.instant());
+    JobPlan plan = JobPlan.decide(job, claim.owned(), expectationsSatisfied, clock.instant());
     podControl.warnIfLimited(job, job.getSpec(), claim.owned());
-    store(job, plan.status());
+    updateStatus(job, plan.status());
     plan.release().forEach(podControl::removeFinalizers);
-    check(act(key, job, plan.scale()));
+    throwIfPresent(syncPods(key, job, plan.scale()));
     // Always requeue, so that expectations that are never observed can expire.
-    return plan.again().filter(d -> d.compareTo(EXPIRY) < 0).orElse(EXPIRY);
+    return plan.requeueAfter()
+        .filter(d -> d.compareTo(MAX_REQUEUE_DELAY) < 0)
+        .orElse(MAX_REQUEUE_DELAY);
   }
 
-  private static void check(Optional<ApiException> failure) {
+  private static void throwIfPresent(Optional<ApiException> failure) {
     if (failure.isPresent()) {
       throw failure.get();
     }
   }
 
   /** Removes the finalizers from a finished Job's pods and deletes those that are still active. */
-  private void clear(Job job) {
+  private void cleanUpFinished(Job job) {
     List<Pod> pods = podStore.ownedBy(job);
     pods.forEach(podControl::removeFinalizers);
-    check(podControl.delete(job, pods.stream().filter(Pods::isActive).toList()));
+    throwIfPresent(podControl.delete(job, pods.stream().filter(Pods::isActive).toList()));
   }
 
-  private void store(Job job, JobStatus status) {
+  private void updateStatus(Job job, JobStatus status) {
     JobStatus old = job.getStatus() == null ? new JobStatus() : job.getStatus();
     if (!JobPlan.differs(old, status)) {
       return;
     }
-    Job answer = jobs.updateStatus(new JobBuilder(job).withStatus(status).build());
-    written.wrote(answer);
-    firstLook.passed(job);
-    report(job, old, status);
+    Job updated = jobs.updateStatus(new JobBuilder(job).withStatus(status).build());
+    writtenVersions.recordWrite(updated);
+    syncGate.markSynced(job);
+    recordEvents(job, old, status);
   }
 
-  private void report(Job job, JobStatus old, JobStatus status) {
-    boolean wasSuspended = JobConditions.holding(old, JobConditions.SUSPENDED).isPresent();
-    boolean isSuspended = JobConditions.holding(status, JobConditions.SUSPENDED).isPresent();
+  private void recordEvents(Job job, JobStatus old, JobStatus status) {
+    boolean wasSuspended = JobConditions.findTrue(old, JobConditions.SUSPENDED).isPresent();
+    boolean isSuspended = JobConditions.findTrue(status, JobConditions.SUSPENDED).isPresent();
     if (wasSuspended != isSuspended) {
       events.normal(
           job,
           isSuspended ? "Suspended" : "Resumed",
           isSuspended ? "Job suspended" : "Job resumed");
     }
-    if (JobConditions.holding(status, JobConditions.COMPLETE).isPresent()) {
-      Integer wanted = job.getSpec().getCompletions();
-      if (wanted != null && JobState.number(status.getSucceeded()) > wanted) {
+    if (JobConditions.findTrue(status, JobConditions.COMPLETE).isPresent()) {
+      Integer completions = job.getSpec().getCompletions();
+      if (completions != null && JobState.orZero(status.getSucceeded()) > completions) {
         events.warning(
             job,
             "TooManySucceededPods",
@@ -173,12 +175,12 @@ public final class JobController implements Controller {
       }
       events.normal(job, "Completed", "Job completed");
     }
-    Optional<JobCondition> failed = JobConditions.holding(status, JobConditions.FAILED);
+    Optional<JobCondition> failed = JobConditions.findTrue(status, JobConditions.FAILED);
     failed.ifPresent(
         condition -> events.warning(job, condition.getReason(), condition.getMessage()));
   }
 
-  private Optional<ApiException> act(String key, Job job, JobScale scale) {
+  private Optional<ApiException> syncPods(String key, Job job, JobScalePlan scale) {
     if (!scale.delete().isEmpty()) {
       expectations.expect(key, 0, scale.delete().stream().map(Store::key).toList());
       return podControl.delete(job, scale.delete());
@@ -186,7 +188,7 @@ public final class JobController implements Controller {
     if (!scale.create().isEmpty()) {
       expectations.expect(key, scale.create().size(), List.of());
       return podControl
-          .create(job, scale.create().stream().map(this::named).toList())
+          .create(job, scale.create().stream().map(this::withGeneratedName).toList())
           .filter(e -> !e.isNamespaceTerminating());
     }
     return Optional.empty();
@@ -196,10 +198,10 @@ public final class JobController implements Controller {
    * Names the pod on the client, so that the controller can check whether a creation without a
    * response succeeded.
    */
-  private Pod named(Pod pod) {
+  private Pod withGeneratedName(Pod pod) {
     StringBuilder name = new StringBuilder(pod.getMetadata().getGenerateName());
-    for (int i = 0; i < SUFFIX; i++) {
-      name.append(LETTERS.charAt(random.nextInt(LETTERS.length())));
+    for (int i = 0; i < NAME_SUFFIX_LENGTH; i++) {
+      name.append(NAME_ALPHABET.charAt(random.nextInt(NAME_ALPHABET.length())));
     }
     return new PodBuilder(pod).editMetadata().withName(name.toString()).endMetadata().build();
   }

@@ -19,51 +19,56 @@ import kontiki.orchestrator.client.Timestamps;
  * The next actions for one Job, in order: update the status, remove pod finalizers, delete pods,
  * create pods. Pure: the same input gives the same plan.
  *
- * @param again when to reconcile again if no event arrives
+ * @param requeueAfter when to reconcile again if no event arrives
  */
-record JobPlan(JobStatus status, List<Pod> release, JobScale scale, Optional<Duration> again) {
+record JobPlan(
+    JobStatus status, List<Pod> release, JobScalePlan scale, Optional<Duration> requeueAfter) {
   /**
    * Computes the plan for an unfinished Job.
    *
    * @param pods the pods that the Job owns
-   * @param settled whether the pod cache reflects all earlier writes
+   * @param expectationsSatisfied whether the pod cache reflects all earlier writes
    */
-  static JobPlan decide(Job job, List<Pod> pods, boolean settled, Instant now) {
+  static JobPlan decide(Job job, List<Pod> pods, boolean expectationsSatisfied, Instant now) {
     JobState state = new JobState(job, pods);
-    Optional<JobEnd> end = JobEnd.decide(state, settled, now);
-    JobTracking tracking = JobTracking.of(state, end);
-    JobScale scale = scale(state, end, settled, now);
+    Optional<JobOutcome> outcome = JobOutcome.decide(state, expectationsSatisfied, now);
+    JobPodAccounting tracking = JobPodAccounting.of(state, outcome);
+    JobScalePlan scale = scale(state, outcome, expectationsSatisfied, now);
     List<Pod> release = new ArrayList<>(tracking.release());
-    if (end.isEmpty()) {
+    if (outcome.isEmpty()) {
       // Surplus pods count as neither succeeded nor failed.
       scale.delete().stream().filter(JobPods::isTracked).forEach(release::add);
     }
-    boolean over =
-        settled
+    boolean allPodsFinished =
+        expectationsSatisfied
             && state.active.isEmpty()
             && state.terminating.isEmpty()
-            && tracking.release().size() < JobTracking.MAX_UNCOUNTED;
+            && tracking.release().size() < JobPodAccounting.MAX_UNCOUNTED;
     JobStatus status = status(state, tracking.status(), now);
-    if (end.isPresent()) {
-      status = ended(status, end.get(), over, now);
-    } else if (settled && !state.isEnding()) {
-      status = suspended(state, status, now);
+    if (outcome.isPresent()) {
+      status = withOutcome(status, outcome.get(), allPodsFinished, now);
+    } else if (expectationsSatisfied && !state.isBeingDeleted()) {
+      status = withSuspendedCondition(state, status, now);
     }
     Optional<Duration> deadline =
-        end.isPresent()
+        outcome.isPresent()
             ? Optional.empty()
-            : JobEnd.deadline(state).map(until -> Duration.between(now, until));
-    Optional<Duration> again =
-        Stream.of(scale.later(), deadline).flatMap(Optional::stream).min(Duration::compareTo);
-    return new JobPlan(status, release, scale, again);
+            : JobOutcome.deadline(state).map(until -> Duration.between(now, until));
+    Optional<Duration> requeueAfter =
+        Stream.of(scale.requeueAfter(), deadline)
+            .flatMap(Optional::stream)
+            .min(Duration::compareTo);
+    return new JobPlan(status, release, scale, requeueAfter);
   }
 
-  private static JobScale scale(
-      JobState state, Optional<JobEnd> end, boolean settled, Instant now) {
-    if (!settled || (end.isEmpty() && state.isEnding())) {
-      return JobScale.NONE;
+  private static JobScalePlan scale(
+      JobState state, Optional<JobOutcome> outcome, boolean expectationsSatisfied, Instant now) {
+    if (!expectationsSatisfied || (outcome.isEmpty() && state.isBeingDeleted())) {
+      return JobScalePlan.NONE;
     }
-    return end.isPresent() ? JobScale.delete(state.active) : JobScale.decide(state, now);
+    return outcome.isPresent()
+        ? JobScalePlan.delete(state.active)
+        : JobScalePlan.decide(state, now);
   }
 
   private static JobStatus status(JobState state, JobStatus counted, Instant now) {
@@ -80,38 +85,44 @@ record JobPlan(JobStatus status, List<Pod> release, JobScale scale, Optional<Dur
    * Adds the interim condition that stops the Job, and the terminal condition once no pods are
    * left.
    */
-  private static JobStatus ended(JobStatus status, JobEnd end, boolean over, Instant now) {
-    String first = end.success() ? JobConditions.SUCCESS_MET : JobConditions.FAILURE_TARGET;
-    String last = end.success() ? JobConditions.COMPLETE : JobConditions.FAILED;
+  private static JobStatus withOutcome(
+      JobStatus status, JobOutcome outcome, boolean allPodsFinished, Instant now) {
+    String interimType =
+        outcome.success() ? JobConditions.SUCCESS_MET : JobConditions.FAILURE_TARGET;
+    String terminalType = outcome.success() ? JobConditions.COMPLETE : JobConditions.FAILED;
     List<JobCondition> conditions = status.getConditions();
-    if (JobConditions.holding(status, first).isEmpty()) {
+    if (JobConditions.findTrue(status, interimType).isEmpty()) {
       conditions =
           JobConditions.with(
-              conditions, JobConditions.make(first, true, end.reason(), end.message(), now));
+              conditions,
+              JobConditions.build(interimType, true, outcome.reason(), outcome.message(), now));
     }
     var uncounted = status.getUncountedTerminatedPods();
-    if (!over || !uncounted.getSucceeded().isEmpty() || !uncounted.getFailed().isEmpty()) {
+    if (!allPodsFinished
+        || !uncounted.getSucceeded().isEmpty()
+        || !uncounted.getFailed().isEmpty()) {
       return new JobStatusBuilder(status).withConditions(conditions).build();
     }
-    JobCondition done = JobConditions.make(last, true, end.reason(), end.message(), now);
+    JobCondition done =
+        JobConditions.build(terminalType, true, outcome.reason(), outcome.message(), now);
     String start = status.getStartTime();
     return new JobStatusBuilder(status)
         .withConditions(JobConditions.with(conditions, done))
         .withStartTime(start == null ? Timestamps.format(now) : start)
-        .withCompletionTime(end.success() ? Timestamps.format(now) : null)
+        .withCompletionTime(outcome.success() ? Timestamps.format(now) : null)
         .build();
   }
 
-  private static JobStatus suspended(JobState state, JobStatus status, Instant now) {
+  private static JobStatus withSuspendedCondition(JobState state, JobStatus status, Instant now) {
     boolean wanted = state.rules.isSuspended();
-    if (JobConditions.holding(status, JobConditions.SUSPENDED).isPresent() == wanted) {
+    if (JobConditions.findTrue(status, JobConditions.SUSPENDED).isPresent() == wanted) {
       return status;
     }
     JobCondition condition =
         wanted
-            ? JobConditions.make(
+            ? JobConditions.build(
                 JobConditions.SUSPENDED, true, "JobSuspended", "Job suspended", now)
-            : JobConditions.make(JobConditions.SUSPENDED, false, "JobResumed", "Job resumed", now);
+            : JobConditions.build(JobConditions.SUSPENDED, false, "JobResumed", "Job resumed", now);
     return new JobStatusBuilder(status)
         .withConditions(JobConditions.with(status.getConditions(), condition))
         .withStartTime(wanted ? status.getStartTime() : Timestamps.format(now))
@@ -120,16 +131,16 @@ record JobPlan(JobStatus status, List<Pod> release, JobScale scale, Optional<Dur
 
   /** Returns whether the desired status differs from the current one. */
   static boolean differs(JobStatus old, JobStatus wanted) {
-    return !comparable(old).equals(comparable(wanted));
+    return !normalize(old).equals(normalize(wanted));
   }
 
   /** Normalizes a status for comparison, because the API server may omit zero values. */
-  private static JobStatus comparable(JobStatus status) {
+  private static JobStatus normalize(JobStatus status) {
     var uncounted = status.getUncountedTerminatedPods();
     return new JobStatusBuilder(status)
-        .withActive(JobState.number(status.getActive()))
-        .withSucceeded(JobState.number(status.getSucceeded()))
-        .withFailed(JobState.number(status.getFailed()))
+        .withActive(JobState.orZero(status.getActive()))
+        .withSucceeded(JobState.orZero(status.getSucceeded()))
+        .withFailed(JobState.orZero(status.getFailed()))
         .withCompletedIndexes(
             status.getCompletedIndexes() == null ? "" : status.getCompletedIndexes())
         .withUncountedTerminatedPods(uncounted == null ? new UncountedTerminatedPods() : uncounted)

@@ -27,8 +27,9 @@ final class JobPods {
   /** The index of a pod without a completion index. */
   static final int NO_INDEX = -1;
 
-  private static final String FAILURES = "batch.kubernetes.io/job-index-failure-count";
-  private static final String IGNORED = "batch.kubernetes.io/job-index-ignored-failure-count";
+  private static final String FAILURE_COUNT = "batch.kubernetes.io/job-index-failure-count";
+  private static final String IGNORED_FAILURE_COUNT =
+      "batch.kubernetes.io/job-index-ignored-failure-count";
   private static final String INDEX_VARIABLE = "JOB_COMPLETION_INDEX";
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
@@ -38,7 +39,7 @@ final class JobPods {
   private JobPods() {}
 
   /** Builds a pod for a non-indexed Job. */
-  static Pod make(Job job) {
+  static Pod build(Job job) {
     Pod pod = PodTemplates.pod(job.getSpec().getTemplate(), job);
     if (isTracked(pod)) {
       return pod;
@@ -51,20 +52,20 @@ final class JobPods {
    *
    * @param previous the failed pod that it replaces, or null
    */
-  static Pod make(JobRules rules, Job job, int index, @Nullable Pod previous) {
+  static Pod build(EffectiveJobSpec rules, Job job, int index, @Nullable Pod previous) {
     String text = Integer.toString(index);
     String name = job.getMetadata().getName();
-    String end = "-" + text + "-";
+    String suffix = "-" + text + "-";
     Map<String, String> annotations = new LinkedHashMap<>();
     annotations.put(INDEX, text);
     if (rules.hasLimitPerIndex()) {
       annotations.putAll(failures(rules, previous));
     }
-    Pod pod = make(job);
+    Pod pod = build(job);
     return new PodBuilder(pod)
         .editMetadata()
         .withGenerateName(
-            name.substring(0, Math.min(name.length(), MAX_PREFIX - end.length())) + end)
+            name.substring(0, Math.min(name.length(), MAX_PREFIX - suffix.length())) + suffix)
         .addToAnnotations(annotations)
         .addToLabels(INDEX, text)
         .endMetadata()
@@ -96,26 +97,31 @@ final class JobPods {
         .build();
   }
 
-  private static Map<String, String> failures(JobRules rules, @Nullable Pod previous) {
+  private static Map<String, String> failures(EffectiveJobSpec rules, @Nullable Pod previous) {
     if (previous == null) {
-      return Map.of(FAILURES, "0");
+      return Map.of(FAILURE_COUNT, "0");
     }
-    boolean ignored = rules.verdict(previous).action() == FailureVerdict.Action.IGNORE;
-    int counted = number(previous, FAILURES) + (ignored ? 0 : 1);
-    int uncounted = number(previous, IGNORED) + (ignored ? 1 : 0);
+    boolean ignored =
+        rules.matchFailurePolicy(previous).action() == PodFailurePolicyResult.Action.IGNORE;
+    int counted = number(previous, FAILURE_COUNT) + (ignored ? 0 : 1);
+    int uncounted = number(previous, IGNORED_FAILURE_COUNT) + (ignored ? 1 : 0);
     return uncounted == 0
-        ? Map.of(FAILURES, Integer.toString(counted))
-        : Map.of(FAILURES, Integer.toString(counted), IGNORED, Integer.toString(uncounted));
+        ? Map.of(FAILURE_COUNT, Integer.toString(counted))
+        : Map.of(
+            FAILURE_COUNT,
+            Integer.toString(counted),
+            IGNORED_FAILURE_COUNT,
+            Integer.toString(uncounted));
   }
 
   /** Returns the number of counted failures of the pod's index before this pod. */
   static int failures(Pod pod) {
-    return number(pod, FAILURES);
+    return number(pod, FAILURE_COUNT);
   }
 
   /** Returns the number of failures of the pod's index before this pod, including ignored ones. */
   static int allFailures(Pod pod) {
-    return number(pod, FAILURES) + number(pod, IGNORED);
+    return number(pod, FAILURE_COUNT) + number(pod, IGNORED_FAILURE_COUNT);
   }
 
   private static int number(Pod pod, String annotation) {
@@ -157,14 +163,14 @@ final class JobPods {
         pod.getStatus() == null ? List.of() : pod.getStatus().getContainerStatuses();
     for (ContainerStatus container : containers) {
       var state = container.getState();
-      Optional<Instant> end =
+      Optional<Instant> suffix =
           state == null || state.getTerminated() == null
               ? Optional.empty()
               : Timestamps.parse(state.getTerminated().getFinishedAt());
-      if (end.isEmpty()) {
-        return end;
+      if (suffix.isEmpty()) {
+        return suffix;
       }
-      latest = latest == null || latest.isBefore(end.get()) ? end.get() : latest;
+      latest = latest == null || latest.isBefore(suffix.get()) ? suffix.get() : latest;
     }
     return Optional.ofNullable(latest);
   }
@@ -173,6 +179,6 @@ final class JobPods {
   private static Optional<Instant> deletedAt(Pod pod) {
     Long grace = pod.getMetadata().getDeletionGracePeriodSeconds();
     return Timestamps.parse(pod.getMetadata().getDeletionTimestamp())
-        .map(end -> Timestamps.plusSeconds(end, grace == null ? 0 : -grace));
+        .map(suffix -> Timestamps.plusSeconds(suffix, grace == null ? 0 : -grace));
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobState {
   final Job job;
-  final JobRules rules;
+  final EffectiveJobSpec rules;
   final JobStatus status;
   final List<Pod> pods;
   final List<Pod> active;
@@ -29,29 +29,29 @@ final class JobState {
   final List<Pod> terminating;
 
   /** Indexes that succeeded. */
-  final IndexRanges completed;
+  final CompletionIndexSet completed;
 
   /** Indexes that failed permanently. */
-  final IndexRanges failedIndexes;
+  final CompletionIndexSet failedIndexes;
 
   /** For each index without an active pod, its last failed pod, which carries the failure count. */
   final Map<Integer, Pod> lastFailed;
 
-  private final Set<String> listed = new HashSet<>();
+  private final Set<String> uncountedUids = new HashSet<>();
 
   JobState(Job job, List<Pod> pods) {
     this.job = job;
-    this.rules = new JobRules(job.getSpec());
+    this.rules = new EffectiveJobSpec(job.getSpec());
     this.status = job.getStatus() == null ? new JobStatus() : job.getStatus();
     this.pods = List.copyOf(pods);
     this.active = pods.stream().filter(Pods::isActive).toList();
     this.terminating =
         pods.stream().filter(pod -> Pods.isTerminating(pod) && !Pods.isFinished(pod)).toList();
-    listed.addAll(uncountedSucceeded());
-    listed.addAll(uncountedFailed());
+    uncountedUids.addAll(uncountedSucceeded());
+    uncountedUids.addAll(uncountedFailed());
     boolean indexed = rules.isIndexed();
-    this.completed = indexed ? completed() : IndexRanges.NONE;
-    this.failedIndexes = rules.hasLimitPerIndex() ? failedIndexes() : IndexRanges.NONE;
+    this.completed = indexed ? completed() : CompletionIndexSet.NONE;
+    this.failedIndexes = rules.hasLimitPerIndex() ? failedIndexes() : CompletionIndexSet.NONE;
     this.lastFailed = rules.hasLimitPerIndex() ? lastFailed() : Map.of();
   }
 
@@ -59,8 +59,8 @@ final class JobState {
     return rules.completions().orElse(0);
   }
 
-  private IndexRanges completed() {
-    IndexRanges failed = IndexRanges.parse(status.getFailedIndexes(), indexes());
+  private CompletionIndexSet completed() {
+    CompletionIndexSet failed = CompletionIndexSet.parse(status.getFailedIndexes(), indexes());
     Set<Integer> more = new TreeSet<>();
     for (Pod pod : pods) {
       if (isUncounted(pod) && Pods.phase(pod).equals("Succeeded")) {
@@ -68,22 +68,22 @@ final class JobState {
       }
     }
     more.removeIf(failed::contains);
-    return IndexRanges.parse(status.getCompletedIndexes(), indexes()).with(more);
+    return CompletionIndexSet.parse(status.getCompletedIndexes(), indexes()).with(more);
   }
 
-  private IndexRanges failedIndexes() {
+  private CompletionIndexSet failedIndexes() {
     Set<Integer> more = new TreeSet<>();
     for (Pod pod : pods) {
-      if (isUncounted(pod) && rules.isFailed(pod) && endsIndex(pod)) {
+      if (isUncounted(pod) && rules.isFailed(pod) && failsIndex(pod)) {
         more.add(JobPods.index(pod));
       }
     }
     more.removeIf(completed::contains);
-    return IndexRanges.parse(status.getFailedIndexes(), indexes()).with(more);
+    return CompletionIndexSet.parse(status.getFailedIndexes(), indexes()).with(more);
   }
 
-  private boolean endsIndex(Pod pod) {
-    return switch (rules.verdict(pod).action()) {
+  private boolean failsIndex(Pod pod) {
+    return switch (rules.matchFailurePolicy(pod).action()) {
       case FAIL_INDEX -> true;
       case IGNORE -> false;
       case COUNT, FAIL_JOB -> JobPods.failures(pod) >= rules.limitPerIndex();
@@ -100,7 +100,7 @@ final class JobState {
       int index = JobPods.index(pod);
       boolean open =
           !running.contains(index) && !completed.contains(index) && !failedIndexes.contains(index);
-      if (open && JobPods.isTracked(pod) && belongs(pod) && rules.isFailed(pod)) {
+      if (open && JobPods.isTracked(pod) && hasValidIndex(pod) && rules.isFailed(pod)) {
         out.merge(index, pod, (a, b) -> order.compare(a, b) > 0 ? a : b);
       }
     }
@@ -123,25 +123,25 @@ final class JobState {
 
   /** Returns whether the pod is listed in {@code uncountedTerminatedPods}. */
   boolean isListed(Pod pod) {
-    return listed.contains(pod.getMetadata().getUid());
+    return uncountedUids.contains(pod.getMetadata().getUid());
   }
 
   /** Returns whether the pod is tracked and its result is not in the status yet. */
   boolean isUncounted(Pod pod) {
-    return JobPods.isTracked(pod) && !isListed(pod) && belongs(pod);
+    return JobPods.isTracked(pod) && !isListed(pod) && hasValidIndex(pod);
   }
 
   /** Returns whether the pod's index is in range. Always true for a non-indexed Job. */
-  boolean belongs(Pod pod) {
+  boolean hasValidIndex(Pod pod) {
     int index = JobPods.index(pod);
     return !rules.isIndexed() || (index != JobPods.NO_INDEX && index < indexes());
   }
 
   boolean isIgnored(Pod pod) {
-    return rules.verdict(pod).action() == FailureVerdict.Action.IGNORE;
+    return rules.matchFailurePolicy(pod).action() == PodFailurePolicyResult.Action.IGNORE;
   }
 
-  boolean isEnding() {
+  boolean isBeingDeleted() {
     return job.getMetadata().getDeletionTimestamp() != null;
   }
 
@@ -154,7 +154,7 @@ final class JobState {
         pods.stream()
             .filter(pod -> isUncounted(pod) && Pods.phase(pod).equals("Succeeded"))
             .count();
-    return number(status.getSucceeded()) + uncountedSucceeded().size() + (int) more;
+    return orZero(status.getSucceeded()) + uncountedSucceeded().size() + (int) more;
   }
 
   /** Returns the number of failed pods, excluding ignored failures. */
@@ -163,10 +163,10 @@ final class JobState {
         pods.stream()
             .filter(pod -> isUncounted(pod) && rules.isFailed(pod) && !isIgnored(pod))
             .count();
-    return number(status.getFailed()) + uncountedFailed().size() + (int) more;
+    return orZero(status.getFailed()) + uncountedFailed().size() + (int) more;
   }
 
-  static int number(@Nullable Integer value) {
+  static int orZero(@Nullable Integer value) {
     return value == null ? 0 : value;
   }
 }

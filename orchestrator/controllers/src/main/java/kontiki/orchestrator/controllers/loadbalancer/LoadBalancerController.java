@@ -38,13 +38,13 @@ public final class LoadBalancerController implements Controller {
   private final Store<Service> store;
   private final Events events;
   private final InstantSource clock;
-  private final AddressPool pool;
-  private final Map<String, List<String>> given = new HashMap<>();
-  private final Map<String, String> refused = new HashMap<>();
+  private final LoadBalancerAddressPool pool;
+  private final Map<String, List<String>> assigned = new HashMap<>();
+  private final Map<String, String> lastErrors = new HashMap<>();
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
-  public LoadBalancerController(ControllerContext context, AddressPool pool) {
+  public LoadBalancerController(ControllerContext context, LoadBalancerAddressPool pool) {
     this.services = context.client().resource(Service.class);
     this.store = context.cluster().services.store();
     this.events = context.events().apply("service-controller");
@@ -71,23 +71,23 @@ public final class LoadBalancerController implements Controller {
     for (Service service : all) {
       String uid = service.getMetadata().getUid();
       known.add(uid);
-      given.remove(uid, BalancerPlan.addresses(service));
+      assigned.remove(uid, LoadBalancerPlan.addresses(service));
     }
-    given.keySet().retainAll(known);
-    refused.keySet().retainAll(known);
+    assigned.keySet().retainAll(known);
+    lastErrors.keySet().retainAll(known);
     ApiException failure = null;
     Set<String> notReleased = new HashSet<>();
-    for (BalancerPlan.Step step : BalancerPlan.decide(all, pool, given)) {
+    for (LoadBalancerPlan.Step step : LoadBalancerPlan.decide(all, pool, assigned)) {
       try {
-        if (!(step instanceof BalancerPlan.Step.Give give)
-            || Collections.disjoint(give.addresses(), notReleased)) {
-          carryOut(step);
+        if (!(step instanceof LoadBalancerPlan.Step.Assign assign)
+            || Collections.disjoint(assign.addresses(), notReleased)) {
+          execute(step);
         }
-      } catch (ApiException refusedWrite) {
+      } catch (ApiException e) {
         // Continue with the other Services, but do not give them an address that this one still
         // has.
-        notReleased.addAll(BalancerPlan.addresses(step.service()));
-        failure = refusedWrite;
+        notReleased.addAll(LoadBalancerPlan.addresses(step.service()));
+        failure = e;
       }
     }
     if (failure != null) {
@@ -96,35 +96,35 @@ public final class LoadBalancerController implements Controller {
     return null;
   }
 
-  private void carryOut(BalancerPlan.Step step) {
+  private void execute(LoadBalancerPlan.Step step) {
     String uid = step.service().getMetadata().getUid();
     switch (step) {
-      case BalancerPlan.Step.Give give -> {
+      case LoadBalancerPlan.Step.Assign assign -> {
         List<Object> ingress = new ArrayList<>();
-        give.addresses().forEach(address -> ingress.add(Map.of("ip", address)));
-        write(give.service(), ingress, List.of(condition()));
-        given.put(uid, give.addresses());
-        refused.remove(uid);
+        assign.addresses().forEach(address -> ingress.add(Map.of("ip", address)));
+        patchStatus(assign.service(), ingress, List.of(condition()));
+        assigned.put(uid, assign.addresses());
+        lastErrors.remove(uid);
         events.normal(
-            give.service(),
+            assign.service(),
             "EnsuredLoadBalancer",
-            "Assigned address " + String.join(" and ", give.addresses()));
+            "Assigned address " + String.join(" and ", assign.addresses()));
       }
-      case BalancerPlan.Step.Take take -> {
-        write(take.service(), List.of(), List.of());
-        given.put(uid, List.of());
+      case LoadBalancerPlan.Step.Release release -> {
+        patchStatus(release.service(), List.of(), List.of());
+        assigned.put(uid, List.of());
       }
-      case BalancerPlan.Step.Refuse refuse -> {
-        if (!refuse.why().equals(refused.put(uid, refuse.why()))) {
-          events.warning(refuse.service(), "SyncLoadBalancerFailed", refuse.why());
+      case LoadBalancerPlan.Step.Reject reject -> {
+        if (!reject.message().equals(lastErrors.put(uid, reject.message()))) {
+          events.warning(reject.service(), "SyncLoadBalancerFailed", reject.message());
         }
       }
     }
   }
 
   /** Patches the status, preserving conditions set by other clients. */
-  private void write(Service service, List<Object> ingress, List<Object> own) {
-    List<Object> conditions = new ArrayList<>(own);
+  private void patchStatus(Service service, List<Object> ingress, List<Object> ownConditions) {
+    List<Object> conditions = new ArrayList<>(ownConditions);
     if (service.getStatus() != null && service.getStatus().getConditions() != null) {
       for (Condition one : service.getStatus().getConditions()) {
         if (!CONDITION.equals(one.getType())) {

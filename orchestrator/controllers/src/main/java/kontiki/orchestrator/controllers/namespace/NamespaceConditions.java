@@ -16,7 +16,7 @@ final class NamespaceConditions {
 
   static List<NamespaceCondition> of(
       List<NamespaceCondition> old,
-      Map<String, Integer> left,
+      Map<String, Integer> remaining,
       Map<String, Integer> finalizers,
       List<String> failures,
       Instant now) {
@@ -34,11 +34,12 @@ final class NamespaceConditions {
         condition(
             old,
             "NamespaceContentRemaining",
-            !left.isEmpty(),
-            left.isEmpty() ? "ContentRemoved" : "SomeResourcesRemain",
-            left.isEmpty()
+            !remaining.isEmpty(),
+            remaining.isEmpty() ? "ContentRemoved" : "SomeResourcesRemain",
+            remaining.isEmpty()
                 ? "All content successfully removed"
-                : "Some resources are remaining: " + join(left, "%s has %d resource instances"),
+                : "Some resources are remaining: "
+                    + join(remaining, "%s has %d resource instances"),
             now),
         condition(
             old,
@@ -52,20 +53,20 @@ final class NamespaceConditions {
             now));
   }
 
-  private static String join(Map<String, Integer> counts, String form) {
+  private static String join(Map<String, Integer> counts, String format) {
     return counts.entrySet().stream()
-        .map(e -> form.formatted(e.getKey(), e.getValue()))
+        .map(e -> format.formatted(e.getKey(), e.getValue()))
         .collect(Collectors.joining(", "));
   }
 
   private static NamespaceCondition condition(
       List<NamespaceCondition> old,
       String type,
-      boolean holds,
+      boolean isTrue,
       String reason,
       String message,
       Instant now) {
-    String status = holds ? "True" : "False";
+    String status = isTrue ? "True" : "False";
     String since =
         old.stream()
             .filter(c -> type.equals(c.getType()) && status.equals(c.getStatus()))

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NamespaceController implements Controller {
   private static final String FINALIZER = "kubernetes";
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(300);
+  private static final Duration RECHECK_DELAY = Duration.ofMillis(300);
 
   private final ApiClient client;
   private final Resource<Namespace> namespaces;
@@ -75,7 +75,7 @@ public final class NamespaceController implements Controller {
     if (namespace.getSpec() == null || !namespace.getSpec().getFinalizers().contains(FINALIZER)) {
       return null;
     }
-    Map<String, Integer> left = new TreeMap<>();
+    Map<String, Integer> remaining = new TreeMap<>();
     Map<String, Integer> finalizers = new TreeMap<>();
     List<String> failures = new ArrayList<>();
     List<Discovery.Served> kinds =
@@ -85,29 +85,29 @@ public final class NamespaceController implements Controller {
             .toList();
     kinds.stream()
         .filter(NamespaceController::isPods)
-        .forEach(pods -> empty(pods, name, left, finalizers, failures));
+        .forEach(pods -> deleteContent(pods, name, remaining, finalizers, failures));
     // Objects that pods depend on, such as NetworkPolicies, must outlive them (KEP-5080).
-    if (left.isEmpty() && failures.isEmpty()) {
+    if (remaining.isEmpty() && failures.isEmpty()) {
       kinds.stream()
           .filter(kind -> !isPods(kind))
-          .forEach(kind -> empty(kind, name, left, finalizers, failures));
+          .forEach(kind -> deleteContent(kind, name, remaining, finalizers, failures));
     }
-    if (left.isEmpty() && failures.isEmpty()) {
-      finish(namespace);
+    if (remaining.isEmpty() && failures.isEmpty()) {
+      finalizeNamespace(namespace);
       return null;
     }
-    report(namespace, left, finalizers, failures);
-    return LOOK_AGAIN;
+    updateConditions(namespace, remaining, finalizers, failures);
+    return RECHECK_DELAY;
   }
 
   private static boolean isPods(Discovery.Served kind) {
     return kind.ref().qualifiedName().equals("pods");
   }
 
-  private void empty(
+  private void deleteContent(
       Discovery.Served served,
       String namespace,
-      Map<String, Integer> left,
+      Map<String, Integer> remaining,
       Map<String, Integer> finalizers,
       List<String> failures) {
     Resource<PartialObjectMetadata> resource =
@@ -123,7 +123,7 @@ public final class NamespaceController implements Controller {
       deleteAll(served, resource);
       List<PartialObjectMetadata> items = resource.listAll(ListOptions.ALL).items();
       if (!items.isEmpty()) {
-        left.merge(served.ref().qualifiedName(), items.size(), Integer::sum);
+        remaining.merge(served.ref().qualifiedName(), items.size(), Integer::sum);
       }
       for (PartialObjectMetadata item : items) {
         item.getMetadata().getFinalizers().forEach(f -> finalizers.merge(f, 1, Integer::sum));
@@ -149,7 +149,7 @@ public final class NamespaceController implements Controller {
     }
   }
 
-  private void finish(Namespace namespace) {
+  private void finalizeNamespace(Namespace namespace) {
     List<String> others = new ArrayList<>(namespace.getSpec().getFinalizers());
     others.remove(FINALIZER);
     String name = namespace.getMetadata().getName();
@@ -164,22 +164,22 @@ public final class NamespaceController implements Controller {
     }
   }
 
-  private void report(
+  private void updateConditions(
       Namespace namespace,
-      Map<String, Integer> left,
+      Map<String, Integer> remaining,
       Map<String, Integer> finalizers,
       List<String> failures) {
     List<NamespaceCondition> old =
         namespace.getStatus() == null ? List.of() : namespace.getStatus().getConditions();
-    List<NamespaceCondition> wanted =
-        NamespaceConditions.of(old, left, finalizers, failures, clock.instant());
-    if (!wanted.equals(old)) {
+    List<NamespaceCondition> desired =
+        NamespaceConditions.of(old, remaining, finalizers, failures, clock.instant());
+    if (!desired.equals(old)) {
       namespaces.updateStatus(
           new NamespaceBuilder(namespace)
               .withStatus(
                   new NamespaceStatusBuilder()
                       .withPhase("Terminating")
-                      .withConditions(wanted)
+                      .withConditions(desired)
                       .build())
               .build());
     }

@@ -26,24 +26,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeIpamController implements Controller {
   private static final String ALL = "nodes";
-  private static final Duration RETRY_FULL = Duration.ofSeconds(10);
+  private static final Duration EXHAUSTED_RETRY = Duration.ofSeconds(10);
 
   private final Resource<Node> nodes;
   private final Store<Node> nodeStore;
   private final Events events;
-  private final List<PodRanges> ranges;
-  private final Map<String, List<String>> given = new HashMap<>();
+  private final List<PodCidrSet> clusterCidrs;
+  private final Map<String, List<String>> assigned = new HashMap<>();
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
-  public NodeIpamController(ControllerContext context, List<PodRanges> ranges) {
+  public NodeIpamController(ControllerContext context, List<PodCidrSet> clusterCidrs) {
     this.nodes = context.client().resource(Node.class);
     this.nodeStore = context.cluster().nodes.store();
     this.events = context.events().apply("cidrAllocator");
-    this.ranges = ranges;
+    this.clusterCidrs = clusterCidrs;
     this.queue = new WorkQueue<>(context.clock());
     this.loop = new WorkLoop<>("node-ipam", queue, this::reconcile);
-    context.cluster().nodes.handler(ResourceHandler.each(this::changed));
+    context.cluster().nodes.handler(ResourceHandler.each(this::onNodeChanged));
   }
 
   @Override
@@ -57,8 +57,8 @@ public final class NodeIpamController implements Controller {
   }
 
   /** A sync scans all nodes, so only a node that needs a CIDR triggers one. */
-  private void changed(Node node) {
-    if (ranges(node).isEmpty()) {
+  private void onNodeChanged(Node node) {
+    if (podCidrs(node).isEmpty()) {
       queue.add(ALL);
     }
   }
@@ -69,35 +69,35 @@ public final class NodeIpamController implements Controller {
     for (Node node : nodeStore.list()) {
       String uid = node.getMetadata().getUid();
       known.add(uid);
-      List<String> has = ranges(node);
-      if (!has.isEmpty()) {
-        taken.addAll(has);
-        given.remove(uid);
+      List<String> current = podCidrs(node);
+      if (!current.isEmpty()) {
+        taken.addAll(current);
+        assigned.remove(uid);
       }
     }
-    given.keySet().retainAll(known);
-    given.values().forEach(taken::addAll);
-    boolean full = false;
-    ApiException refused = null;
+    assigned.keySet().retainAll(known);
+    assigned.values().forEach(taken::addAll);
+    boolean exhausted = false;
+    ApiException failure = null;
     for (Node node : nodeStore.list()) {
       try {
-        full |= !give(node, taken);
+        exhausted |= !assignCidrs(node, taken);
       } catch (ApiException e) {
         if (e.isRetriable()) {
           // The write may have succeeded, so no other node may get these CIDRs in this sync.
           throw e;
         }
         events.warning(node, "CIDRAssignmentFailed", "cannot set the pod CIDR: " + e.getMessage());
-        refused = e;
+        failure = e;
       }
     }
-    if (refused != null) {
-      throw refused;
+    if (failure != null) {
+      throw failure;
     }
-    return full ? RETRY_FULL : null;
+    return exhausted ? EXHAUSTED_RETRY : null;
   }
 
-  private static List<String> ranges(Node node) {
+  private static List<String> podCidrs(Node node) {
     NodeSpec spec = node.getSpec();
     if (spec == null || spec.getPodCIDR() == null || spec.getPodCIDR().isEmpty()) {
       return List.of();
@@ -106,13 +106,13 @@ public final class NodeIpamController implements Controller {
   }
 
   /** Assigns pod CIDRs to a node that has none. Returns false if a cluster CIDR is exhausted. */
-  private boolean give(Node node, Set<String> taken) {
+  private boolean assignCidrs(Node node, Set<String> taken) {
     String uid = node.getMetadata().getUid();
-    if (!ranges(node).isEmpty() || given.containsKey(uid)) {
+    if (!podCidrs(node).isEmpty() || assigned.containsKey(uid)) {
       return true;
     }
-    List<String> free = ranges.stream().flatMap(range -> range.next(taken).stream()).toList();
-    if (free.size() < ranges.size()) {
+    List<String> free = clusterCidrs.stream().flatMap(range -> range.next(taken).stream()).toList();
+    if (free.size() < clusterCidrs.size()) {
       events.warning(node, "CIDRNotAvailable", "no free pod CIDR is left in the cluster CIDR");
       return false;
     }
@@ -121,7 +121,7 @@ public final class NodeIpamController implements Controller {
         Map.of(
             "metadata", Map.of("uid", uid),
             "spec", Map.of("podCIDR", free.getFirst(), "podCIDRs", free)));
-    given.put(uid, free);
+    assigned.put(uid, free);
     taken.addAll(free);
     return true;
   }

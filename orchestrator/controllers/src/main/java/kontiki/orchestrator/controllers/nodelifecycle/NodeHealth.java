@@ -22,11 +22,11 @@ final class NodeHealth {
   static final String NO_SCHEDULE = "NoSchedule";
   static final String NO_EXECUTE = "NoExecute";
 
-  private static final Map<String, String> PRESSURES = pressures();
+  private static final Map<String, String> CONDITION_TAINTS = conditionTaints();
 
   private NodeHealth() {}
 
-  private static Map<String, String> pressures() {
+  private static Map<String, String> conditionTaints() {
     Map<String, String> out = new LinkedHashMap<>();
     out.put("MemoryPressure", "node.kubernetes.io/memory-pressure");
     out.put("DiskPressure", "node.kubernetes.io/disk-pressure");
@@ -48,7 +48,7 @@ final class NodeHealth {
    * Returns the status of the Ready condition: True, False or Unknown. A missing condition is
    * Unknown.
    */
-  static String ready(Node node) {
+  static String readyStatus(Node node) {
     return condition(node, "Ready").map(NodeCondition::getStatus).orElse("Unknown");
   }
 
@@ -64,50 +64,50 @@ final class NodeHealth {
    *
    * @param evict whether a node that is not ready also gets a NoExecute taint
    */
-  static List<Taint> wanted(Node node, boolean evict, Instant now) {
+  static List<Taint> desiredTaints(Node node, boolean evict, Instant now) {
     List<Taint> out = new ArrayList<>();
     for (Taint taint : taints(node)) {
-      if (!isOurs(taint)) {
+      if (!isManagedTaint(taint)) {
         out.add(taint);
       }
     }
-    String ready = ready(node);
+    String ready = readyStatus(node);
     if (!ready.equals("True")) {
       boolean known = condition(node, "Ready").isPresent();
       String key = ready.equals("Unknown") && known ? UNREACHABLE : NOT_READY;
-      out.add(keepOrMake(node, key, NO_SCHEDULE, now));
+      out.add(existingOrNewTaint(node, key, NO_SCHEDULE, now));
       if (evict) {
-        out.add(keepOrMake(node, key, NO_EXECUTE, now));
+        out.add(existingOrNewTaint(node, key, NO_EXECUTE, now));
       }
     }
-    PRESSURES.forEach((type, key) -> {
+    CONDITION_TAINTS.forEach((type, key) -> {
       if (condition(node, type).filter(c -> "True".equals(c.getStatus())).isPresent()) {
-        out.add(keepOrMake(node, key, NO_SCHEDULE, now));
+        out.add(existingOrNewTaint(node, key, NO_SCHEDULE, now));
       }
     });
     if (node.getSpec() != null && Boolean.TRUE.equals(node.getSpec().getUnschedulable())) {
-      out.add(keepOrMake(node, UNSCHEDULABLE, NO_SCHEDULE, now));
+      out.add(existingOrNewTaint(node, UNSCHEDULABLE, NO_SCHEDULE, now));
     }
     return out;
   }
 
   /** Returns whether the node has the not-ready or unreachable NoExecute taint. */
-  static boolean isEmptied(Node node) {
+  static boolean hasEvictionTaint(Node node) {
     return taints(node).stream()
         .anyMatch(taint ->
             NO_EXECUTE.equals(taint.getEffect())
                 && (taint.getKey().equals(NOT_READY) || taint.getKey().equals(UNREACHABLE)));
   }
 
-  private static boolean isOurs(Taint taint) {
+  private static boolean isManagedTaint(Taint taint) {
     String key = taint.getKey();
     return key.equals(NOT_READY)
         || key.equals(UNREACHABLE)
         || key.equals(UNSCHEDULABLE)
-        || PRESSURES.containsValue(key);
+        || CONDITION_TAINTS.containsValue(key);
   }
 
-  private static Taint keepOrMake(Node node, String key, String effect, Instant now) {
+  private static Taint existingOrNewTaint(Node node, String key, String effect, Instant now) {
     return taints(node).stream()
         .filter(t -> key.equals(t.getKey()) && effect.equals(t.getEffect()))
         .findFirst()
@@ -123,7 +123,7 @@ final class NodeHealth {
    * Returns the conditions of an unreachable node, with those that the kubelet reports set to
    * Unknown.
    */
-  static List<NodeCondition> silenced(Node node, Instant now) {
+  static List<NodeCondition> unknownConditions(Node node, Instant now) {
     List<NodeCondition> out = new ArrayList<>();
     Map<String, NodeCondition> left = new LinkedHashMap<>();
     for (String type : List.of("Ready", "MemoryPressure", "DiskPressure", "PIDPressure")) {
@@ -143,13 +143,15 @@ final class NodeHealth {
 
   private static NodeCondition unknown(
       Node node, String type, @Nullable NodeCondition before, Instant now) {
-    boolean never = before == null;
+    boolean neverReported = before == null;
     return new NodeConditionBuilder()
         .withType(type)
         .withStatus("Unknown")
-        .withReason(never ? "NodeStatusNeverUpdated" : "NodeStatusUnknown")
+        .withReason(neverReported ? "NodeStatusNeverUpdated" : "NodeStatusUnknown")
         .withMessage(
-            never ? "Kubelet never posted node status." : "Kubelet stopped posting node status.")
+            neverReported
+                ? "Kubelet never posted node status."
+                : "Kubelet stopped posting node status.")
         .withLastHeartbeatTime(
             before == null
                 ? node.getMetadata().getCreationTimestamp()

@@ -38,11 +38,11 @@ import org.jspecify.annotations.Nullable;
  * clocks are not trusted. Level-triggered by node name.
  */
 public final class NodeLifecycleController implements Controller {
-  private static final String LEASES = "kube-node-lease";
-  private static final Duration PERIOD = Duration.ofSeconds(5);
+  private static final String LEASE_NAMESPACE = "kube-node-lease";
+  private static final Duration MONITOR_PERIOD = Duration.ofSeconds(5);
 
   /** The last heartbeat and when it was observed. */
-  private record Sign(Object content, Instant seen) {}
+  private record Heartbeat(Object content, Instant observedAt) {}
 
   private final Resource<Node> nodes;
   private final Resource<Pod> pods;
@@ -51,14 +51,14 @@ public final class NodeLifecycleController implements Controller {
   private final Store<Pod> podStore;
   private final Events events;
   private final InstantSource clock;
-  private final Duration grace;
-  private final EvictionPace pace;
-  private final Map<String, Sign> signs = new ConcurrentHashMap<>();
+  private final Duration gracePeriod;
+  private final NodeEvictionRateLimiter rateLimiter;
+  private final Map<String, Heartbeat> heartbeats = new ConcurrentHashMap<>();
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
   public NodeLifecycleController(
-      ControllerContext context, Duration grace, EvictionOptions evictions) {
+      ControllerContext context, Duration gracePeriod, NodeEvictionOptions evictions) {
     this.nodes = context.client().resource(Node.class);
     this.pods = context.client().resource(Pod.class);
     this.nodeStore = context.cluster().nodes.store();
@@ -66,8 +66,8 @@ public final class NodeLifecycleController implements Controller {
     this.podStore = context.cluster().pods.store();
     this.events = context.events().apply("node-controller");
     this.clock = context.clock();
-    this.grace = grace;
-    this.pace = new EvictionPace(evictions, grace, nodeStore::list);
+    this.gracePeriod = gracePeriod;
+    this.rateLimiter = new NodeEvictionRateLimiter(evictions, gracePeriod, nodeStore::list);
     this.queue = new WorkQueue<>(clock);
     this.loop = context.loop("node-lifecycle", context.cluster().nodes, queue, this::reconcile);
     context
@@ -89,25 +89,25 @@ public final class NodeLifecycleController implements Controller {
   private @Nullable Duration reconcile(String name) {
     Optional<Node> found = nodeStore.get(name);
     if (found.isEmpty()) {
-      signs.remove(name);
+      heartbeats.remove(name);
       return null;
     }
     Node node = found.get();
     Instant now = clock.instant();
-    boolean silent = isSilent(node, now);
-    if (silent && !NodeHealth.ready(node).equals("Unknown")) {
+    boolean unreachable = isUnreachable(node, now);
+    if (unreachable && !NodeHealth.readyStatus(node).equals("Unknown")) {
       events.normal(node, "NodeNotReady", "Node " + name + " status is now: NodeNotReady");
     }
-    if (silent && !allUnknown(node)) {
+    if (unreachable && !allUnknown(node)) {
       nodes.mergePatchStatus(
-          name, Map.of("status", Map.of("conditions", NodeHealth.silenced(node, now))));
-      return PERIOD;
+          name, Map.of("status", Map.of("conditions", NodeHealth.unknownConditions(node, now))));
+      return MONITOR_PERIOD;
     }
-    retaint(node, now);
-    if (!NodeHealth.ready(node).equals("True")) {
-      markPods(name, now);
+    syncTaints(node, now);
+    if (!NodeHealth.readyStatus(node).equals("True")) {
+      markPodsNotReady(name, now);
     }
-    return PERIOD;
+    return MONITOR_PERIOD;
   }
 
   private static boolean allUnknown(Node node) {
@@ -118,12 +118,12 @@ public final class NodeLifecycleController implements Controller {
                 .isPresent());
   }
 
-  private boolean isSilent(Node node, Instant now) {
+  private boolean isUnreachable(Node node, Instant now) {
     String name = node.getMetadata().getName();
     Object content =
         List.of(
             leaseStore
-                .get(LEASES, name)
+                .get(LEASE_NAMESPACE, name)
                 .flatMap(lease -> Optional.ofNullable(lease.getSpec()))
                 .map(spec -> String.valueOf(spec.getRenewTime()))
                 .orElse(""),
@@ -131,34 +131,36 @@ public final class NodeLifecycleController implements Controller {
                 .filter(c -> !"Unknown".equals(c.getStatus()))
                 .map(NodeCondition::getLastHeartbeatTime)
                 .orElse(""));
-    Sign sign =
-        signs.compute(
+    Heartbeat heartbeat =
+        heartbeats.compute(
             name,
             (key, old) ->
-                old == null || !old.content().equals(content) ? new Sign(content, now) : old);
-    return now.isAfter(sign.seen().plus(grace));
+                old == null || !old.content().equals(content) ? new Heartbeat(content, now) : old);
+    return now.isAfter(heartbeat.observedAt().plus(gracePeriod));
   }
 
-  private void retaint(Node node, Instant now) {
-    boolean empties =
-        !NodeHealth.ready(node).equals("True")
-            && (NodeHealth.isEmptied(node) ? !pace.spares(node, now) : pace.allows(node, now));
-    List<Taint> wanted = NodeHealth.wanted(node, empties, now);
-    Set<Taint> has = new HashSet<>(NodeHealth.taints(node));
-    if (has.equals(new HashSet<>(wanted))) {
+  private void syncTaints(Node node, Instant now) {
+    boolean evict =
+        !NodeHealth.readyStatus(node).equals("True")
+            && (NodeHealth.hasEvictionTaint(node)
+                ? !rateLimiter.shouldCancelEviction(node, now)
+                : rateLimiter.tryAcquire(node, now));
+    List<Taint> desired = NodeHealth.desiredTaints(node, evict, now);
+    Set<Taint> current = new HashSet<>(NodeHealth.taints(node));
+    if (current.equals(new HashSet<>(desired))) {
       return;
     }
     Map<String, Object> meta = new LinkedHashMap<>();
     meta.put("resourceVersion", node.getMetadata().getResourceVersion());
     nodes.mergePatch(
-        node.getMetadata().getName(), Map.of("metadata", meta, "spec", Map.of("taints", wanted)));
+        node.getMetadata().getName(), Map.of("metadata", meta, "spec", Map.of("taints", desired)));
   }
 
   /**
    * Marks the pods of a NotReady node as not ready, so that they get no traffic whatever the node
    * last reported.
    */
-  private void markPods(String node, Instant now) {
+  private void markPodsNotReady(String node, Instant now) {
     for (Pod pod : podStore.byIndex(Indexes.NODE, node)) {
       if (!Pods.isReady(pod)) {
         continue;

@@ -18,7 +18,7 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
-import kontiki.orchestrator.controllers.pod.DisruptionTarget;
+import kontiki.orchestrator.controllers.pod.DisruptionTargetCondition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ public final class TaintEvictionController implements Controller {
   private final Store<Node> nodeStore;
   private final Events events;
   private final InstantSource clock;
-  private final TaintTimes taints = new TaintTimes();
+  private final TaintTimeTracker taints = new TaintTimeTracker();
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
@@ -52,7 +52,7 @@ public final class TaintEvictionController implements Controller {
               boolean tainted =
                   nodeStore
                       .get(Pods.nodeName(pod))
-                      .filter(TaintEvictionController::evicts)
+                      .filter(TaintEvictionController::hasNoExecuteTaint)
                       .isPresent();
               if (tainted) {
                 queue.add(Store.key(pod));
@@ -70,14 +70,14 @@ public final class TaintEvictionController implements Controller {
     return List.of(loop);
   }
 
-  private static boolean evicts(Node node) {
+  private static boolean hasNoExecuteTaint(Node node) {
     return NodeHealth.taints(node).stream()
         .anyMatch(t -> NodeHealth.NO_EXECUTE.equals(t.getEffect()));
   }
 
   private void nodeChanged(Node node) {
-    var unused = taints.of(node, clock.instant());
-    if (evicts(node)) {
+    var unused = taints.observe(node, clock.instant());
+    if (hasNoExecuteTaint(node)) {
       podStore
           .byIndex(Indexes.NODE, node.getMetadata().getName())
           .forEach(pod -> queue.add(Store.key(pod)));
@@ -95,7 +95,8 @@ public final class TaintEvictionController implements Controller {
       return null;
     }
     Instant now = clock.instant();
-    Optional<Instant> deadline = Evictions.deadline(pod, taints.of(node.get(), now), now);
+    Optional<Instant> deadline =
+        TaintEvictionDeadline.compute(pod, taints.observe(node.get(), now), now);
     if (deadline.isEmpty()) {
       return null;
     }
@@ -104,7 +105,7 @@ public final class TaintEvictionController implements Controller {
     }
     events.normal(pod, "TaintManagerEviction", "Marking for deletion Pod " + key);
     pods.updateStatus(
-        DisruptionTarget.mark(
+        DisruptionTargetCondition.mark(
             pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", now));
     pods.inNamespace(pod.getMetadata().getNamespace())
         .deleteIfPresent(

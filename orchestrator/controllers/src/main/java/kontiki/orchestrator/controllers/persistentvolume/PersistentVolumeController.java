@@ -20,7 +20,7 @@ import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
-import kontiki.orchestrator.controllers.Written;
+import kontiki.orchestrator.controllers.WrittenVersionTracker;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PersistentVolumeController implements Controller {
   /** Pending PVCs are retried periodically, because PVs come and go. */
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(15);
+  private static final Duration RESYNC_PERIOD = Duration.ofSeconds(15);
 
-  private static final Duration BEHIND = Duration.ofSeconds(1);
+  private static final Duration STALE_CACHE_RETRY = Duration.ofSeconds(1);
   static final String PROVISIONER = "volume.kubernetes.io/storage-provisioner";
-  private static final String OLD_PROVISIONER = "volume.beta.kubernetes.io/storage-provisioner";
+  private static final String BETA_PROVISIONER = "volume.beta.kubernetes.io/storage-provisioner";
   static final String PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
 
   private final Resource<PersistentVolume> volumes;
@@ -42,8 +42,8 @@ public final class PersistentVolumeController implements Controller {
   private final Store<PersistentVolumeClaim> claimStore;
   private final Store<StorageClass> classStore;
   private final Events events;
-  private final Written written = new Written();
-  private final Binder binder;
+  private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
+  private final PersistentVolumeBinder binder;
   private final VolumeRecycler recycler;
   private final WorkLoop<String> claimLoop;
   private final WorkLoop<String> volumeLoop;
@@ -55,16 +55,16 @@ public final class PersistentVolumeController implements Controller {
     this.claimStore = context.cluster().volumeClaims.store();
     this.classStore = context.cluster().storageClasses.store();
     this.events = context.events().apply("persistentvolume-controller");
-    this.binder = new Binder(context.client(), written);
+    this.binder = new PersistentVolumeBinder(context.client(), writtenVersions);
     this.recycler = new VolumeRecycler(context, events);
     WorkQueue<String> claimQueue = new WorkQueue<>(context.clock());
     WorkQueue<String> volumeQueue = new WorkQueue<>(context.clock());
     this.claimLoop =
         context.loop(
-            "persistentvolume-claims", context.cluster().volumeClaims, claimQueue, this::claim);
+            "persistentvolume-claims", context.cluster().volumeClaims, claimQueue, this::syncClaim);
     this.volumeLoop =
         context.loop(
-            "persistentvolume-volumes", context.cluster().volumes, volumeQueue, this::volume);
+            "persistentvolume-volumes", context.cluster().volumes, volumeQueue, this::syncVolume);
     context
         .cluster()
         .volumeClaims
@@ -87,7 +87,7 @@ public final class PersistentVolumeController implements Controller {
               if (claim != null) {
                 claimQueue.add(Store.key(claim.getNamespace(), claim.getName()));
               } else if (VolumeMatch.phase(volume).equals("Available")) {
-                waitingFor(VolumeMatch.storageClass(volume)).forEach(claimQueue::add);
+                unboundClaimKeys(VolumeMatch.storageClass(volume)).forEach(claimQueue::add);
               }
             }));
     context
@@ -95,12 +95,12 @@ public final class PersistentVolumeController implements Controller {
         .storageClasses
         .handler(
             ResourceHandler.each(found -> {
-              waitingFor(found.getMetadata().getName()).forEach(claimQueue::add);
-              waitingFor("").forEach(claimQueue::add);
+              unboundClaimKeys(found.getMetadata().getName()).forEach(claimQueue::add);
+              unboundClaimKeys("").forEach(claimQueue::add);
             }));
   }
 
-  private List<String> waitingFor(String storageClass) {
+  private List<String> unboundClaimKeys(String storageClass) {
     return claimStore.list().stream()
         .filter(claim -> Claims.volumeName(claim).isEmpty())
         .filter(claim -> Claims.storageClass(claim).equals(storageClass))
@@ -118,70 +118,71 @@ public final class PersistentVolumeController implements Controller {
     return List.of(claimLoop, volumeLoop);
   }
 
-  private @Nullable Duration claim(String key) {
+  private @Nullable Duration syncClaim(String key) {
     Optional<PersistentVolumeClaim> found = claimStore.get(key);
     if (found.isEmpty()) {
-      written.forget(key);
+      writtenVersions.forget(key);
       return null;
     }
     PersistentVolumeClaim claim = found.get();
-    if (written.isOutdated(claim)) {
+    if (writtenVersions.isOutdated(claim)) {
       return null;
     }
-    switch (new ClaimPlan(volumeStore.list(), classStore.list()).decide(claim)) {
-      case ClaimStep.Bind bind -> {
-        if (written.isOutdated(bind.volume())) {
-          return BEHIND;
+    switch (new ClaimBindingPlanner(volumeStore.list(), classStore.list()).decide(claim)) {
+      case ClaimBindingStep.Bind bind -> {
+        if (writtenVersions.isOutdated(bind.volume())) {
+          return STALE_CACHE_RETRY;
         }
         binder.bind(claim, bind.volume());
         return null;
       }
-      case ClaimStep.UseClass use -> {
+      case ClaimBindingStep.AssignDefaultClass use -> {
         var changed = new PersistentVolumeClaimBuilder(claim).editSpec();
-        binder.wrote(in(claim).update(changed.withStorageClassName(use.name()).endSpec().build()));
+        binder.recordWrite(
+            clientFor(claim).update(changed.withStorageClassName(use.name()).endSpec().build()));
         return null;
       }
-      case ClaimStep.Provision provision -> provision(claim, provision.provisioner());
-      case ClaimStep.Stay stay -> {
-        if (stay.phase().equals("Lost") && isThere(Claims.volumeName(claim))) {
-          return BEHIND;
+      case ClaimBindingStep.Provision provision -> provision(claim, provision.provisioner());
+      case ClaimBindingStep.SetPhase step -> {
+        if (step.phase().equals("Lost") && existsButNotCached(Claims.volumeName(claim))) {
+          return STALE_CACHE_RETRY;
         }
-        stay(claim, stay);
+        setPhase(claim, step);
       }
     }
-    return LOOK_AGAIN;
+    return RESYNC_PERIOD;
   }
 
   /** Checks with the API server, because the PV cache may lag behind the PVC cache. */
-  private boolean isThere(String volume) {
+  private boolean existsButNotCached(String volume) {
     return !volume.isEmpty()
         && volumeStore.get(volume).isEmpty()
         && volumes.find(volume).isPresent();
   }
 
-  private void stay(PersistentVolumeClaim claim, ClaimStep.Stay stay) {
-    boolean isNews =
-        claim.getStatus() == null || !stay.phase().equals(claim.getStatus().getPhase());
-    if (!stay.reason().isEmpty() && (isNews || stay.phase().equals("Pending"))) {
-      if (stay.isWarning()) {
-        events.warning(claim, stay.reason(), stay.message());
+  private void setPhase(PersistentVolumeClaim claim, ClaimBindingStep.SetPhase step) {
+    boolean phaseChanged =
+        claim.getStatus() == null || !step.phase().equals(claim.getStatus().getPhase());
+    if (!step.reason().isEmpty() && (phaseChanged || step.phase().equals("Pending"))) {
+      if (step.isWarning()) {
+        events.warning(claim, step.reason(), step.message());
       } else {
-        events.normal(claim, stay.reason(), stay.message());
+        events.normal(claim, step.reason(), step.message());
       }
     }
-    binder.phase(claim, stay.phase());
+    binder.updatePhase(claim, step.phase());
   }
 
   /** Annotates the PVC so that the external provisioner picks it up. */
   private void provision(PersistentVolumeClaim claim, String provisioner) {
     if (!provisioner.equals(Claims.annotation(claim.getMetadata(), PROVISIONER))) {
-      binder.wrote(
-          in(claim)
+      binder.recordWrite(
+          clientFor(claim)
               .update(
                   new PersistentVolumeClaimBuilder(claim)
                       .editMetadata()
                       .addToAnnotations(PROVISIONER, provisioner)
-                      .addToAnnotations(OLD_PROVISIONER, provisioner)
+                      .addToAnnotations(BETA_PROVISIONER, provisioner)
                       .endMetadata()
                       .build()));
       return;
@@ -193,33 +194,33 @@ public final class PersistentVolumeController implements Controller {
             + provisioner
             + "' or manually by the system administrator. If volume creation is delayed, please"
             + " verify that the provisioner is running and correctly registered.");
-    binder.phase(claim, "Pending");
+    binder.updatePhase(claim, "Pending");
   }
 
-  private @Nullable Duration volume(String name) {
+  private @Nullable Duration syncVolume(String name) {
     Optional<PersistentVolume> found = volumeStore.get(name);
     if (found.isEmpty()) {
-      written.forget(name);
+      writtenVersions.forget(name);
       return null;
     }
     PersistentVolume volume = found.get();
-    if (written.isOutdated(volume)) {
+    if (writtenVersions.isOutdated(volume)) {
       return null;
     }
     ObjectReference reference = volume.getSpec().getClaimRef();
     if (reference == null || reference.getUid() == null || reference.getUid().isEmpty()) {
-      binder.phase(volume, "Available", "");
+      binder.updatePhase(volume, "Available", "");
       return null;
     }
     Optional<PersistentVolumeClaim> claim = claimOf(volume, reference);
-    if (claim.isEmpty() && isToBeRecycled(volume)) {
+    if (claim.isEmpty() && needsRecycling(volume)) {
       return recycle(volume);
     } else if (claim.isEmpty()) {
       release(volume);
     } else if (Claims.volumeName(claim.get()).equals(name)) {
-      binder.phase(volume, "Bound", "");
+      binder.updatePhase(volume, "Bound", "");
     } else if (!Claims.volumeName(claim.get()).isEmpty()) {
-      giveBack(volume);
+      releaseOrUnbind(volume);
     }
     // Otherwise the PVC is about to be bound, which requeues this PV.
     return null;
@@ -230,12 +231,12 @@ public final class PersistentVolumeController implements Controller {
    * is released.
    */
   private Optional<PersistentVolumeClaim> claimOf(PersistentVolume volume, ObjectReference to) {
-    Optional<PersistentVolumeClaim> known =
+    Optional<PersistentVolumeClaim> cached =
         claimStore
             .get(to.getNamespace(), to.getName())
             .filter(claim -> VolumeMatch.isFor(volume, claim));
-    return known.isPresent() || isReleased(volume)
-        ? known
+    return cached.isPresent() || isReleased(volume)
+        ? cached
         : claims
             .inNamespace(to.getNamespace())
             .find(to.getName())
@@ -248,12 +249,16 @@ public final class PersistentVolumeController implements Controller {
   }
 
   private void release(PersistentVolume volume) {
-    PersistentVolume released = isReleased(volume) ? volume : binder.phase(volume, "Released", "");
+    PersistentVolume released =
+        isReleased(volume) ? volume : binder.updatePhase(volume, "Released", "");
     String policy = volume.getSpec().getPersistentVolumeReclaimPolicy();
-    boolean isSomebodys =
+    boolean hasExternalDeleter =
         !Claims.annotation(volume.getMetadata(), PROVISIONED_BY).isEmpty()
             || volume.getSpec().getCsi() != null;
-    if (policy == null || policy.equals("Retain") || isSomebodys || isToBeRecycled(released)) {
+    if (policy == null
+        || policy.equals("Retain")
+        || hasExternalDeleter
+        || needsRecycling(released)) {
       return;
     }
     String problem =
@@ -266,11 +271,11 @@ public final class PersistentVolumeController implements Controller {
     if (!VolumeMatch.phase(released).equals("Failed")) {
       events.warning(
           volume, policy.equals("Recycle") ? "VolumeFailedRecycle" : "VolumeFailedDelete", problem);
-      binder.phase(released, "Failed", problem);
+      binder.updatePhase(released, "Failed", problem);
     }
   }
 
-  private static boolean isToBeRecycled(PersistentVolume volume) {
+  private static boolean needsRecycling(PersistentVolume volume) {
     return "Recycle".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())
         && VolumeRecycler.supports(volume.getSpec())
         && VolumeMatch.phase(volume).equals("Released");
@@ -282,7 +287,7 @@ public final class PersistentVolumeController implements Controller {
         .find(volume.getMetadata().getName())
         .map(now -> now.getMetadata().getResourceVersion())
         .equals(Optional.of(volume.getMetadata().getResourceVersion()))) {
-      return BEHIND;
+      return STALE_CACHE_RETRY;
     }
     Optional<Duration> retry = recycler.recycle(volume);
     if (retry.isEmpty()) {
@@ -293,7 +298,7 @@ public final class PersistentVolumeController implements Controller {
   }
 
   /** Handles a PV whose PVC was bound to a different PV. */
-  private void giveBack(PersistentVolume volume) {
+  private void releaseOrUnbind(PersistentVolume volume) {
     if (!Claims.annotation(volume.getMetadata(), PROVISIONED_BY).isEmpty()
         && "Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())) {
       // The PV was provisioned for this PVC only, so its provisioner deletes it.
@@ -305,18 +310,18 @@ public final class PersistentVolumeController implements Controller {
 
   /** Makes a PV available again. A {@code claimRef} set by the user is kept, without the UID. */
   private void unbind(PersistentVolume volume) {
-    boolean isChosen = !Claims.annotation(volume.getMetadata(), Claims.CHOSEN).isEmpty();
+    boolean boundByController = !Claims.annotation(volume.getMetadata(), Claims.CHOSEN).isEmpty();
     PersistentVolumeBuilder free = new PersistentVolumeBuilder(volume);
-    if (isChosen) {
+    if (boundByController) {
       free.editMetadata().removeFromAnnotations(Claims.CHOSEN).endMetadata();
       free.editSpec().withClaimRef(null).endSpec();
     } else {
       free.editSpec().editClaimRef().withUid(null).endClaimRef().endSpec();
     }
-    binder.phase(binder.wrote(volumes.update(free.build())), "Available", "");
+    binder.updatePhase(binder.recordWrite(volumes.update(free.build())), "Available", "");
   }
 
-  private Resource<PersistentVolumeClaim> in(PersistentVolumeClaim claim) {
+  private Resource<PersistentVolumeClaim> clientFor(PersistentVolumeClaim claim) {
     return claims.inNamespace(claim.getMetadata().getNamespace());
   }
 }

@@ -18,7 +18,7 @@ import kontiki.orchestrator.controllers.ControllerContext;
  * been used on any node that its affinity allows, so all of those nodes scrub it.
  */
 final class VolumeRecycler {
-  private static final Duration STILL_DELETING = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY = Duration.ofSeconds(30);
 
   private final Resource<Node> nodes;
@@ -53,7 +53,7 @@ final class VolumeRecycler {
         }
       } catch (ApiException failure) {
         if (failure.code() == 409) {
-          return Optional.of(STILL_DELETING);
+          return Optional.of(POLL_INTERVAL);
         }
         problem = "node " + node + ": " + failure.getMessage();
         if (!shared) {

@@ -22,9 +22,9 @@ import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.controllers.Expectations;
-import kontiki.orchestrator.controllers.SideBySide;
-import kontiki.orchestrator.controllers.pod.PodWords.Act;
+import kontiki.orchestrator.controllers.BatchParallelizer;
+import kontiki.orchestrator.controllers.ControllerExpectations;
+import kontiki.orchestrator.controllers.pod.PodEventMessages.Action;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,21 +34,24 @@ import org.slf4j.LoggerFactory;
  */
 public final class PodControl {
   /** The size of the first batch of creations. The size doubles after each successful batch. */
-  public static final int SLOW_START = 1;
+  public static final int SLOW_START_INITIAL_BATCH_SIZE = 1;
 
   private static final Logger LOG = LoggerFactory.getLogger(PodControl.class);
 
   private final Resource<Pod> pods;
   private final Events events;
-  private final Expectations expectations;
+  private final ControllerExpectations expectations;
   private final List<String> finalizers;
-  private final PodWords words;
-  private final SideBySide sideBySide;
-  private final Map<String, Set<String>> doubtful = new ConcurrentHashMap<>();
+  private final PodEventMessages messages;
+  private final BatchParallelizer parallelizer;
+  private final Map<String, Set<String>> unconfirmedCreations = new ConcurrentHashMap<>();
 
   public PodControl(
-      Resource<Pod> pods, Events events, Expectations expectations, SideBySide sideBySide) {
-    this(pods, events, expectations, sideBySide, List.of(), PodWords.plain());
+      Resource<Pod> pods,
+      Events events,
+      ControllerExpectations expectations,
+      BatchParallelizer parallelizer) {
+    this(pods, events, expectations, parallelizer, List.of(), PodEventMessages.standard());
   }
 
   /**
@@ -57,39 +60,39 @@ public final class PodControl {
   public PodControl(
       Resource<Pod> pods,
       Events events,
-      Expectations expectations,
-      SideBySide sideBySide,
+      ControllerExpectations expectations,
+      BatchParallelizer parallelizer,
       List<String> finalizers,
-      PodWords words) {
+      PodEventMessages messages) {
     this.pods = pods;
     this.events = events;
     this.expectations = expectations;
-    this.sideBySide = sideBySide;
+    this.parallelizer = parallelizer;
     this.finalizers = List.copyOf(finalizers);
-    this.words = words;
+    this.messages = messages;
   }
 
   /**
    * Returns whether the pod cache reflects all writes to the owner's pods. Named pods whose
    * creation got no response are looked up on the API server; until then they count as created.
    */
-  public boolean isSettled(HasMetadata owner) {
+  public boolean satisfiesExpectations(HasMetadata owner) {
     String key = Store.key(owner);
-    Set<String> names = doubtful.getOrDefault(key, Set.of());
+    Set<String> names = unconfirmedCreations.getOrDefault(key, Set.of());
     for (String name : Set.copyOf(names)) {
       if (pods.inNamespace(owner.getMetadata().getNamespace()).find(name).isEmpty()) {
-        expectations.created(key);
+        expectations.creationObserved(key);
       }
       names.remove(name);
     }
-    return expectations.met(key);
+    return expectations.isSatisfied(key);
   }
 
   /**
-   * Records a Warning event if {@link CreationLimit} prevents the owner from creating more pods.
+   * Records a Warning event if {@link PodCreationLimit} prevents the owner from creating more pods.
    */
   public void warnIfLimited(HasMetadata owner, Object spec, List<Pod> owned) {
-    if (!owned.isEmpty() && CreationLimit.allowed(spec, owned) == 0) {
+    if (!owned.isEmpty() && PodCreationLimit.allowed(spec, owned) == 0) {
       events.warning(
           owner,
           "TooManyPendingPods",
@@ -100,7 +103,7 @@ public final class PodControl {
 
   /** Drops the expectations of a deleted owner. */
   public void forget(String key) {
-    doubtful.remove(key);
+    unconfirmedCreations.remove(key);
     expectations.forget(key);
   }
 
@@ -110,19 +113,19 @@ public final class PodControl {
    *
    * @return the failure, or empty if all pods were created
    */
-  public Optional<ApiException> create(HasMetadata owner, List<Pod> wanted) {
+  public Optional<ApiException> create(HasMetadata owner, List<Pod> toCreate) {
     int done = 0;
-    int batch = SLOW_START;
-    while (done < wanted.size()) {
-      int end = Math.min(wanted.size(), done + batch);
+    int batch = SLOW_START_INITIAL_BATCH_SIZE;
+    while (done < toCreate.size()) {
+      int end = Math.min(toCreate.size(), done + batch);
       Queue<ApiException> failures = new ConcurrentLinkedQueue<>();
-      sideBySide.each(
-          wanted.subList(done, end), pod -> create(owner, pod).ifPresent(failures::add));
+      parallelizer.forEach(
+          toCreate.subList(done, end), pod -> create(owner, pod).ifPresent(failures::add));
       done = end;
       batch *= 2;
       if (!failures.isEmpty()) {
-        for (int i = done; i < wanted.size(); i++) {
-          expectations.created(Store.key(owner));
+        for (int i = done; i < toCreate.size(); i++) {
+          expectations.creationObserved(Store.key(owner));
         }
         return Optional.of(failures.element());
       }
@@ -132,26 +135,26 @@ public final class PodControl {
 
   private Optional<ApiException> create(HasMetadata owner, Pod pod) {
     try {
-      make(owner, pod);
+      createAndRecordEvent(owner, pod);
       return Optional.empty();
     } catch (ApiException e) {
       String key = Store.key(owner);
       if (e.isRetriable() && pod.getMetadata().getName() != null) {
-        doubtful
+        unconfirmedCreations
             .computeIfAbsent(key, k -> ConcurrentHashMap.newKeySet())
             .add(pod.getMetadata().getName());
       } else {
-        expectations.created(key);
+        expectations.creationObserved(key);
       }
       return Optional.of(e);
     }
   }
 
-  private void make(HasMetadata owner, Pod pod) {
+  private void createAndRecordEvent(HasMetadata owner, Pod pod) {
     try {
-      Pod made = pods.create(pod);
-      String name = made.getMetadata().getName();
-      events.normal(owner, "SuccessfulCreate", words.done(Act.CREATE, owner, name));
+      Pod created = pods.create(pod);
+      String name = created.getMetadata().getName();
+      events.normal(owner, "SuccessfulCreate", messages.succeeded(Action.CREATE, owner, name));
     } catch (ApiException e) {
       // AlreadyExists means that a pod of this name is not cached yet or is terminating.
       if (!e.isNamespaceTerminating() && !e.isAlreadyExists()) {
@@ -159,16 +162,16 @@ public final class PodControl {
         events.warning(
             owner,
             "FailedCreate",
-            words.failed(Act.CREATE, owner, name, String.valueOf(e.getMessage())));
+            messages.failed(Action.CREATE, owner, name, String.valueOf(e.getMessage())));
       }
       throw e;
     }
   }
 
   /** Deletes pods and returns the first failure. A pod that is already gone is not a failure. */
-  public Optional<ApiException> delete(HasMetadata owner, List<Pod> unwanted) {
+  public Optional<ApiException> delete(HasMetadata owner, List<Pod> toDelete) {
     Queue<ApiException> failures = new ConcurrentLinkedQueue<>();
-    sideBySide.each(unwanted, pod -> delete(owner, pod).ifPresent(failures::add));
+    parallelizer.forEach(toDelete, pod -> delete(owner, pod).ifPresent(failures::add));
     return Optional.ofNullable(failures.peek());
   }
 
@@ -178,17 +181,17 @@ public final class PodControl {
     try {
       Resource<Pod> there = pods.inNamespace(pod.getMetadata().getNamespace());
       if (there.deleteIfPresent(name, DeleteOptions.ofUid(pod.getMetadata().getUid()))) {
-        events.normal(owner, "SuccessfulDelete", words.done(Act.DELETE, owner, name));
+        events.normal(owner, "SuccessfulDelete", messages.succeeded(Action.DELETE, owner, name));
       } else {
-        expectations.deleted(key, Store.key(pod));
+        expectations.deletionObserved(key, Store.key(pod));
       }
       return Optional.empty();
     } catch (ApiException e) {
-      expectations.deleted(key, Store.key(pod));
+      expectations.deletionObserved(key, Store.key(pod));
       events.warning(
           owner,
           "FailedDelete",
-          words.failed(Act.DELETE, owner, name, String.valueOf(e.getMessage())));
+          messages.failed(Action.DELETE, owner, name, String.valueOf(e.getMessage())));
       return Optional.of(e);
     }
   }
@@ -199,11 +202,11 @@ public final class PodControl {
    *
    * @return false if the owner is deleted or being deleted, in which case nothing was changed
    */
-  public <T extends HasMetadata> boolean claim(Resource<T> owners, T owner, PodClaim claim) {
+  public <T extends HasMetadata> boolean claim(Resource<T> owners, T owner, PodOwnership claim) {
     if (claim.adopt().isEmpty() && claim.release().isEmpty()) {
       return true;
     }
-    boolean there = isThere(owners, owner);
+    boolean there = canAdopt(owners, owner);
     if (there) {
       adopt(owner, claim.adopt());
       release(owner, claim.release());
@@ -212,7 +215,7 @@ public final class PodControl {
   }
 
   /** Checks on the API server that the owner exists with the same UID and is not being deleted. */
-  public static <T extends HasMetadata> boolean isThere(Resource<T> owners, T owner) {
+  public static <T extends HasMetadata> boolean canAdopt(Resource<T> owners, T owner) {
     return owners
         .inNamespace(owner.getMetadata().getNamespace())
         .find(owner.getMetadata().getName())
@@ -226,36 +229,36 @@ public final class PodControl {
     for (Pod pod : orphans) {
       List<OwnerReference> owners = new ArrayList<>(pod.getMetadata().getOwnerReferences());
       owners.add(Owners.controller(owner));
-      Set<String> kept = new LinkedHashSet<>(finalizersOf(pod));
-      kept.addAll(finalizers);
-      patch(pod, owners, kept);
+      Set<String> newFinalizers = new LinkedHashSet<>(finalizersOf(pod));
+      newFinalizers.addAll(finalizers);
+      patch(pod, owners, newFinalizers);
     }
   }
 
   /** Restores the identity labels of a pod. */
-  public void label(HasMetadata owner, Pod pod, Map<String, String> labels) {
+  public void patchLabels(HasMetadata owner, Pod pod, Map<String, String> labels) {
     String name = pod.getMetadata().getName();
     try {
       patch(pod, Map.of("labels", labels));
-      events.normal(owner, "SuccessfulUpdate", words.done(Act.UPDATE, owner, name));
+      events.normal(owner, "SuccessfulUpdate", messages.succeeded(Action.UPDATE, owner, name));
     } catch (ApiException e) {
       events.warning(
           owner,
           "FailedUpdate",
-          words.failed(Act.UPDATE, owner, name, String.valueOf(e.getMessage())));
+          messages.failed(Action.UPDATE, owner, name, String.valueOf(e.getMessage())));
       throw e;
     }
   }
 
   /** Removes the owner reference from pods that no longer match. */
-  private void release(HasMetadata owner, List<Pod> strays) {
+  private void release(HasMetadata owner, List<Pod> unmatched) {
     String uid = owner.getMetadata().getUid();
-    for (Pod pod : strays) {
+    for (Pod pod : unmatched) {
       List<OwnerReference> owners = new ArrayList<>(pod.getMetadata().getOwnerReferences());
       owners.removeIf(o -> uid.equals(o.getUid()));
-      Set<String> kept = new LinkedHashSet<>(finalizersOf(pod));
-      kept.removeAll(finalizers);
-      patch(pod, owners, kept);
+      Set<String> newFinalizers = new LinkedHashSet<>(finalizersOf(pod));
+      newFinalizers.removeAll(finalizers);
+      patch(pod, owners, newFinalizers);
     }
   }
 
@@ -280,9 +283,9 @@ public final class PodControl {
   }
 
   private void patchWithoutFinalizers(Pod pod) {
-    Set<String> kept = new LinkedHashSet<>(finalizersOf(pod));
-    if (kept.removeAll(finalizers)) {
-      patch(pod, pod.getMetadata().getOwnerReferences(), kept);
+    Set<String> newFinalizers = new LinkedHashSet<>(finalizersOf(pod));
+    if (newFinalizers.removeAll(finalizers)) {
+      patch(pod, pod.getMetadata().getOwnerReferences(), newFinalizers);
     }
   }
 
@@ -291,12 +294,12 @@ public final class PodControl {
     return found == null ? List.of() : found;
   }
 
-  private void patch(Pod pod, List<OwnerReference> owners, Collection<String> kept) {
+  private void patch(Pod pod, List<OwnerReference> owners, Collection<String> newFinalizers) {
     patch(
         pod,
         finalizers.isEmpty()
             ? Map.of("ownerReferences", owners)
-            : Map.of("ownerReferences", owners, "finalizers", kept));
+            : Map.of("ownerReferences", owners, "finalizers", newFinalizers));
   }
 
   private void patch(Pod pod, Map<String, Object> fields) {

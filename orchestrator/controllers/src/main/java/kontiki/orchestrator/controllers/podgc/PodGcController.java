@@ -23,7 +23,7 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
-import kontiki.orchestrator.controllers.pod.DisruptionTarget;
+import kontiki.orchestrator.controllers.pod.DisruptionTargetCondition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ public final class PodGcController implements Controller {
   private final Store<Node> nodeStore;
   private final Events events;
   private final InstantSource clock;
-  private final Map<String, Instant> missing = new HashMap<>();
+  private final Map<String, Instant> missingSince = new HashMap<>();
   private final WorkLoop<String> loop;
 
   public PodGcController(ControllerContext context) {
@@ -81,28 +81,29 @@ public final class PodGcController implements Controller {
   }
 
   private @Nullable Duration reconcile(String key) {
-    Map<String, Node> known = new HashMap<>();
-    nodeStore.list().forEach(node -> known.put(node.getMetadata().getName(), node));
-    PodGcPlan plan = PodGcPlan.decide(podStore.list(), known, PodGcPlan.KEPT);
-    Stream.concat(plan.unscheduled().stream(), plan.abandoned().stream())
+    Map<String, Node> nodesByName = new HashMap<>();
+    nodeStore.list().forEach(node -> nodesByName.put(node.getMetadata().getName(), node));
+    PodGcPlan plan =
+        PodGcPlan.decide(podStore.list(), nodesByName, PodGcPlan.TERMINATED_POD_THRESHOLD);
+    Stream.concat(plan.unscheduled().stream(), plan.outOfService().stream())
         .forEach(pod ->
-            alone(
+            runIsolated(
                 pod,
                 () -> {
-                  fail(pod);
-                  remove(pod);
+                  markFailed(pod);
+                  forceDelete(pod);
                 }));
-    plan.finished().forEach(pod -> alone(pod, () -> remove(pod)));
+    plan.finished().forEach(pod -> runIsolated(pod, () -> forceDelete(pod)));
     Map<String, List<Pod>> orphans = new TreeMap<>();
     for (Pod pod : plan.orphaned()) {
       orphans.computeIfAbsent(Pods.nodeName(pod), _ -> new ArrayList<>()).add(pod);
     }
-    missing.keySet().retainAll(orphans.keySet());
+    missingSince.keySet().retainAll(orphans.keySet());
     Instant now = clock.instant();
-    orphans.keySet().forEach(node -> missing.putIfAbsent(node, now));
-    orphans.forEach((node, its) -> {
-      if (!now.isBefore(missing.getOrDefault(node, now).plus(QUARANTINE))) {
-        alone(its.getFirst(), () -> removeOrphans(node, its));
+    orphans.keySet().forEach(node -> missingSince.putIfAbsent(node, now));
+    orphans.forEach((node, nodePods) -> {
+      if (!now.isBefore(missingSince.getOrDefault(node, now).plus(QUARANTINE))) {
+        runIsolated(nodePods.getFirst(), () -> removeOrphans(node, nodePods));
       }
     });
     return PERIOD;
@@ -110,29 +111,30 @@ public final class PodGcController implements Controller {
 
   /** With many nodes the plan may be minutes old by now, and its pods may already be deleted. */
   private void removeOrphans(String node, List<Pod> planned) {
-    List<Pod> left =
+    List<Pod> remaining =
         planned.stream().filter(pod -> podStore.get(Store.key(pod)).isPresent()).toList();
-    if (left.isEmpty() || nodes.find(node).isPresent()) {
+    if (remaining.isEmpty() || nodes.find(node).isPresent()) {
       return;
     }
-    for (Pod pod : left) {
-      String why = "PodGC: node no longer exists";
-      alone(
+    for (Pod pod : remaining) {
+      String message = "PodGC: node no longer exists";
+      runIsolated(
           pod,
           () -> {
-            fail(DisruptionTarget.mark(pod, "DeletionByPodGC", why, clock.instant()));
-            remove(pod);
+            markFailed(
+                DisruptionTargetCondition.mark(pod, "DeletionByPodGC", message, clock.instant()));
+            forceDelete(pod);
           });
     }
   }
 
   /** Runs a deletion so that its failure does not block the others. The next sync retries it. */
-  private void alone(Pod pod, Runnable removal) {
+  private void runIsolated(Pod pod, Runnable removal) {
     try {
       removal.run();
     } catch (RuntimeException e) {
       loop.queue().addAfter(ALL, RETRY);
-      if (!(e instanceof ApiException refused && refused.isConflict())) {
+      if (!(e instanceof ApiException apiError && apiError.isConflict())) {
         events.warning(
             pod, "FailedDelete", "The pod garbage collector will retry: " + e.getMessage());
       }
@@ -140,7 +142,7 @@ public final class PodGcController implements Controller {
   }
 
   /** Sets the phase to Failed, so that the pod's controller sees it finish rather than vanish. */
-  private void fail(Pod pod) {
+  private void markFailed(Pod pod) {
     if (Pods.isFinished(pod)) {
       return;
     }
@@ -154,7 +156,7 @@ public final class PodGcController implements Controller {
     }
   }
 
-  private void remove(Pod pod) {
+  private void forceDelete(Pod pod) {
     if (Long.valueOf(0).equals(pod.getMetadata().getDeletionGracePeriodSeconds())) {
       return; // Already force-deleted; only a finalizer remains.
     }

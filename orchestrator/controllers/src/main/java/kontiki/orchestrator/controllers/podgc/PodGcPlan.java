@@ -14,13 +14,13 @@ import kontiki.orchestrator.client.Pods;
  * @param orphaned pods on nodes that no longer exist
  * @param unscheduled terminating pods that were never scheduled, so no kubelet confirms their
  *     deletion
- * @param abandoned terminating pods on nodes with the out-of-service taint
+ * @param outOfService terminating pods on nodes with the out-of-service taint
  * @param finished finished pods above the threshold
  */
 record PodGcPlan(
-    List<Pod> orphaned, List<Pod> unscheduled, List<Pod> abandoned, List<Pod> finished) {
+    List<Pod> orphaned, List<Pod> unscheduled, List<Pod> outOfService, List<Pod> finished) {
   /** How many finished pods are kept. */
-  static final int KEPT = 12_500;
+  static final int TERMINATED_POD_THRESHOLD = 12_500;
 
   private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
@@ -29,10 +29,10 @@ record PodGcPlan(
    *
    * @param nodes all nodes, by name
    */
-  static PodGcPlan decide(List<Pod> pods, Map<String, Node> nodes, int kept) {
+  static PodGcPlan decide(List<Pod> pods, Map<String, Node> nodes, int threshold) {
     List<Pod> orphaned = new ArrayList<>();
     List<Pod> unscheduled = new ArrayList<>();
-    List<Pod> abandoned = new ArrayList<>();
+    List<Pod> outOfService = new ArrayList<>();
     List<Pod> finished = new ArrayList<>();
     for (Pod pod : pods) {
       String name = Pods.nodeName(pod);
@@ -42,15 +42,15 @@ record PodGcPlan(
       } else if (node == null && Pods.isTerminating(pod)) {
         unscheduled.add(pod);
       } else if (node != null && Pods.isTerminating(pod) && isOutOfService(node)) {
-        abandoned.add(pod);
+        outOfService.add(pod);
       } else if (Pods.isFinished(pod)) {
         finished.add(pod);
       }
     }
     finished.sort(Comparator.comparing(pod -> pod.getMetadata().getCreationTimestamp()));
-    int tooMany = Math.max(0, finished.size() - kept);
+    int tooMany = Math.max(0, finished.size() - threshold);
     return new PodGcPlan(
-        orphaned, unscheduled, abandoned, List.copyOf(finished.subList(0, tooMany)));
+        orphaned, unscheduled, outOfService, List.copyOf(finished.subList(0, tooMany)));
   }
 
   /** The taint asserts that nothing runs on the node, but a Ready condition overrides it. */
@@ -59,11 +59,11 @@ record PodGcPlan(
         node.getSpec() != null
             && node.getSpec().getTaints().stream()
                 .anyMatch(taint -> OUT_OF_SERVICE.equals(taint.getKey()));
-    boolean reports =
+    boolean ready =
         node.getStatus() != null
             && node.getStatus().getConditions().stream()
                 .anyMatch(
                     each -> each.getType().equals("Ready") && each.getStatus().equals("True"));
-    return tainted && !reports;
+    return tainted && !ready;
   }
 }

@@ -21,8 +21,8 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
-import kontiki.orchestrator.controllers.Expectations;
-import kontiki.orchestrator.controllers.pod.OwnedPods;
+import kontiki.orchestrator.controllers.ControllerExpectations;
+import kontiki.orchestrator.controllers.pod.OwnedPodHandler;
 import kontiki.orchestrator.controllers.pod.PodControl;
 import kontiki.orchestrator.controllers.pod.PodTemplates;
 import org.jspecify.annotations.Nullable;
@@ -32,29 +32,29 @@ import org.jspecify.annotations.Nullable;
  * by key; no two workers process the same key.
  */
 public final class ReplicaSetController<T extends HasMetadata> implements Controller {
-  private final ReplicaKind<T> kind;
+  private final ReplicaSetAdapter<T> kind;
   private final Resource<T> owners;
   private final Store<T> ownerStore;
   private final Store<Pod> podStore;
-  private final Expectations expectations;
+  private final ControllerExpectations expectations;
   private final PodControl podControl;
   private final InstantSource clock;
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
-  private ReplicaSetController(ReplicaKind<T> kind, ControllerContext context) {
+  private ReplicaSetController(ReplicaSetAdapter<T> kind, ControllerContext context) {
     this.kind = kind;
     this.owners = context.client().resource(kind.type());
     this.ownerStore = kind.informer().apply(context.cluster()).store();
     this.podStore = context.cluster().pods.store();
     this.clock = context.clock();
-    this.expectations = new Expectations(clock);
+    this.expectations = new ControllerExpectations(clock);
     this.podControl =
         new PodControl(
             context.client().resource(Pod.class),
             context.events().apply(kind.component()),
             expectations,
-            context.sideBySide());
+            context.parallelizer());
     this.queue = new WorkQueue<>(clock);
     this.loop =
         context.loop(kind.name(), kind.informer().apply(context.cluster()), queue, this::reconcile);
@@ -64,15 +64,16 @@ public final class ReplicaSetController<T extends HasMetadata> implements Contro
     context
         .cluster()
         .pods
-        .handler(new OwnedPods<>(kind.type(), ownerStore, kind::selector, expectations, queue));
+        .handler(
+            new OwnedPodHandler<>(kind.type(), ownerStore, kind::selector, expectations, queue));
   }
 
-  public static Controller ofSets(ControllerContext context) {
-    return new ReplicaSetController<>(ReplicaKind.SETS, context);
+  public static Controller ofReplicaSets(ControllerContext context) {
+    return new ReplicaSetController<>(ReplicaSetAdapter.REPLICA_SETS, context);
   }
 
   public static Controller ofReplicationControllers(ControllerContext context) {
-    return new ReplicaSetController<>(ReplicaKind.CONTROLLERS, context);
+    return new ReplicaSetController<>(ReplicaSetAdapter.REPLICATION_CONTROLLERS, context);
   }
 
   @Override
@@ -92,30 +93,31 @@ public final class ReplicaSetController<T extends HasMetadata> implements Contro
       return null;
     }
     T owner = found.get();
-    ReplicaSet set = kind.asSet().apply(owner);
-    boolean settled = podControl.isSettled(owner);
+    ReplicaSet set = kind.asReplicaSet().apply(owner);
+    boolean expectationsSatisfied = podControl.satisfiesExpectations(owner);
     List<Pod> candidates = podStore.inNamespace(set.getMetadata().getNamespace());
-    ReplicaSetPlan plan = ReplicaSetPlan.decide(set, candidates, related(owner), settled);
+    ReplicaSetPlan plan =
+        ReplicaSetPlan.decide(set, candidates, relatedPods(owner), expectationsSatisfied);
     if (!podControl.claim(owners, owner, plan.claim())) {
       return null;
     }
     podControl.warnIfLimited(owner, set.getSpec(), plan.claim().owned());
-    Optional<ApiException> refused = act(owner, set, plan);
-    Optional<ReplicaSetStatuses.Failure> failure =
-        refused.map(e -> new ReplicaSetStatuses.Failure(reason(plan), message(e)));
+    Optional<ApiException> error = syncPods(owner, set, plan);
+    Optional<ReplicaSetStatusCalculator.Failure> failure =
+        error.map(e -> new ReplicaSetStatusCalculator.Failure(reason(plan), message(e)));
     ReplicaSetStatus status =
-        ReplicaSetStatuses.of(set, plan.claim().owned(), failure, clock.instant());
-    if (ReplicaSetStatuses.differs(set, status)) {
+        ReplicaSetStatusCalculator.of(set, plan.claim().owned(), failure, clock.instant());
+    if (ReplicaSetStatusCalculator.differs(set, status)) {
       owners.updateStatus(kind.withStatus().apply(owner, status));
     }
-    if (refused.isPresent()) {
-      throw refused.get();
+    if (error.isPresent()) {
+      throw error.get();
     }
-    return ReplicaSetStatuses.untilAvailable(set, plan.claim().owned(), clock.instant())
+    return ReplicaSetStatusCalculator.untilAvailable(set, plan.claim().owned(), clock.instant())
         .orElse(null);
   }
 
-  private Optional<ApiException> act(T owner, ReplicaSet set, ReplicaSetPlan plan) {
+  private Optional<ApiException> syncPods(T owner, ReplicaSet set, ReplicaSetPlan plan) {
     String key = Store.key(owner);
     if (plan.create() > 0) {
       expectations.expect(key, plan.create(), List.of());
@@ -140,7 +142,7 @@ public final class ReplicaSetController<T extends HasMetadata> implements Contro
   }
 
   /** Returns the pods of all ReplicaSets with the same owner, such as one Deployment. */
-  private List<Pod> related(T object) {
+  private List<Pod> relatedPods(T object) {
     List<Pod> out = new ArrayList<>();
     Optional<OwnerReference> owner = Owners.controllerOf(object);
     List<T> siblings =

@@ -4,9 +4,9 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import java.util.List;
 import kontiki.orchestrator.client.Pods;
-import kontiki.orchestrator.controllers.pod.CreationLimit;
-import kontiki.orchestrator.controllers.pod.PodClaim;
-import kontiki.orchestrator.controllers.pod.PodRanking;
+import kontiki.orchestrator.controllers.pod.PodCreationLimit;
+import kontiki.orchestrator.controllers.pod.PodDeletionRanking;
+import kontiki.orchestrator.controllers.pod.PodOwnership;
 
 /**
  * The next actions for one ReplicaSet. Pure: the same input gives the same plan.
@@ -15,8 +15,8 @@ import kontiki.orchestrator.controllers.pod.PodRanking;
  * @param create how many pods to create
  * @param delete the pods to delete
  */
-record ReplicaSetPlan(PodClaim claim, int create, List<Pod> delete) {
-  static final int BURST = 500;
+record ReplicaSetPlan(PodOwnership claim, int create, List<Pod> delete) {
+  static final int MAX_DELETIONS_PER_SYNC = 500;
 
   /**
    * Computes the plan.
@@ -24,22 +24,26 @@ record ReplicaSetPlan(PodClaim claim, int create, List<Pod> delete) {
    * @param pods the pods in the ReplicaSet's namespace
    * @param related the pods of ReplicaSets with the same owner; pods that share a node with them
    *     are deleted first
-   * @param settled whether the pod cache reflects all earlier writes
+   * @param expectationsSatisfied whether the pod cache reflects all earlier writes
    */
-  static ReplicaSetPlan decide(ReplicaSet set, List<Pod> pods, List<Pod> related, boolean settled) {
-    PodClaim claim = PodClaim.of(set, set.getSpec().getSelector(), pods);
-    if (!settled || set.getMetadata().getDeletionTimestamp() != null) {
+  static ReplicaSetPlan decide(
+      ReplicaSet set, List<Pod> pods, List<Pod> related, boolean expectationsSatisfied) {
+    PodOwnership claim = PodOwnership.of(set, set.getSpec().getSelector(), pods);
+    if (!expectationsSatisfied || set.getMetadata().getDeletionTimestamp() != null) {
       return new ReplicaSetPlan(claim, 0, List.of());
     }
     List<Pod> active = active(claim.owned());
-    int wanted = replicas(set);
-    int have = active.size() + claim.adopt().size();
-    if (have < wanted) {
+    int desired = replicas(set);
+    int current = active.size() + claim.adopt().size();
+    if (current < desired) {
       return new ReplicaSetPlan(
-          claim, Math.min(wanted - have, CreationLimit.allowed(set.getSpec(), active)), List.of());
+          claim,
+          Math.min(desired - current, PodCreationLimit.allowed(set.getSpec(), active)),
+          List.of());
     }
-    int tooMany = Math.min(have - wanted, BURST);
-    return new ReplicaSetPlan(claim, 0, PodRanking.choose(active, related, tooMany));
+    int tooMany = Math.min(current - desired, MAX_DELETIONS_PER_SYNC);
+    return new ReplicaSetPlan(
+        claim, 0, PodDeletionRanking.selectForDeletion(active, related, tooMany));
   }
 
   static List<Pod> active(List<Pod> pods) {

@@ -32,15 +32,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Copies the hard limits of ResourceQuotas into their status and recomputes their usage. Admission
  * charges a quota before the object is stored, so a count below the charged usage is trusted only
- * after the quota has been unchanged for {@link #SETTLED}. By then every charged object has been
- * stored or never will be. Keyed by namespace.
+ * after the quota has been unchanged for {@link #SETTLE_TIME}. By then every charged object has
+ * been stored or never will be. Keyed by namespace.
  */
 public final class ResourceQuotaController implements Controller {
   /** How long a quota must be unchanged before its usage is lowered. */
-  static final Duration SETTLED = Duration.ofSeconds(2);
+  static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
   /** The delay before recounting a charged quota, in case the object was never stored. */
-  static final Duration AFTER_CHARGE = Duration.ofSeconds(5);
+  static final Duration RECOUNT_AFTER_CHARGE = Duration.ofSeconds(5);
 
   /** The interval between full recounts. */
   static final Duration RESYNC = Duration.ofMinutes(5);
@@ -48,20 +48,21 @@ public final class ResourceQuotaController implements Controller {
   private static final String QUOTAS = "resourcequotas";
 
   /** The resource version of a quota whose usage is to be lowered, and when it was first seen. */
-  private record Still(String version, Instant since) {}
+  private record PendingDecrease(String version, Instant since) {}
 
   private final Resource<ResourceQuota> quotas;
   private final Store<ResourceQuota> store;
-  private final NamespaceContent content;
+  private final NamespaceObjectLister lister;
   private final InstantSource clock;
-  private final Map<String, Map<String, Still>> still = new ConcurrentHashMap<>();
+  private final Map<String, Map<String, PendingDecrease>> pendingDecreases =
+      new ConcurrentHashMap<>();
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
   public ResourceQuotaController(ControllerContext context) {
     this.quotas = context.client().resource(ResourceQuota.class);
     this.store = context.cluster().resourceQuotas.store();
-    this.content = new NamespaceContent(context.client());
+    this.lister = new NamespaceObjectLister(context.client());
     this.clock = context.clock();
     this.queue = new WorkQueue<>(clock);
     this.loop = new WorkLoop<>("resourcequota", queue, this::reconcile);
@@ -91,7 +92,7 @@ public final class ResourceQuotaController implements Controller {
     public void updated(ResourceQuota old, ResourceQuota quota) {
       String namespace = quota.getMetadata().getNamespace();
       if (Objects.equals(old.getSpec(), quota.getSpec())) {
-        queue.addAfter(namespace, AFTER_CHARGE);
+        queue.addAfter(namespace, RECOUNT_AFTER_CHARGE);
       } else {
         queue.add(namespace);
       }
@@ -114,7 +115,7 @@ public final class ResourceQuotaController implements Controller {
 
       @Override
       public void updated(HasMetadata old, HasMetadata object) {
-        if (claims || takesLess(old, object)) {
+        if (claims || reducesUsage(old, object)) {
           deleted(object);
         }
       }
@@ -129,7 +130,7 @@ public final class ResourceQuotaController implements Controller {
     };
   }
 
-  private static boolean takesLess(HasMetadata old, HasMetadata object) {
+  private static boolean reducesUsage(HasMetadata old, HasMetadata object) {
     if (old instanceof Pod before && object instanceof Pod pod) {
       return !Pods.isFinished(before) && Pods.isFinished(pod);
     }
@@ -140,64 +141,64 @@ public final class ResourceQuotaController implements Controller {
 
   private @Nullable Duration reconcile(String namespace) {
     if (store.inNamespace(namespace).isEmpty()) {
-      still.remove(namespace);
+      pendingDecreases.remove(namespace);
       return null;
     }
     try {
-      return count(namespace);
+      return syncNamespace(namespace);
     } catch (ApiException e) {
-      content.forget(e);
+      lister.invalidateIfNotFound(e);
       if (e.isConflict() || e.isNotFound()) {
-        return SETTLED; // admission charged the quota concurrently, or it was deleted
+        return SETTLE_TIME; // admission charged the quota concurrently, or it was deleted
       }
       throw e;
     }
   }
 
-  private Duration count(String namespace) {
-    List<JsonObject> found = content.objects(namespace, QUOTAS);
-    Map<String, QuotaCount.Present> present = new HashMap<>();
-    Map<String, Still> before = still.getOrDefault(namespace, Map.of());
-    Map<String, Still> now = new HashMap<>();
+  private Duration syncNamespace(String namespace) {
+    List<JsonObject> found = lister.objects(namespace, QUOTAS);
+    Map<String, QuotaUsageCalculator.Inventory> present = new HashMap<>();
+    Map<String, PendingDecrease> before = pendingDecreases.getOrDefault(namespace, Map.of());
+    Map<String, PendingDecrease> now = new HashMap<>();
     for (JsonObject quota : found) {
       JsonObject spec = quota.ensureObject("spec");
-      Map<String, QuotaCount.Present> ofQuota = new HashMap<>();
-      for (String resource : QuotaCount.resources(Amounts.of(spec.object("hard")))) {
+      Map<String, QuotaUsageCalculator.Inventory> ofQuota = new HashMap<>();
+      for (String resource : QuotaUsageCalculator.resources(Amounts.of(spec.object("hard")))) {
         ofQuota.put(
-            resource, present.computeIfAbsent(resource, each -> content.present(namespace, each)));
+            resource, present.computeIfAbsent(resource, each -> lister.inventory(namespace, each)));
       }
-      Amounts used = QuotaCount.used(spec, ofQuota, clock.instant());
-      settle(namespace, quota, used, before, now);
+      Amounts used = QuotaUsageCalculator.used(spec, ofQuota, clock.instant());
+      updateStatus(namespace, quota, used, before, now);
     }
     if (now.isEmpty()) {
-      still.remove(namespace);
+      pendingDecreases.remove(namespace);
       return RESYNC;
     }
-    still.put(namespace, now);
-    return SETTLED;
+    pendingDecreases.put(namespace, now);
+    return SETTLE_TIME;
   }
 
   /**
    * Writes the counted usage, or the maximum of the counted and charged usage until the quota has
    * settled.
    */
-  private void settle(
+  private void updateStatus(
       String namespace,
       JsonObject quota,
       Amounts counted,
-      Map<String, Still> before,
-      Map<String, Still> now) {
+      Map<String, PendingDecrease> before,
+      Map<String, PendingDecrease> now) {
     String name = String.valueOf(quota.stringAt("metadata", "name"));
     String version = String.valueOf(quota.stringAt("metadata", "resourceVersion"));
     Amounts charged = Amounts.of(quota.objectAt("status", "used")).only(counted.names());
     Amounts used = counted;
     if (!charged.growthSince(counted).isEmpty()) {
-      Still since = before.get(name);
+      PendingDecrease since = before.get(name);
       Instant instant = clock.instant();
       if (since == null || !since.version().equals(version)) {
-        since = new Still(version, instant);
+        since = new PendingDecrease(version, instant);
       }
-      if (instant.isBefore(since.since().plus(SETTLED))) {
+      if (instant.isBefore(since.since().plus(SETTLE_TIME))) {
         now.put(name, since);
         used = counted.max(charged);
       }

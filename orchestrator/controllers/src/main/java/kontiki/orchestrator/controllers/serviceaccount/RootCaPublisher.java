@@ -33,12 +33,12 @@ public final class RootCaPublisher implements Controller {
   private final Resource<ConfigMap> configMaps;
   private final Store<ConfigMap> configMapStore;
   private final Store<Namespace> namespaces;
-  private final RootCertificates certificates;
+  private final RootCaBundle certificates;
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
   /** Creates a publisher for this CA bundle, including later updates to it. */
-  public RootCaPublisher(ControllerContext context, RootCertificates certificates) {
+  public RootCaPublisher(ControllerContext context, RootCaBundle certificates) {
     this.configMaps = context.client().resource(ConfigMap.class);
     this.configMapStore = context.cluster().configMaps.store();
     this.namespaces = context.cluster().namespaces.store();
@@ -75,7 +75,7 @@ public final class RootCaPublisher implements Controller {
   }
 
   private @Nullable Duration reconcile(String name) {
-    if (namespaces.get(name).filter(Namespaces::isActive).isEmpty()) {
+    if (namespaces.get(name).filter(NamespacePhases::isActive).isEmpty()) {
       return null;
     }
     Map<String, String> data = Map.of("ca.crt", certificates.pem());
@@ -87,7 +87,7 @@ public final class RootCaPublisher implements Controller {
       if (found.isPresent()) {
         configMaps.update(new ConfigMapBuilder(found.get()).withData(data).build());
       } else {
-        configMaps.create(wanted(name, data));
+        configMaps.create(buildConfigMap(name, data));
       }
     } catch (ApiException e) {
       if (!e.isAlreadyExists() && !e.isNamespaceTerminating() && !e.isNotFound()) {
@@ -97,7 +97,7 @@ public final class RootCaPublisher implements Controller {
     return null;
   }
 
-  private static ConfigMap wanted(String namespace, Map<String, String> data) {
+  private static ConfigMap buildConfigMap(String namespace, Map<String, String> data) {
     return new ConfigMapBuilder()
         .withNewMetadata()
         .withName(NAME)

@@ -56,8 +56,8 @@ public final class ServiceAccountController implements Controller {
   }
 
   private @Nullable Duration reconcile(String name) {
-    boolean wanted = namespaces.get(name).filter(Namespaces::isActive).isPresent();
-    if (!wanted || accountStore.get(name, DEFAULT).isPresent()) {
+    boolean active = namespaces.get(name).filter(NamespacePhases::isActive).isPresent();
+    if (!active || accountStore.get(name, DEFAULT).isPresent()) {
       return null;
     }
     try {

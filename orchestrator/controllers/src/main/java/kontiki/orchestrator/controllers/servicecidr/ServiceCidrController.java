@@ -25,31 +25,31 @@ import org.jspecify.annotations.Nullable;
  * other ServiceCIDR covers.
  */
 public final class ServiceCidrController implements Controller {
-  private final Resource<ServiceCIDR> ranges;
+  private final Resource<ServiceCIDR> serviceCidrs;
   private final Resource<IPAddress> addresses;
-  private final Store<ServiceCIDR> knownRanges;
-  private final Store<IPAddress> knownAddresses;
+  private final Store<ServiceCIDR> serviceCidrStore;
+  private final Store<IPAddress> addressStore;
   private final InstantSource clock;
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
   public ServiceCidrController(ControllerContext context) {
-    this.ranges = context.client().resource(ServiceCIDR.class);
+    this.serviceCidrs = context.client().resource(ServiceCIDR.class);
     this.addresses = context.client().resource(IPAddress.class);
-    this.knownRanges = context.cluster().serviceRanges.store();
-    this.knownAddresses = context.cluster().addresses.store();
+    this.serviceCidrStore = context.cluster().serviceCidrs.store();
+    this.addressStore = context.cluster().ipAddresses.store();
     this.clock = context.clock();
     this.queue = new WorkQueue<>(clock);
     this.loop = new WorkLoop<>(name(), queue, this::reconcile);
     context
         .cluster()
-        .serviceRanges
+        .serviceCidrs
         .handler(
-            ResourceHandler.each(range -> {
-              queue.add(Store.key(range));
-              lookAtThoseThatGo();
+            ResourceHandler.each(serviceCidr -> {
+              queue.add(Store.key(serviceCidr));
+              enqueueTerminating();
             }));
-    context.cluster().addresses.handler(ResourceHandler.each(_ -> lookAtThoseThatGo()));
+    context.cluster().ipAddresses.handler(ResourceHandler.each(_ -> enqueueTerminating()));
   }
 
   @Override
@@ -62,75 +62,76 @@ public final class ServiceCidrController implements Controller {
     return List.of(loop);
   }
 
-  private void lookAtThoseThatGo() {
-    knownRanges.list().stream()
-        .filter(RangePlan::isBeingDeleted)
-        .forEach(range -> queue.add(Store.key(range)));
+  private void enqueueTerminating() {
+    serviceCidrStore.list().stream()
+        .filter(ServiceCidrPlan::isBeingDeleted)
+        .forEach(serviceCidr -> queue.add(Store.key(serviceCidr)));
   }
 
   private @Nullable Duration reconcile(String key) {
-    Optional<ServiceCIDR> known = knownRanges.get(key);
-    if (known.isEmpty()) {
+    Optional<ServiceCIDR> cached = serviceCidrStore.get(key);
+    if (cached.isEmpty()) {
       return null;
     }
-    ServiceCIDR range = known.get();
-    RangePlan plan = decide(range, knownAddresses.list());
-    if (plan instanceof RangePlan.Release) {
+    ServiceCIDR serviceCidr = cached.get();
+    ServiceCidrPlan plan = decide(serviceCidr, addressStore.list());
+    if (plan instanceof ServiceCidrPlan.RemoveFinalizer) {
       // The cache may be stale, so list the IPAddresses from the API server before removing the
       // finalizer.
-      plan = decide(range, addresses.listAll(ListOptions.ALL).items());
+      plan = decide(serviceCidr, addresses.listAll(ListOptions.ALL).items());
     }
-    return carryOut(plan, range);
+    return execute(plan, serviceCidr);
   }
 
-  private RangePlan decide(ServiceCIDR range, Collection<IPAddress> taken) {
-    return RangePlan.decide(range, knownRanges.list(), taken, clock.instant());
+  private ServiceCidrPlan decide(ServiceCIDR serviceCidr, Collection<IPAddress> allocated) {
+    return ServiceCidrPlan.decide(serviceCidr, serviceCidrStore.list(), allocated, clock.instant());
   }
 
-  private @Nullable Duration carryOut(RangePlan plan, ServiceCIDR range) {
+  private @Nullable Duration execute(ServiceCidrPlan plan, ServiceCIDR serviceCidr) {
     switch (plan) {
-      case RangePlan.Rest _ -> {}
-      case RangePlan.Hold _ -> {
-        List<String> finalizers = new ArrayList<>(range.getMetadata().getFinalizers());
-        finalizers.add(RangePlan.FINALIZER);
-        setFinalizers(range, finalizers);
+      case ServiceCidrPlan.NoChange _ -> {}
+      case ServiceCidrPlan.AddFinalizer _ -> {
+        List<String> finalizers = new ArrayList<>(serviceCidr.getMetadata().getFinalizers());
+        finalizers.add(ServiceCidrPlan.FINALIZER);
+        setFinalizers(serviceCidr, finalizers);
       }
-      case RangePlan.Tell tell -> tell(range, tell);
-      case RangePlan.Wait wait -> {
+      case ServiceCidrPlan.SetReadyCondition update -> setReadyCondition(serviceCidr, update);
+      case ServiceCidrPlan.Wait wait -> {
         return wait.time();
       }
-      case RangePlan.Release _ -> {
-        List<String> finalizers = new ArrayList<>(range.getMetadata().getFinalizers());
-        finalizers.remove(RangePlan.FINALIZER);
-        setFinalizers(range, finalizers);
+      case ServiceCidrPlan.RemoveFinalizer _ -> {
+        List<String> finalizers = new ArrayList<>(serviceCidr.getMetadata().getFinalizers());
+        finalizers.remove(ServiceCidrPlan.FINALIZER);
+        setFinalizers(serviceCidr, finalizers);
       }
     }
     return null;
   }
 
-  private void setFinalizers(ServiceCIDR range, List<String> finalizers) {
-    String version = range.getMetadata().getResourceVersion();
-    ranges.mergePatch(
-        range.getMetadata().getName(),
+  private void setFinalizers(ServiceCIDR serviceCidr, List<String> finalizers) {
+    String version = serviceCidr.getMetadata().getResourceVersion();
+    serviceCidrs.mergePatch(
+        serviceCidr.getMetadata().getName(),
         Map.of("metadata", Map.of("resourceVersion", version, "finalizers", finalizers)));
   }
 
-  private void tell(ServiceCIDR range, RangePlan.Tell tell) {
+  private void setReadyCondition(
+      ServiceCIDR serviceCidr, ServiceCidrPlan.SetReadyCondition update) {
     Map<String, String> condition =
         Map.of(
             "type",
             "Ready",
             "status",
-            tell.ready() ? "True" : "False",
+            update.ready() ? "True" : "False",
             "reason",
-            tell.reason(),
+            update.reason(),
             "message",
-            tell.message(),
+            update.message(),
             "lastTransitionTime",
             Timestamps.seconds(clock.instant()));
-    String version = range.getMetadata().getResourceVersion();
-    ranges.mergePatchStatus(
-        range.getMetadata().getName(),
+    String version = serviceCidr.getMetadata().getResourceVersion();
+    serviceCidrs.mergePatchStatus(
+        serviceCidr.getMetadata().getName(),
         Map.of(
             "metadata",
             Map.of("resourceVersion", version),

@@ -25,12 +25,12 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
-import kontiki.orchestrator.controllers.Expectations;
+import kontiki.orchestrator.controllers.ControllerExpectations;
+import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import kontiki.orchestrator.controllers.history.RevisionHistory;
-import kontiki.orchestrator.controllers.history.Revisions;
-import kontiki.orchestrator.controllers.pod.OwnedPods;
-import kontiki.orchestrator.controllers.pod.PodClaim;
+import kontiki.orchestrator.controllers.pod.OwnedPodHandler;
 import kontiki.orchestrator.controllers.pod.PodControl;
+import kontiki.orchestrator.controllers.pod.PodOwnership;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,15 +42,15 @@ public final class StatefulSetController implements Controller {
   private final RevisionHistory history;
   private final Store<StatefulSet> setStore;
   private final Store<Pod> podStore;
-  private final Expectations expectations;
+  private final ControllerExpectations expectations;
   private final PodControl podControl;
-  private final ClaimControl claimControl;
+  private final StatefulSetPvcControl pvcControl;
   private final InstantSource clock;
   private final WorkQueue<String> queue;
   private final WorkLoop<String> loop;
 
   /** The current and update revisions of a StatefulSet. */
-  private record Versions(ControllerRevision current, ControllerRevision update) {
+  private record RevisionPair(ControllerRevision current, ControllerRevision update) {
     String currentName() {
       return current.getMetadata().getName();
     }
@@ -66,18 +66,18 @@ public final class StatefulSetController implements Controller {
     this.setStore = context.cluster().statefulSets.store();
     this.podStore = context.cluster().pods.store();
     this.clock = context.clock();
-    this.expectations = new Expectations(clock);
+    this.expectations = new ControllerExpectations(clock);
     Events events = context.events().apply("statefulset-controller");
     this.podControl =
         new PodControl(
             context.client().resource(Pod.class),
             events,
             expectations,
-            context.sideBySide(),
+            context.parallelizer(),
             List.of(),
-            new StatefulWords());
-    this.claimControl =
-        new ClaimControl(
+            new StatefulSetEventMessages());
+    this.pvcControl =
+        new StatefulSetPvcControl(
             context.client().resource(PersistentVolumeClaim.class),
             context.cluster().volumeClaims.store(),
             events);
@@ -89,7 +89,7 @@ public final class StatefulSetController implements Controller {
         .cluster()
         .pods
         .handler(
-            new OwnedPods<>(
+            new OwnedPodHandler<>(
                 StatefulSet.class, setStore, s -> s.getSpec().getSelector(), expectations, queue));
   }
 
@@ -114,13 +114,13 @@ public final class StatefulSetController implements Controller {
       return null;
     }
     history.adopt(sets, set, set.getSpec().getSelector());
-    Versions versions = versions(set);
-    PodClaim claim =
-        PodClaim.of(
+    RevisionPair revisions = resolveRevisions(set);
+    PodOwnership claim =
+        PodOwnership.of(
             set,
             set.getSpec().getSelector(),
             podStore.inNamespace(set.getMetadata().getNamespace()).stream()
-                .filter(pod -> StatefulPods.ordinal(set, pod).isPresent())
+                .filter(pod -> StatefulSetPods.ordinal(set, pod).isPresent())
                 .toList(),
             pod -> !Pods.isTerminating(pod));
     if (!podControl.claim(sets, set, claim)) {
@@ -130,50 +130,54 @@ public final class StatefulSetController implements Controller {
     pods.addAll(claim.adopt());
     podControl.warnIfLimited(set, set.getSpec(), pods);
     Instant now = clock.instant();
-    Optional<ApiException> refused =
-        podControl.isSettled(set)
-            ? act(
-                set, versions, pods, StatefulSetPlan.decide(set, pods, versions.updateName(), now))
+    Optional<ApiException> failure =
+        podControl.satisfiesExpectations(set)
+            ? execute(
+                set,
+                revisions,
+                pods,
+                StatefulSetPlan.decide(set, pods, revisions.updateName(), now))
             : Optional.empty();
     StatefulSetStatus status =
-        StatefulSetStatuses.of(set, pods, versions.currentName(), versions.updateName(), now);
-    if (StatefulSetStatuses.differs(set.getStatus(), status)) {
+        StatefulSetStatusCalculator.of(
+            set, pods, revisions.currentName(), revisions.updateName(), now);
+    if (StatefulSetStatusCalculator.differs(set.getStatus(), status)) {
       sets.updateStatus(new StatefulSetBuilder(set).withStatus(status).build());
     }
-    prune(set, versions, pods);
-    if (refused.isPresent()) {
-      throw refused.get();
+    prune(set, revisions, pods);
+    if (failure.isPresent()) {
+      throw failure.get();
     }
-    int minReady = StatefulPods.number(set.getSpec().getMinReadySeconds(), 0);
+    int minReady = StatefulSetPods.orDefault(set.getSpec().getMinReadySeconds(), 0);
     return Pods.untilAvailable(pods, minReady, now).orElse(null);
   }
 
-  private Versions versions(StatefulSet set) {
-    ControllerRevision update = history.current(set, set.getSpec().getTemplate());
+  private RevisionPair resolveRevisions(StatefulSet set) {
+    ControllerRevision update = history.ensureCurrent(set, set.getSpec().getTemplate());
     String current = set.getStatus() == null ? null : set.getStatus().getCurrentRevision();
     if (current == null || current.equals(update.getMetadata().getName())) {
-      return new Versions(update, update);
+      return new RevisionPair(update, update);
     }
-    return new Versions(history.named(set, current).orElse(update), update);
+    return new RevisionPair(history.findByName(set, current).orElse(update), update);
   }
 
   /** Executes a plan and returns the first failure. */
-  private Optional<ApiException> act(
-      StatefulSet set, Versions versions, List<Pod> pods, StatefulSetPlan plan) {
+  private Optional<ApiException> execute(
+      StatefulSet set, RevisionPair revisions, List<Pod> pods, StatefulSetPlan plan) {
     // Do this before deleting any pod: a PVC that is deleted with its pod must already be owned by
     // it.
     for (Pod pod : pods) {
-      keepIdentity(set, pod);
+      syncIdentity(set, pod);
     }
     Optional<ApiException> failure = Optional.empty();
     List<Pod> create = new ArrayList<>();
     try {
       for (Pod pod : plan.pending()) {
-        claimControl.provide(set, StatefulPods.ordinal(set, pod).orElseThrow());
+        pvcControl.ensureClaims(set, StatefulSetPods.ordinal(set, pod).orElseThrow());
       }
       for (int ordinal : plan.create()) {
-        if (claimControl.provide(set, ordinal)) {
-          create.add(make(set, versions, ordinal));
+        if (pvcControl.ensureClaims(set, ordinal)) {
+          create.add(buildPod(set, revisions, ordinal));
         }
       }
     } catch (ApiException e) {
@@ -189,32 +193,32 @@ public final class StatefulSetController implements Controller {
     return failure.filter(e -> !e.isNamespaceTerminating());
   }
 
-  private void keepIdentity(StatefulSet set, Pod pod) {
-    int ordinal = StatefulPods.ordinal(set, pod).orElseThrow();
-    if (!StatefulPods.hasIdentity(set, ordinal, pod) && !Pods.isTerminating(pod)) {
-      podControl.label(set, pod, StatefulPods.identity(set, ordinal));
+  private void syncIdentity(StatefulSet set, Pod pod) {
+    int ordinal = StatefulSetPods.ordinal(set, pod).orElseThrow();
+    if (!StatefulSetPods.hasIdentity(set, ordinal, pod) && !Pods.isTerminating(pod)) {
+      podControl.patchLabels(set, pod, StatefulSetPods.identityLabels(set, ordinal));
     }
-    claimControl.keepOwners(set, pod);
+    pvcControl.syncOwners(set, pod);
   }
 
   /** A pod below the partition is recreated at the current revision. */
-  private static Pod make(StatefulSet set, Versions versions, int ordinal) {
-    if (StatefulPods.updatesByItself(set) && ordinal < StatefulPods.firstUpdated(set)) {
-      PodTemplateSpec template = Revisions.template(versions.current());
-      return StatefulPods.make(set, ordinal, template, versions.currentName());
+  private static Pod buildPod(StatefulSet set, RevisionPair revisions, int ordinal) {
+    if (StatefulSetPods.isRollingUpdate(set) && ordinal < StatefulSetPods.partitionOrdinal(set)) {
+      PodTemplateSpec template = ControllerRevisions.template(revisions.current());
+      return StatefulSetPods.build(set, ordinal, template, revisions.currentName());
     }
-    return StatefulPods.make(set, ordinal, set.getSpec().getTemplate(), versions.updateName());
+    return StatefulSetPods.build(set, ordinal, set.getSpec().getTemplate(), revisions.updateName());
   }
 
-  private void prune(StatefulSet set, Versions versions, List<Pod> pods) {
-    Set<String> used = pods.stream().map(Revisions::hashOf).collect(Collectors.toSet());
-    used.add(versions.currentName());
-    used.add(versions.updateName());
+  private void prune(StatefulSet set, RevisionPair revisions, List<Pod> pods) {
+    Set<String> used = pods.stream().map(ControllerRevisions::hashOf).collect(Collectors.toSet());
+    used.add(revisions.currentName());
+    used.add(revisions.updateName());
     // A pod's label holds the revision's name, not just its hash.
     Set<String> hashes =
-        history.of(set).stream()
+        history.list(set).stream()
             .filter(revision -> used.contains(revision.getMetadata().getName()))
-            .map(Revisions::hashOf)
+            .map(ControllerRevisions::hashOf)
             .collect(Collectors.toSet());
     history.prune(
         set, set.getSpec().getTemplate(), hashes, set.getSpec().getRevisionHistoryLimit());
@@ -231,7 +235,7 @@ public final class StatefulSetController implements Controller {
     @Override
     public void deleted(PersistentVolumeClaim claim) {
       setStore.inNamespace(claim.getMetadata().getNamespace()).stream()
-          .filter(set -> StatefulClaims.isOf(set, claim))
+          .filter(set -> StatefulSetPvcs.belongsTo(set, claim))
           .forEach(set -> queue.add(Store.key(set)));
     }
   }

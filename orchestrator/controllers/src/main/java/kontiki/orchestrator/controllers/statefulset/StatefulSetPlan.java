@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import kontiki.orchestrator.client.IntOrPercent;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
-import kontiki.orchestrator.controllers.history.Revisions;
-import kontiki.orchestrator.controllers.pod.CreationLimit;
+import kontiki.orchestrator.controllers.history.ControllerRevisions;
+import kontiki.orchestrator.controllers.pod.PodCreationLimit;
 
 /**
  * The next actions for one StatefulSet. Pure. Missing pods come first, then scale-down, then
@@ -34,46 +34,52 @@ record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending
    * Computes the plan.
    *
    * @param pods the pods that the set owns
-   * @param update the name of the update revision
+   * @param updateRevision the name of the update revision
    */
-  static StatefulSetPlan decide(StatefulSet set, List<Pod> pods, String update, Instant now) {
-    Planner planner = new Planner(set, pods, update, now);
-    if (set.getMetadata().getDeletionTimestamp() == null && planner.fill() && planner.shrink()) {
-      planner.update();
+  static StatefulSetPlan decide(
+      StatefulSet set, List<Pod> pods, String updateRevision, Instant now) {
+    Planner planner = new Planner(set, pods, updateRevision, now);
+    if (set.getMetadata().getDeletionTimestamp() == null
+        && planner.ensureReplicas()
+        && planner.scaleDown()) {
+      planner.rollingUpdate();
     }
     return new StatefulSetPlan(planner.create, planner.delete, planner.pending);
   }
 
   private static final class Planner {
     private final StatefulSet set;
-    private final String update;
+    private final String updateRevision;
     private final Instant now;
     private final boolean ordered;
-    private final NavigableMap<Integer, Pod> wanted = new TreeMap<>();
-    private final NavigableMap<Integer, Pod> surplus = new TreeMap<>();
+    private final NavigableMap<Integer, Pod> replicasByOrdinal = new TreeMap<>();
+    private final NavigableMap<Integer, Pod> condemned = new TreeMap<>();
     private final List<Integer> create = new ArrayList<>();
     private final List<Pod> delete = new ArrayList<>();
     private final List<Pod> pending = new ArrayList<>();
 
-    Planner(StatefulSet set, List<Pod> pods, String update, Instant now) {
+    Planner(StatefulSet set, List<Pod> pods, String updateRevision, Instant now) {
       this.set = set;
-      this.update = update;
+      this.updateRevision = updateRevision;
       this.now = now;
       this.ordered = !"Parallel".equals(set.getSpec().getPodManagementPolicy());
       for (Pod pod : pods) {
-        StatefulPods.ordinal(set, pod)
-            .ifPresent(n -> (StatefulPods.isWanted(set, n) ? wanted : surplus).put(n, pod));
+        StatefulSetPods.ordinal(set, pod)
+            .ifPresent(n ->
+                (StatefulSetPods.isInOrdinalRange(set, n) ? replicasByOrdinal : condemned)
+                    .put(n, pod));
       }
     }
 
     /**
      * Ensures that each ordinal has a pod. Returns false if an OrderedReady set must wait for one.
      */
-    boolean fill() {
-      int start = StatefulPods.start(set);
-      int allowed = CreationLimit.allowed(set.getSpec(), List.copyOf(wanted.values()));
-      for (int i = 0; i < StatefulPods.replicas(set); i++) {
-        Pod pod = wanted.get(start + i);
+    boolean ensureReplicas() {
+      int start = StatefulSetPods.startOrdinal(set);
+      int allowed =
+          PodCreationLimit.allowed(set.getSpec(), List.copyOf(replicasByOrdinal.values()));
+      for (int i = 0; i < StatefulSetPods.replicas(set); i++) {
+        Pod pod = replicasByOrdinal.get(start + i);
         if (pod == null && create.size() == allowed) {
           return !ordered;
         }
@@ -84,7 +90,7 @@ record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending
         } else if (Pods.phase(pod).equals("Pending") && !Pods.isTerminating(pod)) {
           pending.add(pod);
         }
-        if (ordered && (pod == null || !works(pod))) {
+        if (ordered && (pod == null || !isHealthy(pod))) {
           return false;
         }
       }
@@ -94,19 +100,19 @@ record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending
     /**
      * Deletes surplus pods, highest ordinal first. Returns false while an OrderedReady set has any.
      */
-    boolean shrink() {
+    boolean scaleDown() {
       if (!ordered) {
-        surplus.values().stream().filter(pod -> !Pods.isTerminating(pod)).forEach(delete::add);
+        condemned.values().stream().filter(pod -> !Pods.isTerminating(pod)).forEach(delete::add);
         return true;
       }
-      if (surplus.isEmpty()) {
+      if (condemned.isEmpty()) {
         return true;
       }
-      Pod top = surplus.lastEntry().getValue();
-      boolean restWorks =
-          surplus.headMap(surplus.lastKey()).values().stream().allMatch(this::works);
-      if (!Pods.isTerminating(top) && (works(top) || restWorks)) {
-        delete.add(top);
+      Pod highest = condemned.lastEntry().getValue();
+      boolean restHealthy =
+          condemned.headMap(condemned.lastKey()).values().stream().allMatch(this::isHealthy);
+      if (!Pods.isTerminating(highest) && (isHealthy(highest) || restHealthy)) {
+        delete.add(highest);
       }
       return false;
     }
@@ -115,38 +121,39 @@ record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending
      * Replaces outdated pods, highest ordinal first. Healthy pods are deleted only within {@code
      * maxUnavailable}.
      */
-    void update() {
-      if (!StatefulPods.updatesByItself(set)) {
+    void rollingUpdate() {
+      if (!StatefulSetPods.isRollingUpdate(set)) {
         return;
       }
-      long working = wanted.values().stream().filter(this::works).count();
-      long spare = mostUnavailable() - (StatefulPods.replicas(set) - working);
-      for (var entry : wanted.descendingMap().entrySet()) {
+      long healthy = replicasByOrdinal.values().stream().filter(this::isHealthy).count();
+      long unavailableBudget = maxUnavailable() - (StatefulSetPods.replicas(set) - healthy);
+      for (var entry : replicasByOrdinal.descendingMap().entrySet()) {
         Pod pod = entry.getValue();
-        boolean old = !update.equals(LabelSelectors.labels(pod).get(Revisions.HASH));
-        if (entry.getKey() < StatefulPods.firstUpdated(set) || !old || !Pods.isActive(pod)) {
+        boolean old =
+            !updateRevision.equals(LabelSelectors.labels(pod).get(ControllerRevisions.HASH));
+        if (entry.getKey() < StatefulSetPods.partitionOrdinal(set) || !old || !Pods.isActive(pod)) {
           continue;
         }
-        if (!works(pod)) {
+        if (!isHealthy(pod)) {
           delete.add(pod);
-        } else if (spare > 0) {
+        } else if (unavailableBudget > 0) {
           delete.add(pod);
-          spare--;
+          unavailableBudget--;
         }
       }
     }
 
-    private int mostUnavailable() {
+    private int maxUnavailable() {
       var strategy = set.getSpec().getUpdateStrategy();
       var rolling = strategy == null ? null : strategy.getRollingUpdate();
-      int replicas = StatefulPods.replicas(set);
+      int replicas = StatefulSetPods.replicas(set);
       return rolling == null || rolling.getMaxUnavailable() == null
           ? 1
           : Math.max(1, IntOrPercent.of(rolling.getMaxUnavailable(), replicas, false));
     }
 
-    private boolean works(Pod pod) {
-      return StatefulSetStatuses.isAvailable(set, pod, now) && !Pods.isTerminating(pod);
+    private boolean isHealthy(Pod pod) {
+      return StatefulSetStatusCalculator.isAvailable(set, pod, now) && !Pods.isTerminating(pod);
     }
   }
 }

@@ -8,14 +8,14 @@ import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.nio.charset.StandardCharsets;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.controllers.history.Revisions;
+import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import kontiki.orchestrator.controllers.pod.PodTemplates;
 import org.junit.jupiter.api.Test;
 
 class RevisionScopeTest {
   /** CVE-2026-2270: a revision was applied to the whole StatefulSet, including its namespace. */
   @Test
-  void aControllerRevisionCannotMoveAPodToAnotherNamespace() {
+  void controllerRevisionCannotMovePodToAnotherNamespace() {
     String set =
         """
         {"metadata": {"name": "web", "namespace": "tenant", "uid": "1"}}
@@ -31,7 +31,7 @@ class RevisionScopeTest {
         """;
     Pod pod =
         PodTemplates.pod(
-            Revisions.template(read(revision, ControllerRevision.class)),
+            ControllerRevisions.template(read(revision, ControllerRevision.class)),
             read(set, StatefulSet.class));
     assertThat(pod.getSpec().getContainers().getFirst().getImage()).isEqualTo("from-revision");
     assertThat(pod.getMetadata().getNamespace()).isEqualTo("tenant");

@@ -9,25 +9,25 @@ class DetachedSignatureTest {
 
   /** The expected values come from Kubernetes' own tests. */
   @Test
-  void signaturesAreThoseOfKubernetes() {
+  void signaturesMatchKubernetes() {
     String text = "Hello from the other side. I must have called a thousand times.";
     String secret = "my voice is my passcode";
-    assertThat(DetachedSignature.of(text, "joshua", secret))
+    assertThat(DetachedSignature.sign(text, "joshua", secret))
         .isEqualTo(HEADER + "..VShe2taLd-YTrmWuRkcL_8QTNDHYxQIEBsAYYiIj1_8");
-    assertThat(DetachedSignature.of("", "joshua", secret))
+    assertThat(DetachedSignature.sign("", "joshua", secret))
         .isEqualTo(HEADER + "..7Ui1ALizW4jXphVUB7xUqC9vLYLL9RZeOFfVLoB7Tgk");
   }
 
   @Test
-  void onlyTheRightTokenAndContentAreGood() {
+  void verifiesOnlyMatchingTokenAndContent() {
     BootstrapToken token = BootstrapToken.parse("abcdef.0123456789abcdef");
-    String signature = DetachedSignature.of("content", token.id(), token.secret());
-    assertThat(DetachedSignature.isGood(signature, "content", token)).isTrue();
-    assertThat(DetachedSignature.isGood(signature, "other", token)).isFalse();
+    String signature = DetachedSignature.sign("content", token.id(), token.secret());
+    assertThat(DetachedSignature.verify(signature, "content", token)).isTrue();
+    assertThat(DetachedSignature.verify(signature, "other", token)).isFalse();
     assertThat(
-            DetachedSignature.isGood(
+            DetachedSignature.verify(
                 signature, "content", BootstrapToken.parse("abcdef.0123456789abcdeg")))
         .isFalse();
-    assertThat(DetachedSignature.isGood("", "content", token)).isFalse();
+    assertThat(DetachedSignature.verify("", "content", token)).isFalse();
   }
 }

@@ -106,7 +106,7 @@ class JobPlanTest {
   }
 
   @Test
-  void countsAPodOnlyWhenItsFinalizerIsGone() {
+  void countsPodOnlyAfterFinalizerIsRemoved() {
     Job job = job(s -> s);
     Pod done = pod("a", "Succeeded").build();
     JobPlan listed = decide(job, done);
@@ -124,17 +124,17 @@ class JobPlanTest {
   }
 
   @Test
-  void makesNoMoreThanIsLackingAndNothingWhileUnsettled() {
+  void createsOnlyMissingPodsAndWaitsForExpectations() {
     Job job = job(s -> s.withCompletions(3).withParallelism(3));
     Pod done = pod("a", "Succeeded").build();
     Pod runs = pod("b", "Running").build();
     assertThat(decide(job, done, runs).scale().create()).hasSize(1);
     assertThat(JobPlan.decide(job, List.of(done, runs), false, NOW).scale())
-        .isEqualTo(JobScale.NONE);
+        .isEqualTo(JobScalePlan.NONE);
   }
 
   @Test
-  void takesSurplusPodsAwayUncounted() {
+  void deletesSurplusPodsWithoutCountingThem() {
     Job job = job(s -> s.withParallelism(1));
     Pod waits = pod("a", "Pending").build();
     JobPlan plan = decide(job, pod("b", "Running").build(), waits);
@@ -144,18 +144,18 @@ class JobPlanTest {
   }
 
   @Test
-  void letsTheOthersFinishWhenAWorkQueueIsEmpty() {
+  void letsRemainingPodsFinishWhenWorkQueueIsEmpty() {
     Job job = job(s -> s.withCompletions(null).withParallelism(3));
     assertThat(decide(job).scale().create()).hasSize(3);
     Pod done = pod("a", "Succeeded").build();
     JobPlan plan = decide(job, done, pod("b", "Running").build());
-    assertThat(plan.scale()).isEqualTo(JobScale.NONE);
+    assertThat(plan.scale()).isEqualTo(JobScalePlan.NONE);
     assertThat(conditions(plan)).isEmpty();
     assertThat(conditions(decide(job, done))).containsExactly("SuccessCriteriaMet");
   }
 
   @Test
-  void replacesAPodThatIsEndingAtOnceOrLater() {
+  void replacesTerminatingPodPerReplacementPolicy() {
     Pod ending =
         pod("a", "Running")
             .editMetadata()
@@ -167,13 +167,13 @@ class JobPlanTest {
     assertThat(atOnce.status().getUncountedTerminatedPods().getFailed()).containsExactly("a");
     JobPlan later =
         decide(job(s -> s.withParallelism(1).withPodReplacementPolicy("Failed")), ending);
-    assertThat(later.scale()).isEqualTo(JobScale.NONE);
+    assertThat(later.scale()).isEqualTo(JobScalePlan.NONE);
     assertThat(later.release()).isEmpty();
     assertThat(later.status().getTerminating()).isEqualTo(1);
   }
 
   @Test
-  void failsByTheExitCodeThatThePolicyNames() {
+  void failsOnExitCodeInFailurePolicy() {
     Job job =
         job(s ->
             s.withNewPodFailurePolicy()
@@ -199,7 +199,7 @@ class JobPlanTest {
   }
 
   @Test
-  void doesNotCountWhatThePolicyIgnores() {
+  void doesNotCountIgnoredFailures() {
     Job job =
         job(s ->
             s.withBackoffLimit(0)
@@ -224,12 +224,12 @@ class JobPlanTest {
   }
 
   @Test
-  void givesEachIndexItsNameAndCarriesItsFailuresOn() {
+  void namesPodsByIndexAndCarriesFailureCount() {
     Job job = indexed(s -> s.withBackoffLimitPerIndex(3).withCompletions(2));
     Pod lost = at(1, failed("a", 1));
     JobPlan waits = decide(job, lost);
     assertThat(waits.scale().create()).hasSize(1);
-    assertThat(waits.scale().later()).contains(Duration.ofSeconds(10));
+    assertThat(waits.scale().requeueAfter()).contains(Duration.ofSeconds(10));
     assertThat(waits.release()).isEmpty();
     JobPlan plan = JobPlan.decide(job, List.of(lost), true, NOW.plusSeconds(10));
     Pod second = plan.scale().create().get(1);
@@ -245,7 +245,7 @@ class JobPlanTest {
   }
 
   @Test
-  void failsWhenTooManyIndexesDo() {
+  void failsWhenMaxFailedIndexesIsExceeded() {
     Job job = indexed(s -> s.withBackoffLimitPerIndex(0).withMaxFailedIndexes(1));
     JobPlan one = decide(job, at(0, failed("a", 1)));
     assertThat(one.status().getFailedIndexes()).isEqualTo("0");
@@ -257,7 +257,7 @@ class JobPlanTest {
   }
 
   @Test
-  void succeedsEarlyByItsSuccessPolicy() {
+  void succeedsEarlyBySuccessPolicy() {
     Job job = indexed(s -> s.withNewSuccessPolicy().addNewRule(1, "1-2").endSuccessPolicy());
     Pod runs = at(0, pod("b", "Running").build());
     assertThat(conditions(decide(job, runs, at(3, pod("a", "Succeeded").build())))).isEmpty();

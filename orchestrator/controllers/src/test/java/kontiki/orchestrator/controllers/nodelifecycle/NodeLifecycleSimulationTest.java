@@ -29,10 +29,10 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
-import kontiki.orchestrator.controllers.Cluster;
+import kontiki.orchestrator.controllers.BatchParallelizer;
+import kontiki.orchestrator.controllers.ClusterInformers;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllersCommand;
-import kontiki.orchestrator.controllers.SideBySide;
 import kontiki.orchestrator.controllers.podgc.PodGcController;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,21 +59,26 @@ class NodeLifecycleSimulationTest {
   private final List<Callable<Boolean>> actors = new ArrayList<>();
   private final Set<String> alive = new TreeSet<>();
 
-  private void begin(long number, String... names) throws Exception {
+  private void setUp(long number, String... names) throws Exception {
     long seed = number + Long.getLong("simulation.shift", 0);
     System.out.println("simulation seed=" + seed);
     random.setSeed(seed);
-    Cluster cluster = new Cluster(new InformerSet(client, clock, random));
+    ClusterInformers cluster = new ClusterInformers(new InformerSet(client, clock, random));
     ControllerContext context =
         new ControllerContext(
-            client, cluster, component -> new Unheard(), clock, random, SideBySide.IN_TURN);
+            client,
+            cluster,
+            component -> new NoOpEvents(),
+            clock,
+            random,
+            BatchParallelizer.SEQUENTIAL);
     Duration grace =
         new CommandLine(new ControllersCommand())
             .getCommandSpec()
             .findOption("--node-monitor-grace-period")
             .getValue();
     Stream.of(
-            new NodeLifecycleController(context, grace, new EvictionOptions()),
+            new NodeLifecycleController(context, grace, new NodeEvictionOptions()),
             new TaintEvictionController(context),
             new PodGcController(context))
         .flatMap(controller -> controller.loops().stream())
@@ -82,9 +87,9 @@ class NodeLifecycleSimulationTest {
         .forEach(informer -> actors.add(informer::poll));
     for (String name : names) {
       add(name);
-      pass(random.nextInt(4));
+      advance(random.nextInt(4));
     }
-    pass(10);
+    advance(10);
   }
 
   private void add(String name) {
@@ -96,7 +101,7 @@ class NodeLifecycleSimulationTest {
             .endMetadata()
             .build());
     alive.add(name);
-    beat(name);
+    heartbeat(name);
     pods.create(
         new PodBuilder()
             .withNewMetadata()
@@ -120,7 +125,7 @@ class NodeLifecycleSimulationTest {
                 List.of(Map.of("type", "Ready", "status", "True")))));
   }
 
-  private void beat(String name) {
+  private void heartbeat(String name) {
     Map<String, String> ready =
         Map.of(
             "type",
@@ -133,20 +138,20 @@ class NodeLifecycleSimulationTest {
   }
 
   /** Sends a last heartbeat for each node, a few seconds apart. */
-  private void silence(String... names) throws Exception {
+  private void stopHeartbeats(String... names) throws Exception {
     for (String name : names) {
-      pass(random.nextInt(4));
-      beat(name);
+      advance(random.nextInt(4));
+      heartbeat(name);
       alive.remove(name);
     }
   }
 
-  private void pass(long seconds) throws Exception {
+  private void advance(long seconds) throws Exception {
     for (long second = 0; second < seconds; second++) {
       clock.advance(Duration.ofSeconds(1));
       long time = clock.instant().getEpochSecond();
       if (time % 10 == 0) {
-        alive.forEach(this::beat);
+        alive.forEach(this::heartbeat);
       }
       // Keep faults brief, so that the time to converge is bounded.
       boolean faulty = time % 7 == 0;
@@ -166,7 +171,7 @@ class NodeLifecycleSimulationTest {
     }
   }
 
-  private List<String> podsThat(Predicate<Pod> which) {
+  private List<String> podsMatching(Predicate<Pod> which) {
     return pods.listAll(ListOptions.ALL).items().stream()
         .filter(which)
         .map(Pods::nodeName)
@@ -176,48 +181,48 @@ class NodeLifecycleSimulationTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void aSilentNodeIsEmptiedInItsTimeAndGivenUpOnlyWhenSomebodySaysSo(long seed) throws Exception {
-    begin(seed, "a1", "a2", "a3");
-    silence("a1");
-    pass(GRACE_SECONDS);
-    assertThat(NodeHealth.ready(nodes.get("a1"))).isEqualTo("True");
-    pass(SLACK_SECONDS);
-    assertThat(NodeHealth.ready(nodes.get("a1"))).isEqualTo("Unknown");
-    assertThat(podsThat(Pods::isReady)).containsExactly("a2", "a3");
-    pass(TOLERATED_SECONDS - SLACK_SECONDS);
-    assertThat(podsThat(Pods::isTerminating)).isEmpty();
-    pass(3 * SLACK_SECONDS);
-    assertThat(podsThat(Pods::isTerminating)).containsExactly("a1");
+  void evictsUnreachableNodeAndForceDeletesOnlyWhenOutOfService(long seed) throws Exception {
+    setUp(seed, "a1", "a2", "a3");
+    stopHeartbeats("a1");
+    advance(GRACE_SECONDS);
+    assertThat(NodeHealth.readyStatus(nodes.get("a1"))).isEqualTo("True");
+    advance(SLACK_SECONDS);
+    assertThat(NodeHealth.readyStatus(nodes.get("a1"))).isEqualTo("Unknown");
+    assertThat(podsMatching(Pods::isReady)).containsExactly("a2", "a3");
+    advance(TOLERATED_SECONDS - SLACK_SECONDS);
+    assertThat(podsMatching(Pods::isTerminating)).isEmpty();
+    advance(3 * SLACK_SECONDS);
+    assertThat(podsMatching(Pods::isTerminating)).containsExactly("a1");
 
     Taint givenUp = new Taint("NoExecute", "node.kubernetes.io/out-of-service", null, null);
     nodes.mergePatch("a1", Map.of("spec", Map.of("taints", List.of(givenUp))));
-    pass(SLACK_SECONDS);
-    assertThat(podsThat(pod -> true)).containsExactly("a2", "a3");
+    advance(SLACK_SECONDS);
+    assertThat(podsMatching(pod -> true)).containsExactly("a2", "a3");
   }
 
   @ParameterizedTest
   @CsvSource({"1, a1 a2 a3", "2, a1 a2 a3", "3, a1 a2 a3 a4 a5"})
-  void aSplitNetworkEmptiesNoNode(long seed, String cutOff) throws Exception {
-    begin(seed, "a1", "a2", "a3", "a4", "a5");
+  void networkPartitionEvictsNoNode(long seed, String cutOff) throws Exception {
+    setUp(seed, "a1", "a2", "a3", "a4", "a5");
     String[] lost = cutOff.split(" ", -1);
-    silence(lost);
-    pass(GRACE_SECONDS + TOLERATED_SECONDS + SLACK_SECONDS);
-    assertThat(podsThat(pod -> !Pods.isReady(pod))).containsExactly(lost);
+    stopHeartbeats(lost);
+    advance(GRACE_SECONDS + TOLERATED_SECONDS + SLACK_SECONDS);
+    assertThat(podsMatching(pod -> !Pods.isReady(pod))).containsExactly(lost);
 
     alive.addAll(List.of(lost));
-    pass(SLACK_SECONDS);
-    assertThat(podsThat(Pods::isActive)).hasSize(5);
+    advance(SLACK_SECONDS);
+    assertThat(podsMatching(Pods::isActive)).hasSize(5);
     assertThat(nodes.listAll(ListOptions.ALL).items()).flatMap(NodeHealth::taints).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void aZoneThatIsLostIsEmptiedOneNodeAfterAnother(long seed) throws Exception {
-    begin(seed, "a1", "a2", "a3", "b1");
-    silence("a1", "a2", "a3");
-    pass(GRACE_SECONDS + TOLERATED_SECONDS + 6 * SLACK_SECONDS);
+  void evictsUnreachableZoneOneNodeAtATime(long seed) throws Exception {
+    setUp(seed, "a1", "a2", "a3", "b1");
+    stopHeartbeats("a1", "a2", "a3");
+    advance(GRACE_SECONDS + TOLERATED_SECONDS + 6 * SLACK_SECONDS);
 
-    assertThat(podsThat(Pods::isTerminating)).containsExactly("a1", "a2", "a3");
+    assertThat(podsMatching(Pods::isTerminating)).containsExactly("a1", "a2", "a3");
     List<Instant> times =
         nodes.listAll(ListOptions.ALL).items().stream()
             .flatMap(node -> NodeHealth.taints(node).stream())
@@ -228,7 +233,7 @@ class NodeLifecycleSimulationTest {
     assertThat(times.get(1)).isBetween(times.get(0).plusSeconds(10), times.get(2).minusSeconds(10));
   }
 
-  private static final class Unheard implements Events {
+  private static final class NoOpEvents implements Events {
     @Override
     public void normal(HasMetadata about, String reason, String message) {}
 

@@ -13,14 +13,14 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
-import kontiki.orchestrator.controllers.Expectations;
-import kontiki.orchestrator.controllers.SideBySide;
+import kontiki.orchestrator.controllers.BatchParallelizer;
+import kontiki.orchestrator.controllers.ControllerExpectations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PodControlTest {
-  private static final Events SILENT =
+  private static final Events NO_EVENTS =
       new Events() {
         @Override
         public void normal(HasMetadata about, String reason, String message) {}
@@ -41,34 +41,37 @@ class PodControlTest {
   /** After a creation without a response, the controller waits for the pod only if it exists. */
   @ParameterizedTest
   @CsvSource({"LOST_ANSWER, false", "LOST_REQUEST, true", "SERVER_ERROR, true"})
-  void asksWhetherACreationWithoutAnAnswerWasCarriedOut(MemoryApi.Fault fault, boolean met) {
+  void checksWhetherUnconfirmedCreationSucceeded(MemoryApi.Fault fault, boolean met) {
     SteppingClock clock = new SteppingClock();
     MemoryApi api = new MemoryApi(clock, new Random(1));
-    Expectations expectations = new Expectations(clock);
+    ControllerExpectations expectations = new ControllerExpectations(clock);
     PodControl control =
         new PodControl(
-            new ApiClient(api).resource(Pod.class), SILENT, expectations, SideBySide.IN_TURN);
+            new ApiClient(api).resource(Pod.class),
+            NO_EVENTS,
+            expectations,
+            BatchParallelizer.SEQUENTIAL);
     Pod owner = pod("owner");
     expectations.expect("default/owner", 1, List.of());
     api.faults((method, path) -> method.equals("POST") ? fault : MemoryApi.Fault.NONE);
     assertThat(control.create(owner, List.of(pod("made")))).isPresent();
-    assertThat(expectations.met("default/owner")).isFalse();
-    assertThat(control.isSettled(owner)).isEqualTo(met);
+    assertThat(expectations.isSatisfied("default/owner")).isFalse();
+    assertThat(control.satisfiesExpectations(owner)).isEqualTo(met);
   }
 
   /** Each batch takes as long as its slowest pod, not the sum of all. */
   @Test
-  void batchesDoubleAndAreHandedOverWhole() {
+  void batchesDoubleAndRunInParallel() {
     SteppingClock clock = new SteppingClock();
     List<Integer> batches = new ArrayList<>();
     PodControl control =
         new PodControl(
             new ApiClient(new MemoryApi(clock, new Random(1))).resource(Pod.class),
-            SILENT,
-            new Expectations(clock),
+            NO_EVENTS,
+            new ControllerExpectations(clock),
             tasks -> {
               batches.add(tasks.size());
-              SideBySide.IN_TURN.run(tasks);
+              BatchParallelizer.SEQUENTIAL.run(tasks);
             });
     List<Pod> pods = IntStream.range(0, 9).mapToObj(number -> pod("pod-" + number)).toList();
     assertThat(control.create(pod("owner"), pods)).isEmpty();

@@ -51,7 +51,7 @@ class PodGcPlanTest {
   }
 
   @Test
-  void onlyWhereANodeIsGivenUpNobodyWaitsForItsWord() {
+  void forceDeletesTerminatingPodsOnlyOnOutOfServiceNodes() {
     List<Pod> pods =
         List.of(
             pod("well", DELETED),
@@ -65,13 +65,13 @@ class PodGcPlanTest {
   }
 
   @Test
-  void podsOfNodesThatAreGoneAreOrphans() {
+  void podsOnDeletedNodesAreOrphaned() {
     Pod orphan = pod("gone", null);
     assertThat(PodGcPlan.decide(List.of(orphan), NODES, 0).orphaned()).containsExactly(orphan);
   }
 
   @Test
-  void noNodeConfirmsTheDeletionOfAPodWithoutOne() {
+  void forceDeletesUnscheduledTerminatingPods() {
     Pod pod = pod("", DELETED);
     assertThat(PodGcPlan.decide(List.of(pod), NODES, 0).unscheduled()).containsExactly(pod);
   }

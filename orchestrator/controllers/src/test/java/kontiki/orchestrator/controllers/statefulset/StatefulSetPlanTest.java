@@ -83,7 +83,7 @@ class StatefulSetPlanTest {
   }
 
   @Test
-  void fillsInOrderAndWaits() {
+  void createsPodsInOrderAndWaits() {
     StatefulSet set = set(3, "OrderedReady").build();
     assertThat(decide(set)).isEqualTo("+[0] -[]");
     assertThat(decide(set, "0 new")).isEqualTo("+[1] -[]");
@@ -98,7 +98,7 @@ class StatefulSetPlanTest {
   }
 
   @Test
-  void waitsUntilAPodHasBeenReadyForLongEnough() {
+  void waitsForMinReadySeconds() {
     assertThat(decide(set(2, "").editSpec().withMinReadySeconds(10).endSpec().build(), "0 new"))
         .isEqualTo("+[1] -[]");
     assertThat(decide(set(2, "").editSpec().withMinReadySeconds(11).endSpec().build(), "0 new"))
@@ -106,7 +106,7 @@ class StatefulSetPlanTest {
   }
 
   @Test
-  void countsFromTheFirstOrdinal() {
+  void countsFromStartOrdinal() {
     StatefulSet set =
         new StatefulSetBuilder(updating(2, "OrderedReady", 1, "1"))
             .editSpec()
@@ -120,7 +120,7 @@ class StatefulSetPlanTest {
   }
 
   @Test
-  void shrinksFromTheTop() {
+  void scalesDownFromHighestOrdinal() {
     StatefulSet set = set(1, "OrderedReady").build();
     assertThat(decide(set, "0 new", "1 new", "2 new")).isEqualTo("+[] -[2]");
     assertThat(decide(set, "0 new", "1 new", "2 new Terminating")).isEqualTo("+[] -[]");
@@ -132,7 +132,7 @@ class StatefulSetPlanTest {
   }
 
   @Test
-  void updatesNoMoreThanMayBeMissing() {
+  void updateRespectsMaxUnavailable() {
     String[] old = {"0 old", "1 old", "2 old", "3 old"};
     assertThat(decide(updating(4, "OrderedReady", 0, "1"), old)).isEqualTo("+[] -[3]");
     assertThat(decide(updating(4, "OrderedReady", 0, "50%"), old)).isEqualTo("+[] -[3, 2]");
@@ -144,7 +144,7 @@ class StatefulSetPlanTest {
   }
 
   @Test
-  void replacesBrokenPodsOfAnOldRevisionFirst() {
+  void replacesUnhealthyOldPodsFirst() {
     assertThat(decide(updating(3, "Parallel", 0, "1"), "0 old Unready", "1 old", "2 old"))
         .isEqualTo("+[] -[0]");
     assertThat(decide(updating(2, "Parallel", 1, "1"), "0 old Unready", "1 old Pending"))
@@ -152,26 +152,30 @@ class StatefulSetPlanTest {
   }
 
   @Test
-  void endsAnUpdateWhenAllAreNewAndReady() {
+  void completesUpdateWhenAllPodsAreUpdatedAndReady() {
     StatefulSet set = set(2, "OrderedReady").build();
-    StatefulSetStatus half = StatefulSetStatuses.of(set, pods("0 old", "1 new"), "old", "new", NOW);
+    StatefulSetStatus half =
+        StatefulSetStatusCalculator.of(set, pods("0 old", "1 new"), "old", "new", NOW);
     assertThat(half.getCurrentRevision()).isEqualTo("old");
     assertThat(half.getCurrentReplicas()).isEqualTo(1);
     // The update is not complete while a pod is being replaced.
-    assertThat(StatefulSetStatuses.of(set, pods("1 new"), "old", "new", NOW).getCurrentRevision())
+    assertThat(
+            StatefulSetStatusCalculator.of(set, pods("1 new"), "old", "new", NOW)
+                .getCurrentRevision())
         .isEqualTo("old");
-    StatefulSetStatus done = StatefulSetStatuses.of(set, pods("0 new", "1 new"), "old", "new", NOW);
+    StatefulSetStatus done =
+        StatefulSetStatusCalculator.of(set, pods("0 new", "1 new"), "old", "new", NOW);
     assertThat(done.getCurrentRevision()).isEqualTo("new");
     assertThat(done.getCurrentReplicas()).isEqualTo(2);
     assertThat(done.getUpdatedReplicas()).isEqualTo(2);
   }
 
   @Test
-  void knowsItsPodsByName() {
+  void identifiesPodsByName() {
     StatefulSet set = set(2, "OrderedReady").build();
-    assertThat(StatefulPods.ordinal(set, pod("12 new"))).hasValue(12);
+    assertThat(StatefulSetPods.ordinal(set, pod("12 new"))).hasValue(12);
     for (String name : List.of("01", "", "x", "-1", "1-1", "99999999999")) {
-      assertThat(StatefulPods.ordinal(set, pod(name + " new"))).as(name).isEmpty();
+      assertThat(StatefulSetPods.ordinal(set, pod(name + " new"))).as(name).isEmpty();
     }
   }
 }

@@ -1,0 +1,132 @@
+package kontiki.orchestrator.controllers;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Endpoints;
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.ReplicationController;
+import io.fabric8.kubernetes.api.model.ResourceQuota;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
+import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.api.model.networking.v1.IPAddress;
+import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
+import io.fabric8.kubernetes.api.model.storage.CSIDriver;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttributesClass;
+import java.util.List;
+import kontiki.orchestrator.client.Indexes;
+import kontiki.orchestrator.client.Informer;
+import kontiki.orchestrator.client.InformerSet;
+import kontiki.orchestrator.client.ListOptions;
+import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
+
+/** The shared informers used by all controllers in a process, one per kind. */
+public final class ClusterInformers {
+  /** Index of VolumeAttachments by PV name. */
+  public static final String VOLUME = "volume";
+
+  public final Informer<Pod> pods;
+  public final Informer<Node> nodes;
+  public final Informer<Namespace> namespaces;
+  public final Informer<Service> services;
+  public final Informer<ServiceAccount> serviceAccounts;
+  public final Informer<Secret> tokenSecrets;
+  public final Informer<Secret> bootstrapTokens;
+  public final Informer<ConfigMap> configMaps;
+  public final Informer<Endpoints> endpoints;
+  public final Informer<EndpointSlice> endpointSlices;
+  public final Informer<ReplicaSet> replicaSets;
+  public final Informer<Deployment> deployments;
+  public final Informer<DaemonSet> daemonSets;
+  public final Informer<StatefulSet> statefulSets;
+  public final Informer<ReplicationController> replicationControllers;
+  public final Informer<Job> jobs;
+  public final Informer<CronJob> cronJobs;
+  public final Informer<HorizontalPodAutoscaler> autoscalers;
+  public final Informer<PodDisruptionBudget> disruptionBudgets;
+  public final Informer<ControllerRevision> controllerRevisions;
+  public final Informer<Lease> leases;
+  public final Informer<ResourceQuota> resourceQuotas;
+  public final Informer<PersistentVolumeClaim> volumeClaims;
+  public final Informer<PersistentVolume> volumes;
+  public final Informer<StorageClass> storageClasses;
+  public final Informer<VolumeAttachment> volumeAttachments;
+  public final Informer<CSIDriver> csiDrivers;
+  public final Informer<VolumeAttributesClass> volumeAttributesClasses;
+  public final Informer<CertificateSigningRequest> signingRequests;
+  public final Informer<ClusterRole> clusterRoles;
+  public final Informer<ServiceCIDR> serviceCidrs;
+  public final Informer<IPAddress> ipAddresses;
+  private final InformerSet all;
+
+  public ClusterInformers(InformerSet all) {
+    this.all = all;
+    nodes = all.add(Node.class);
+    pods =
+        all.add(Pod.class)
+            .index(Indexes.NODE, Indexes::nodeName)
+            .index(Indexes.CLAIM, Indexes::claims);
+    namespaces = all.add(Namespace.class);
+    services = all.add(Service.class);
+    serviceAccounts = all.add(ServiceAccount.class);
+    tokenSecrets =
+        all.add(Secret.class, ListOptions.fields("type=kubernetes.io/service-account-token"));
+    bootstrapTokens = all.add(Secret.class, ListOptions.fields("type=" + BootstrapToken.TYPE));
+    configMaps = all.add(ConfigMap.class);
+    endpoints = all.add(Endpoints.class);
+    endpointSlices = all.add(EndpointSlice.class);
+    replicaSets = all.add(ReplicaSet.class);
+    deployments = all.add(Deployment.class);
+    daemonSets = all.add(DaemonSet.class);
+    statefulSets = all.add(StatefulSet.class);
+    replicationControllers = all.add(ReplicationController.class);
+    jobs = all.add(Job.class);
+    cronJobs = all.add(CronJob.class);
+    autoscalers = all.add(HorizontalPodAutoscaler.class);
+    disruptionBudgets = all.add(PodDisruptionBudget.class);
+    controllerRevisions = all.add(ControllerRevision.class);
+    leases = all.add(Lease.class);
+    resourceQuotas = all.add(ResourceQuota.class);
+    volumeClaims = all.add(PersistentVolumeClaim.class);
+    volumes = all.add(PersistentVolume.class).index(Indexes.CLAIM, Indexes::claim);
+    storageClasses = all.add(StorageClass.class);
+    volumeAttachments =
+        all.add(VolumeAttachment.class)
+            .index(Indexes.NODE, attachment -> List.of(attachment.getSpec().getNodeName()))
+            .index(VOLUME, ClusterInformers::volume);
+    csiDrivers = all.add(CSIDriver.class);
+    volumeAttributesClasses = all.add(VolumeAttributesClass.class);
+    signingRequests = all.add(CertificateSigningRequest.class);
+    clusterRoles = all.add(ClusterRole.class);
+    serviceCidrs = all.add(ServiceCIDR.class);
+    ipAddresses = all.add(IPAddress.class);
+  }
+
+  private static List<String> volume(VolumeAttachment attachment) {
+    String name = attachment.getSpec().getSource().getPersistentVolumeName();
+    return name == null ? List.of() : List.of(name);
+  }
+
+  /** Returns all informers, so that the caller can start, sync and close them. */
+  public InformerSet informers() {
+    return all;
+  }
+}

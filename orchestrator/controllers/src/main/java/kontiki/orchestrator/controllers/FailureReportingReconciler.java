@@ -1,0 +1,77 @@
+package kontiki.orchestrator.controllers;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
+import java.util.Optional;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.UnreadableObject;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps a reconciler and records a Warning event on any object that it cannot handle. Thread-safe.
+ */
+record FailureReportingReconciler<T extends HasMetadata>(
+    String name, Store<T> store, Events events, WorkLoop.Reconcile<String> delegate)
+    implements WorkLoop.Reconcile<String> {
+  private static final String REASON = "ReconcileFailed";
+
+  @Override
+  public @Nullable Duration reconcile(String key) throws InterruptedException {
+    Optional<UnreadableObject> unreadable = store.unreadable(key);
+    if (unreadable.isPresent()) {
+      // The cache has an old version or none, so the controller would treat the object as deleted.
+      warn(unreadable.get().metadata(), "cannot decode this object: " + unreadable.get().reason());
+      return null;
+    }
+    try {
+      return delegate.reconcile(key);
+    } catch (ApiException e) {
+      if (e.code() == 400 || e.code() == 413 || e.code() == 422) {
+        store
+            .get(key)
+            .ifPresent(
+                object -> warn(object, "sent a request that was rejected: " + e.getMessage()));
+      }
+      throw e;
+    } catch (RuntimeException | StackOverflowError e) {
+      // The exception's message may quote a value of the object, so it goes only to the log.
+      store
+          .get(key)
+          .ifPresent(object ->
+              warn(
+                  object,
+                  "failed with "
+                      + e.getClass().getSimpleName()
+                      + " and will retry; its log has the details"));
+      throw e;
+    }
+  }
+
+  private void warn(HasMetadata object, String problem) {
+    events.warning(object, REASON, "The " + name + " controller " + problem);
+  }
+
+  /** Returns a handler that enqueues objects that cannot be decoded. */
+  ResourceHandler<T> onUnreadable(WorkQueue<String> queue) {
+    return new ResourceHandler<>() {
+      @Override
+      public void added(T object) {}
+
+      @Override
+      public void updated(T old, T object) {}
+
+      @Override
+      public void deleted(T object) {}
+
+      @Override
+      public void unreadable(UnreadableObject object) {
+        queue.add(object.key());
+      }
+    };
+  }
+}

@@ -1,0 +1,186 @@
+package kontiki.orchestrator.controllers.autoscaling;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerBuilder;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import kontiki.orchestrator.api.selector.LabelSelector;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import kontiki.orchestrator.controllers.Controller;
+import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.autoscaling.AutoscalerPlan.Outcome;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Scales workloads according to their HorizontalPodAutoscalers. Each HPA is reconciled when it
+ * changes and then once per sync period. Idle when there are no HPAs.
+ */
+public final class HorizontalPodAutoscalerController implements Controller {
+  private final Resource<HorizontalPodAutoscaler> autoscalers;
+  private final Store<HorizontalPodAutoscaler> autoscalerStore;
+  private final Store<Pod> podStore;
+  private final ScaleClient scales;
+  private final MetricsClient metrics;
+  private final AutoscalerPlanner planner;
+  private final Duration period;
+  private final Events events;
+  private final InstantSource clock;
+  private final WorkQueue<String> queue;
+  private final WorkLoop<String> loop;
+  private final Map<String, ScalingHistory> histories = new ConcurrentHashMap<>();
+
+  /** The last known pod selector of each HPA's target. */
+  private final Map<String, LabelSelector> selectors = new ConcurrentHashMap<>();
+
+  public HorizontalPodAutoscalerController(ControllerContext context, AutoscalerOptions options) {
+    RestMapper restMapper = new RestMapper(context.client());
+    this.autoscalers = context.client().resource(HorizontalPodAutoscaler.class);
+    this.autoscalerStore = context.cluster().autoscalers.store();
+    this.podStore = context.cluster().pods.store();
+    this.scales = new ScaleClient(context.client(), restMapper);
+    this.metrics = new MetricsClient(context.client(), restMapper);
+    this.planner = new AutoscalerPlanner(options);
+    this.period = options.period;
+    this.events = context.events().apply("horizontal-pod-autoscaler");
+    this.clock = context.clock();
+    this.queue = new WorkQueue<>(clock);
+    this.loop =
+        context.loop(
+            "horizontal-pod-autoscaler", context.cluster().autoscalers, queue, this::reconcile);
+    context.cluster().autoscalers.handler(new AutoscalerHandler());
+  }
+
+  @Override
+  public String name() {
+    return "horizontal-pod-autoscaler";
+  }
+
+  @Override
+  public List<WorkLoop<?>> loops() {
+    return List.of(loop);
+  }
+
+  private @Nullable Duration reconcile(String key) {
+    Optional<HorizontalPodAutoscaler> found = autoscalerStore.get(key);
+    if (found.isEmpty()) {
+      histories.remove(key);
+      selectors.remove(key);
+      return null;
+    }
+    HorizontalPodAutoscaler autoscaler = found.get();
+    Outcome outcome = reconcileAutoscaler(key, autoscaler);
+    histories.put(key, outcome.history());
+    for (AutoscalerStatusDraft.PendingEvent event : outcome.events()) {
+      if (event.warning()) {
+        events.warning(autoscaler, event.reason(), event.message());
+      } else {
+        events.normal(autoscaler, event.reason(), event.message());
+      }
+    }
+    if (!outcome.status().equals(autoscaler.getStatus())) {
+      autoscalers.updateStatus(
+          new HorizontalPodAutoscalerBuilder(autoscaler).withStatus(outcome.status()).build());
+    }
+    return period;
+  }
+
+  private Outcome reconcileAutoscaler(String key, HorizontalPodAutoscaler autoscaler) {
+    String namespace = autoscaler.getMetadata().getNamespace();
+    ScalingHistory history = histories.getOrDefault(key, ScalingHistory.NONE);
+    ScaleClient.TargetScale scale;
+    try {
+      scale = scales.find(namespace, autoscaler.getSpec().getScaleTargetRef());
+    } catch (ApiException e) {
+      return planner.failedGetScale(
+          autoscaler, String.valueOf(e.getMessage()), history, clock.instant());
+    }
+    ScaleTarget workload = workload(key, namespace, scale);
+    List<MetricReading> readings =
+        AutoscalerPlanner.needsMetrics(autoscaler, workload)
+            ? metrics.read(AutoscalerPlanner.metrics(autoscaler), namespace, scale.selector())
+            : List.of();
+    Instant now = clock.instant();
+    return switch (planner.decide(autoscaler, workload, readings, history, now)) {
+      case AutoscalerPlan.NoChange noChange -> noChange.outcome();
+      case AutoscalerPlan.Rescale resize -> resize(scale, resize, now);
+    };
+  }
+
+  private Outcome resize(
+      ScaleClient.TargetScale scale, AutoscalerPlan.Rescale resize, Instant now) {
+    try {
+      scales.update(scale, resize.to());
+      return resize.succeeded(now);
+    } catch (ApiException e) {
+      if (e.isConflict()) {
+        // The workload changed concurrently, so retry with fresh state.
+        throw e;
+      }
+      return resize.failed(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Returns the target's state, its pods, and the HPAs that select any of those pods. */
+  private ScaleTarget workload(String key, String namespace, ScaleClient.TargetScale scale) {
+    LabelSelector own = selector(scale.selector());
+    selectors.put(key, own);
+    List<Pod> pods =
+        podStore.inNamespace(namespace).stream().filter(pod -> selects(own, pod)).toList();
+    List<String> overlapping =
+        selectors.entrySet().stream()
+            .filter(each -> each.getKey().startsWith(namespace + "/"))
+            .filter(each -> pods.stream().anyMatch(pod -> selects(each.getValue(), pod)))
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
+    return new ScaleTarget(
+        scale.replicas(), scale.statusReplicas(), scale.selector(), pods, overlapping);
+  }
+
+  private static LabelSelector selector(String text) {
+    try {
+      return text.isEmpty() ? LabelSelector.NOTHING : LabelSelector.parse(text);
+    } catch (IllegalArgumentException e) {
+      // An invalid selector is reported in the HPA's status.
+      return LabelSelector.NOTHING;
+    }
+  }
+
+  private static boolean selects(LabelSelector selector, Pod pod) {
+    Map<String, String> labels = LabelSelectors.labels(pod);
+    return selector.matches(labels::get);
+  }
+
+  /** Enqueues HPAs, ignoring status-only updates such as this controller's own. */
+  private final class AutoscalerHandler implements ResourceHandler<HorizontalPodAutoscaler> {
+    @Override
+    public void added(HorizontalPodAutoscaler autoscaler) {
+      queue.add(Store.key(autoscaler));
+    }
+
+    @Override
+    public void updated(HorizontalPodAutoscaler old, HorizontalPodAutoscaler autoscaler) {
+      if (!old.getSpec().equals(autoscaler.getSpec())) {
+        queue.add(Store.key(autoscaler));
+      }
+    }
+
+    @Override
+    public void deleted(HorizontalPodAutoscaler autoscaler) {
+      queue.add(Store.key(autoscaler));
+    }
+  }
+}

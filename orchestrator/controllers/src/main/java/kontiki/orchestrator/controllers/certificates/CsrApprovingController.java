@@ -1,0 +1,153 @@
+package kontiki.orchestrator.controllers.certificates;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.fabric8.kubernetes.api.model.authorization.v1.SubjectAccessReview;
+import io.fabric8.kubernetes.api.model.authorization.v1.SubjectAccessReviewBuilder;
+import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
+import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestBuilder;
+import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestSpec;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import kontiki.orchestrator.controllers.Controller;
+import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.certificates.CsrApprovalRule.KnownNode;
+import kontiki.pki.ca.CertificateRequest;
+import kontiki.pki.ca.PkiException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Approves node CSRs that match an approval rule (see {@link CsrApprovalRule}) if the requester is
+ * authorized for that rule. All other CSRs need manual approval. Level-triggered by CSR name.
+ */
+public final class CsrApprovingController implements Controller {
+  /**
+   * Unapproved CSRs are retried: the requester may be authorized later, or a conflicting node may
+   * go away.
+   */
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
+
+  private final Resource<CertificateSigningRequest> requests;
+  private final Resource<SubjectAccessReview> reviews;
+  private final Store<CertificateSigningRequest> store;
+  private final Store<Node> nodes;
+  private final InstantSource clock;
+  private final WorkLoop<String> loop;
+
+  public CsrApprovingController(ControllerContext context) {
+    this.requests = context.client().resource(CertificateSigningRequest.class);
+    this.reviews = context.client().resource(SubjectAccessReview.class);
+    this.store = context.cluster().signingRequests.store();
+    this.nodes = context.cluster().nodes.store();
+    this.clock = context.clock();
+    WorkQueue<String> queue = new WorkQueue<>(context.clock());
+    this.loop = context.loop(name(), context.cluster().signingRequests, queue, this::reconcile);
+    context
+        .cluster()
+        .signingRequests
+        .handler(ResourceHandler.each(request -> queue.add(request.getMetadata().getName())));
+  }
+
+  @Override
+  public String name() {
+    return "certificatesigningrequest-approving";
+  }
+
+  @Override
+  public List<WorkLoop<?>> loops() {
+    return List.of(loop);
+  }
+
+  private @Nullable Duration reconcile(String name) {
+    CertificateSigningRequest csr = store.get(name).orElse(null);
+    if (csr == null || !CsrState.of(csr).isPending()) {
+      return null;
+    }
+    CertificateSigningRequestSpec spec = csr.getSpec();
+    Optional<CsrSigner> signer = CsrSigner.of(spec.getSignerName()).filter(CsrSigner::isForNodes);
+    if (signer.isEmpty() || spec.getUsername() == null) {
+      return null;
+    }
+    CertificateRequest request;
+    try {
+      request =
+          CertificateRequest.parse(
+              new String(Base64.getDecoder().decode(spec.getRequest()), StandardCharsets.UTF_8));
+    } catch (PkiException malformed) {
+      return null;
+    }
+    if (signer.get().validate(request, new HashSet<>(spec.getUsages())).isPresent()) {
+      return null;
+    }
+    List<KnownNode> known = nodes.list().stream().map(CsrApprovingController::toKnownNode).toList();
+    Set<CsrApprovalRule> rules =
+        CsrApprovalRule.of(signer.get(), request, spec.getUsername(), known);
+    Optional<CsrApprovalRule> authorized =
+        rules.stream().filter(rule -> isAuthorized(spec, rule)).findFirst();
+    authorized.ifPresent(rule -> approve(csr, rule));
+    return authorized.isPresent() ? null : RETRY_INTERVAL;
+  }
+
+  private static KnownNode toKnownNode(Node node) {
+    NodeStatus status = node.getStatus();
+    return new KnownNode(
+        CsrSigner.NODE_PREFIX + node.getMetadata().getName(),
+        status != null
+            && status.getConditions().stream()
+                .anyMatch(one -> "Ready".equals(one.getType()) && "True".equals(one.getStatus())),
+        status == null
+            ? List.of()
+            : status.getAddresses().stream().map(NodeAddress::getAddress).toList());
+  }
+
+  private boolean isAuthorized(CertificateSigningRequestSpec spec, CsrApprovalRule rule) {
+    SubjectAccessReview review =
+        new SubjectAccessReviewBuilder()
+            .withNewSpec()
+            .withUser(spec.getUsername())
+            .withUid(spec.getUid())
+            .withGroups(spec.getGroups())
+            .withExtra(spec.getExtra())
+            .withNewResourceAttributes()
+            .withGroup("certificates.k8s.io")
+            .withResource("certificatesigningrequests")
+            .withSubresource(rule.subresource())
+            .withVerb("create")
+            .endResourceAttributes()
+            .endSpec()
+            .build();
+    SubjectAccessReview response = reviews.create(review);
+    return response.getStatus() != null && Boolean.TRUE.equals(response.getStatus().getAllowed());
+  }
+
+  private void approve(CertificateSigningRequest csr, CsrApprovalRule rule) {
+    String now = Timestamps.format(clock.instant());
+    CertificateSigningRequest approved =
+        new CertificateSigningRequestBuilder(csr)
+            .editOrNewStatus()
+            .addNewCondition()
+            .withType(CsrState.APPROVED)
+            .withStatus("True")
+            .withReason("AutoApproved")
+            .withMessage(rule.message())
+            .withLastUpdateTime(now)
+            .withLastTransitionTime(now)
+            .endCondition()
+            .endStatus()
+            .build();
+    byte[] unused = requests.subresource("PUT", csr.getMetadata().getName(), "approval", approved);
+  }
+}

@@ -1,0 +1,63 @@
+package kontiki.orchestrator.controllers.certificates;
+
+import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import kontiki.orchestrator.client.DeleteOptions;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import kontiki.orchestrator.controllers.Controller;
+import kontiki.orchestrator.controllers.ControllerContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes CSRs an hour after they were issued, denied or failed, and pending CSRs after a day.
+ * Level-triggered by CSR name.
+ */
+public final class CsrCleanerController implements Controller {
+  private final Resource<CertificateSigningRequest> requests;
+  private final Store<CertificateSigningRequest> store;
+  private final InstantSource clock;
+  private final WorkLoop<String> loop;
+
+  public CsrCleanerController(ControllerContext context) {
+    this.requests = context.client().resource(CertificateSigningRequest.class);
+    this.store = context.cluster().signingRequests.store();
+    this.clock = context.clock();
+    WorkQueue<String> queue = new WorkQueue<>(context.clock());
+    this.loop = new WorkLoop<>(name(), queue, this::reconcile);
+    context
+        .cluster()
+        .signingRequests
+        .handler(ResourceHandler.each(request -> queue.add(request.getMetadata().getName())));
+  }
+
+  @Override
+  public String name() {
+    return "certificatesigningrequest-cleaner";
+  }
+
+  @Override
+  public List<WorkLoop<?>> loops() {
+    return List.of(loop);
+  }
+
+  private @Nullable Duration reconcile(String name) {
+    CertificateSigningRequest request = store.get(name).orElse(null);
+    Instant deleteAt = request == null ? null : CsrState.of(request).deleteAt().orElse(null);
+    if (request == null || deleteAt == null) {
+      return null;
+    }
+    Duration remaining = Duration.between(clock.instant(), deleteAt);
+    if (remaining.isPositive()) {
+      return remaining;
+    }
+    requests.deleteIfPresent(name, DeleteOptions.ofUid(request.getMetadata().getUid()));
+    return null;
+  }
+}

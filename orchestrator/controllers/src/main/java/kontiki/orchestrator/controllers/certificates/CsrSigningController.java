@@ -1,0 +1,131 @@
+package kontiki.orchestrator.controllers.certificates;
+
+import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
+import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestBuilder;
+import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestConditionBuilder;
+import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestSpec;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import kontiki.orchestrator.controllers.Controller;
+import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.pki.ca.CertificateRequest;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.RequestSigner;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signs approved CSRs. A CSR that fails its signer's validation gets a Failed condition with the
+ * reason. Level-triggered by CSR name.
+ */
+public final class CsrSigningController implements Controller {
+  /** A shorter duration would be useless, because certificates are backdated by a few minutes. */
+  private static final Duration MIN_DURATION = Duration.ofMinutes(10);
+
+  private final Resource<CertificateSigningRequest> requests;
+  private final Store<CertificateSigningRequest> store;
+  private final CsrSigningOptions options;
+  private final InstantSource clock;
+  private final WorkLoop<String> loop;
+
+  public CsrSigningController(ControllerContext context, CsrSigningOptions options) {
+    this.requests = context.client().resource(CertificateSigningRequest.class);
+    this.store = context.cluster().signingRequests.store();
+    this.options = options;
+    this.clock = context.clock();
+    WorkQueue<String> queue = new WorkQueue<>(context.clock());
+    this.loop = context.loop(name(), context.cluster().signingRequests, queue, this::reconcile);
+    context
+        .cluster()
+        .signingRequests
+        .handler(ResourceHandler.each(request -> queue.add(request.getMetadata().getName())));
+  }
+
+  @Override
+  public String name() {
+    return "certificatesigningrequest-signing";
+  }
+
+  @Override
+  public List<WorkLoop<?>> loops() {
+    return List.of(loop);
+  }
+
+  private @Nullable Duration reconcile(String name) {
+    CertificateSigningRequest found = store.get(name).orElse(null);
+    if (found == null || !CsrState.of(found).needsSigning()) {
+      return null;
+    }
+    CertificateSigningRequest request = new CertificateSigningRequestBuilder(found).build();
+    Optional<CsrSigner> signer = CsrSigner.of(request.getSpec().getSignerName());
+    RequestSigner ca = signer.map(options.cas()::get).orElse(null);
+    if (ca == null) {
+      return null;
+    }
+    try {
+      sign(request, signer.get(), ca);
+      requests.updateStatus(request);
+    } catch (ApiException e) {
+      if (!e.isNotFound()) {
+        throw e;
+      }
+    }
+    return null;
+  }
+
+  /** Sets the certificate in the CSR's status, or a Failed condition. */
+  private void sign(CertificateSigningRequest csr, CsrSigner signer, RequestSigner ca) {
+    CertificateSigningRequestSpec spec = csr.getSpec();
+    try {
+      String pem =
+          new String(Base64.getDecoder().decode(spec.getRequest()), StandardCharsets.UTF_8);
+      CertificateRequest request = CertificateRequest.parse(pem);
+      Optional<String> error = signer.validate(request, new HashSet<>(spec.getUsages()));
+      if (error.isPresent()) {
+        markFailed(csr, error.get());
+        return;
+      }
+      String certificate = ca.sign(request, spec.getUsages(), duration(spec), clock.instant());
+      csr.getStatus()
+          .setCertificate(
+              Base64.getEncoder().encodeToString(certificate.getBytes(StandardCharsets.UTF_8)));
+    } catch (PkiException e) {
+      markFailed(csr, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Duration duration(CertificateSigningRequestSpec spec) {
+    Integer seconds = spec.getExpirationSeconds();
+    if (seconds == null || seconds > options.maxDuration().toSeconds()) {
+      return options.maxDuration();
+    }
+    return seconds < MIN_DURATION.toSeconds() ? MIN_DURATION : Duration.ofSeconds(seconds);
+  }
+
+  private void markFailed(CertificateSigningRequest request, String message) {
+    String now = Timestamps.format(clock.instant());
+    request
+        .getStatus()
+        .getConditions()
+        .add(
+            new CertificateSigningRequestConditionBuilder()
+                .withType(CsrState.FAILED)
+                .withStatus("True")
+                .withReason("SignerValidationFailure")
+                .withMessage(message)
+                .withLastUpdateTime(now)
+                .withLastTransitionTime(now)
+                .build());
+  }
+}

@@ -1,0 +1,65 @@
+package kontiki.orchestrator.controllers.clusterrole;
+
+import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
+import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import kontiki.orchestrator.controllers.Controller;
+import kontiki.orchestrator.controllers.ControllerContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the rules of aggregated ClusterRoles in sync with the roles they select, so that the {@code
+ * view} role, for example, also covers an extension's resources
+ * (https://kubernetes.io/docs/reference/access-authn-authz/rbac/#aggregated-clusterroles).
+ */
+public final class ClusterRoleAggregationController implements Controller {
+  private final Resource<ClusterRole> roles;
+  private final Store<ClusterRole> store;
+  private final WorkQueue<String> queue;
+  private final WorkLoop<String> loop;
+
+  public ClusterRoleAggregationController(ControllerContext context) {
+    this.roles = context.client().resource(ClusterRole.class);
+    this.store = context.cluster().clusterRoles.store();
+    this.queue = new WorkQueue<>(context.clock());
+    this.loop = new WorkLoop<>(name(), queue, this::reconcile);
+    context.cluster().clusterRoles.handler(ResourceHandler.each(_ -> enqueueAll()));
+  }
+
+  @Override
+  public String name() {
+    return "clusterrole-aggregation";
+  }
+
+  @Override
+  public List<WorkLoop<?>> loops() {
+    return List.of(loop);
+  }
+
+  /** Enqueues every aggregated role, since any of them may select the changed or deleted role. */
+  private void enqueueAll() {
+    store.list().stream()
+        .filter(AggregatedRoleRules::isAggregated)
+        .forEach(role -> queue.add(Store.key(role)));
+  }
+
+  private @Nullable Duration reconcile(String name) {
+    Optional<ClusterRole> role = store.get(name);
+    Optional<List<PolicyRule>> rules =
+        role.flatMap(found -> AggregatedRoleRules.decide(found, store.list()));
+    if (rules.isPresent()) {
+      String version = role.get().getMetadata().getResourceVersion();
+      roles.mergePatch(
+          name, Map.of("metadata", Map.of("resourceVersion", version), "rules", rules.get()));
+    }
+    return null;
+  }
+}

@@ -1,0 +1,92 @@
+package kontiki.orchestrator.controllers.endpoint;
+
+import io.fabric8.kubernetes.api.model.Endpoints;
+import io.fabric8.kubernetes.api.model.Service;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import kontiki.orchestrator.controllers.Controller;
+import kontiki.orchestrator.controllers.ControllerContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Mirrors the user-managed Endpoints of selectorless Services into EndpointSlices, which the
+ * proxies and DNS read. Level-triggered by Service key.
+ */
+public final class EndpointSliceMirroringController implements Controller {
+  private static final String SKIP = "endpointslice.kubernetes.io/skip-mirror";
+  private static final String LEADER = "control-plane.alpha.kubernetes.io/leader";
+
+  private final Store<Service> services;
+  private final Store<Endpoints> endpoints;
+  private final EndpointSliceReconciler slices;
+  private final Events events;
+  private final WorkLoop<String> loop;
+
+  public EndpointSliceMirroringController(ControllerContext context) {
+    this.services = context.cluster().services.store();
+    this.endpoints = context.cluster().endpoints.store();
+    this.events = context.events().apply("endpoint-slice-mirroring-controller");
+    WorkQueue<String> queue = new WorkQueue<>(context.clock());
+    this.loop =
+        context.loop("endpointslice-mirroring", context.cluster().services, queue, this::reconcile);
+    context
+        .cluster()
+        .services
+        .handler(ResourceHandler.each(service -> queue.add(Store.key(service))));
+    context
+        .cluster()
+        .endpoints
+        .handler(ResourceHandler.each(object -> queue.add(Store.key(object))));
+    this.slices =
+        new EndpointSliceReconciler(context, EndpointSliceMirroringPlan.CONTROLLER, queue);
+  }
+
+  @Override
+  public String name() {
+    return "endpointslice-mirroring";
+  }
+
+  @Override
+  public List<WorkLoop<?>> loops() {
+    return List.of(loop);
+  }
+
+  private @Nullable Duration reconcile(String key) {
+    boolean selectorless =
+        services.get(key).filter(service -> !ServiceBackend.hasSelector(service)).isPresent();
+    if (endpoints.unreadable(key).isPresent()) {
+      return null;
+    }
+    Optional<Endpoints> source =
+        endpoints.get(key).filter(EndpointSliceMirroringController::shouldMirror);
+    if (!selectorless || source.isEmpty()) {
+      slices.forget(key);
+      slices.forService(key).forEach(slices::delete);
+    } else if (slices.isUpToDate(key)) {
+      if (source.get().getSubsets().size() > EndpointSliceMirroringPlan.MAX_SUBSETS) {
+        events.warning(
+            source.get(),
+            "TooManySubsets",
+            "Only the first "
+                + EndpointSliceMirroringPlan.MAX_SUBSETS
+                + " subsets get traffic. Use EndpointSlices instead.");
+      }
+      slices.apply(key, EndpointSliceMirroringPlan.decide(source.get(), slices.forService(key)));
+    }
+    return null;
+  }
+
+  private static boolean shouldMirror(Endpoints object) {
+    Map<String, String> annotations = object.getMetadata().getAnnotations();
+    return !"true".equals(LabelSelectors.labels(object).get(SKIP))
+        && (annotations == null || !annotations.containsKey(LEADER));
+  }
+}

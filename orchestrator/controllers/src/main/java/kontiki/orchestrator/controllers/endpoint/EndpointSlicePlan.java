@@ -1,0 +1,212 @@
+package kontiki.orchestrator.controllers.endpoint;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPortBuilder;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.client.Owners;
+import kontiki.orchestrator.client.Pods;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The slices to create, update and delete so that a Service's slices contain exactly its backends.
+ * Pure. Endpoints stay in their current slice where possible, to minimize updates.
+ */
+record EndpointSlicePlan(
+    List<EndpointSlice> create, List<EndpointSlice> update, List<EndpointSlice> delete) {
+  static final int MAX_ENDPOINTS_PER_SLICE = 100;
+
+  static final String SERVICE_NAME = "kubernetes.io/service-name";
+  static final String MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
+  static final String CONTROLLER = "endpointslice-controller.k8s.io";
+  static final String HEADLESS = "service.kubernetes.io/headless";
+
+  static final String ZONE = "topology.kubernetes.io/zone";
+
+  static EndpointSlicePlan decide(
+      Service service,
+      List<Pod> pods,
+      List<EndpointSlice> existing,
+      Function<String, Optional<Node>> nodes,
+      Supplier<ZoneCpuDistribution> shares) {
+    List<EndpointSlice> create = new ArrayList<>();
+    List<EndpointSlice> update = new ArrayList<>();
+    List<EndpointSlice> delete = new ArrayList<>(existing);
+    for (String family : ServiceBackend.families(service)) {
+      Map<List<EndpointPort>, Map<String, Endpoint>> groups = new LinkedHashMap<>();
+      List<ServiceBackend> backends = ServiceBackend.of(service, pods, family);
+      List<Endpoint> plain = backends.stream().map(one -> endpoint(service, one, nodes)).toList();
+      Iterator<Endpoint> hinted = TopologyHints.apply(service, plain, shares).iterator();
+      IdentityHashMap<List<ServiceBackend.Port>, Map<String, Endpoint>> byPorts =
+          new IdentityHashMap<>();
+      for (ServiceBackend backend : backends) {
+        byPorts
+            .computeIfAbsent(
+                backend.ports(),
+                _ -> groups.computeIfAbsent(ports(backend), _ -> new LinkedHashMap<>()))
+            .put(uid(backend), hinted.next());
+      }
+      if (groups.isEmpty()) {
+        groups.put(List.of(), new LinkedHashMap<>());
+      }
+      groups.forEach((ports, endpoints) -> {
+        List<EndpointSlice> matching =
+            delete.stream()
+                .filter(s -> family.equals(s.getAddressType()) && ports.equals(s.getPorts()))
+                .toList();
+        delete.removeAll(matching);
+        fill(new Group(service, family, ports), endpoints, matching, create, update, delete);
+      });
+    }
+    return new EndpointSlicePlan(create, update, delete);
+  }
+
+  private record Group(Service service, String family, List<EndpointPort> ports) {}
+
+  private static void fill(
+      Group group,
+      Map<String, Endpoint> desired,
+      List<EndpointSlice> slices,
+      List<EndpointSlice> create,
+      List<EndpointSlice> update,
+      List<EndpointSlice> delete) {
+    Map<String, Endpoint> unplaced = new LinkedHashMap<>(desired);
+    Map<EndpointSlice, List<Endpoint>> kept = new LinkedHashMap<>();
+    for (EndpointSlice slice : slices) {
+      List<Endpoint> retained = new ArrayList<>();
+      for (Endpoint endpoint : slice.getEndpoints()) {
+        String uid = endpoint.getTargetRef() == null ? "" : endpoint.getTargetRef().getUid();
+        Endpoint now = unplaced.remove(uid);
+        if (now != null) {
+          retained.add(now);
+        }
+      }
+      kept.put(slice, retained);
+    }
+    List<Endpoint> remaining = new ArrayList<>(unplaced.values());
+    kept.forEach((slice, endpoints) -> {
+      while (endpoints.size() < MAX_ENDPOINTS_PER_SLICE && !remaining.isEmpty()) {
+        endpoints.add(remaining.remove(0));
+      }
+    });
+    boolean any = kept.values().stream().anyMatch(list -> !list.isEmpty()) || !remaining.isEmpty();
+    boolean placeholder = !any;
+    for (var e : kept.entrySet()) {
+      EndpointSlice desiredSlice = slice(group, e.getKey(), e.getValue());
+      if (e.getValue().isEmpty() && !placeholder) {
+        delete.add(e.getKey());
+      } else if (!desiredSlice.equals(e.getKey())) {
+        update.add(desiredSlice);
+      }
+      placeholder &= !e.getValue().isEmpty();
+    }
+    for (int i = 0; i < remaining.size(); i += MAX_ENDPOINTS_PER_SLICE) {
+      create.add(
+          slice(
+              group,
+              null,
+              remaining.subList(i, Math.min(remaining.size(), i + MAX_ENDPOINTS_PER_SLICE))));
+    }
+    if (!any && kept.isEmpty()) {
+      create.add(slice(group, null, List.of()));
+    }
+  }
+
+  private static EndpointSlice slice(
+      Group group, @Nullable EndpointSlice old, List<Endpoint> endpoints) {
+    Service service = group.service();
+    EndpointSliceBuilder builder =
+        old == null ? new EndpointSliceBuilder() : new EndpointSliceBuilder(old);
+    if (old == null) {
+      builder
+          .withNewMetadata()
+          .withGenerateName(service.getMetadata().getName() + "-")
+          .withNamespace(service.getMetadata().getNamespace())
+          .withOwnerReferences(Owners.controller(service))
+          .endMetadata();
+    }
+    return builder
+        .editMetadata()
+        .withLabels(labels(service))
+        .endMetadata()
+        .withAddressType(group.family())
+        .withPorts(group.ports())
+        .withEndpoints(endpoints)
+        .build();
+  }
+
+  private static Map<String, String> labels(Service service) {
+    Map<String, String> labels = new LinkedHashMap<>(LabelSelectors.labels(service));
+    labels.put(SERVICE_NAME, service.getMetadata().getName());
+    labels.put(MANAGED_BY, CONTROLLER);
+    if (ServiceBackend.isHeadless(service)) {
+      labels.put(HEADLESS, "");
+    } else {
+      labels.remove(HEADLESS);
+    }
+    return labels;
+  }
+
+  private static String uid(ServiceBackend backend) {
+    return backend.pod().getMetadata().getUid();
+  }
+
+  private static List<EndpointPort> ports(ServiceBackend backend) {
+    Set<EndpointPort> out = new LinkedHashSet<>();
+    for (ServiceBackend.Port port : backend.ports()) {
+      out.add(
+          new EndpointPortBuilder()
+              .withName(port.name())
+              .withProtocol(port.protocol())
+              .withPort(port.number())
+              .withAppProtocol(port.appProtocol())
+              .build());
+    }
+    return List.copyOf(out);
+  }
+
+  private static Endpoint endpoint(
+      Service service, ServiceBackend backend, Function<String, Optional<Node>> nodes) {
+    Pod pod = backend.pod();
+    String nodeName = Pods.nodeName(pod);
+    String zone =
+        nodes.apply(nodeName).map(node -> LabelSelectors.labels(node).get(ZONE)).orElse(null);
+    boolean hasHostname =
+        pod.getSpec().getHostname() != null
+            && service.getMetadata().getName().equals(pod.getSpec().getSubdomain());
+    return new EndpointBuilder()
+        .withAddresses(backend.address())
+        .withNewConditions()
+        .withReady(backend.ready())
+        .withServing(backend.serving())
+        .withTerminating(backend.terminating())
+        .endConditions()
+        .withHostname(hasHostname ? pod.getSpec().getHostname() : null)
+        .withNodeName(nodeName.isEmpty() ? null : nodeName)
+        .withZone(zone)
+        .withNewTargetRef()
+        .withKind("Pod")
+        .withNamespace(pod.getMetadata().getNamespace())
+        .withName(pod.getMetadata().getName())
+        .withUid(pod.getMetadata().getUid())
+        .endTargetRef()
+        .build();
+  }
+}

@@ -1,0 +1,86 @@
+package kontiki.orchestrator.controllers.nodeipam;
+
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.IpFamily;
+
+/**
+ * Divides a cluster CIDR into equally sized pod CIDRs, one per node. Pure.
+ *
+ * @param first the first address of the cluster CIDR, as a number
+ * @param prefix the prefix length of the cluster CIDR
+ * @param nodePrefix the prefix length of each node's CIDR
+ */
+public record PodCidrSet(IpFamily family, BigInteger first, int prefix, int nodePrefix) {
+  private static final int MAX_MASK_DIFFERENCE = 16;
+
+  /**
+   * Parses one CIDR or one per IP family, such as {@code 10.244.0.0/16,fd00:10:244::/56}.
+   *
+   * @param nodePrefix the node prefix length for each family
+   * @throws IllegalArgumentException if a CIDR is invalid, or holds no or too many node CIDRs
+   */
+  public static List<PodCidrSet> parseAll(String cidrs, ToIntFunction<IpFamily> nodePrefix) {
+    List<PodCidrSet> ranges =
+        Arrays.stream(cidrs.split(",", -1))
+            .map(String::strip)
+            .map(cidr -> of(cidr, nodePrefix.applyAsInt(IpFamily.of(cidr))))
+            .toList();
+    if (ranges.stream().map(PodCidrSet::family).distinct().count() < ranges.size()) {
+      throw new IllegalArgumentException(
+          "invalid cluster CIDRs " + cidrs + ": give one CIDR, or one IPv4 and one IPv6 CIDR");
+    }
+    return ranges;
+  }
+
+  /**
+   * Parses a CIDR such as {@code 10.244.0.0/16}.
+   *
+   * @throws IllegalArgumentException if it is invalid, or holds no or too many node CIDRs
+   */
+  public static PodCidrSet of(String cidr, int nodePrefix) {
+    if (!IpAddresses.isCidr(cidr)) {
+      throw new IllegalArgumentException("invalid CIDR: " + cidr);
+    }
+    int slash = cidr.indexOf('/');
+    int prefix = Integer.parseInt(cidr.substring(slash + 1));
+    IpFamily family = IpFamily.of(cidr);
+    if (nodePrefix < prefix
+        || nodePrefix > family.bits()
+        || nodePrefix - prefix > MAX_MASK_DIFFERENCE) {
+      throw new IllegalArgumentException(
+          "the cluster CIDR " + cidr + " cannot be divided into node CIDRs of size /" + nodePrefix);
+    }
+    int hostBits = family.bits() - prefix;
+    BigInteger address = IpAddresses.number(cidr.substring(0, slash));
+    return new PodCidrSet(
+        family, address.shiftRight(hostBits).shiftLeft(hostBits), prefix, nodePrefix);
+  }
+
+  /** Returns the number of node CIDRs. */
+  public int size() {
+    return 1 << (nodePrefix - prefix);
+  }
+
+  /** Returns the node CIDR with this zero-based index. */
+  public String cidrAt(int number) {
+    BigInteger step = BigInteger.valueOf(number).shiftLeft(family.bits() - nodePrefix);
+    return IpAddresses.text(first.add(step), family) + "/" + nodePrefix;
+  }
+
+  /** Returns the first free node CIDR; empty if all are taken. */
+  public Optional<String> next(Set<String> taken) {
+    for (int i = 0; i < size(); i++) {
+      String range = cidrAt(i);
+      if (!taken.contains(range)) {
+        return Optional.of(range);
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,46 @@
+package kontiki.orchestrator.controllers.nodelifecycle;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Taint;
+import io.fabric8.kubernetes.api.model.Toleration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.client.Tolerations;
+
+/** Computes when a node's NoExecute taints evict a pod. Pure. */
+final class TaintEvictionDeadline {
+  private TaintEvictionDeadline() {}
+
+  /**
+   * Returns when the pod must be evicted: {@code now} if it does not tolerate a taint, later if its
+   * toleration is limited, and empty if it may stay.
+   */
+  static Optional<Instant> compute(Pod pod, List<Taint> taints, Instant now) {
+    Instant earliest = null;
+    for (Taint taint : taints) {
+      if (!NodeHealth.NO_EXECUTE.equals(taint.getEffect())) {
+        continue;
+      }
+      List<Toleration> matching =
+          pod.getSpec().getTolerations().stream()
+              .filter(t -> Tolerations.tolerates(t, taint))
+              .toList();
+      if (matching.isEmpty()) {
+        return Optional.of(now);
+      }
+      Optional<Long> seconds =
+          matching.stream()
+              .map(Toleration::getTolerationSeconds)
+              .filter(s -> s != null)
+              .min(Long::compare);
+      if (seconds.isPresent()) {
+        Instant since = Timestamps.parse(taint.getTimeAdded()).orElse(now);
+        Instant until = Timestamps.plusSeconds(since, Math.max(0, seconds.get()));
+        earliest = earliest == null || until.isBefore(earliest) ? until : earliest;
+      }
+    }
+    return Optional.ofNullable(earliest);
+  }
+}

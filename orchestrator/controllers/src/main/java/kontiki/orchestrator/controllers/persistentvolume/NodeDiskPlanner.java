@@ -1,0 +1,174 @@
+package kontiki.orchestrator.controllers.persistentvolume;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.DataSource;
+import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.client.volume.VolumeMatch;
+
+/**
+ * Decides which node-local PV to provision for a PVC, or why none can be. Pure.
+ *
+ * @param claims looks up a PVC by key
+ * @param volumes looks up a PV by name
+ */
+record NodeDiskPlanner(
+    Function<String, Optional<PersistentVolumeClaim>> claims,
+    Function<String, Optional<PersistentVolume>> volumes) {
+  private static final String HOSTNAME = "kubernetes.io/hostname";
+
+  sealed interface Outcome {}
+
+  record Provision(PersistentVolume buildVolume) implements Outcome {}
+
+  record Reject(String message) implements Outcome {}
+
+  /** The scheduler has to choose another node. */
+  record Reschedule(String message) implements Outcome {}
+
+  /**
+   * Decides how to provision one PVC.
+   *
+   * @param node the node that the scheduler selected; empty if it selected none or the node was
+   *     deleted
+   */
+  Outcome decide(PersistentVolumeClaim claim, StorageClass storageClass, Optional<Node> node) {
+    String selected = Claims.annotation(claim.getMetadata(), Claims.SELECTED_NODE);
+    if (node.isEmpty()) {
+      return selected.isEmpty()
+          ? new Reject(
+              "a node-local volume is provisioned on its pod's node: the StorageClass needs"
+                  + " volumeBindingMode WaitForFirstConsumer")
+          : new Reschedule("the selected node \"" + selected + "\" no longer exists");
+    }
+    Optional<String> problem = validate(claim).or(() -> validate(storageClass));
+    if (problem.isPresent()) {
+      return new Reject(problem.get());
+    }
+    PersistentVolume volume = buildVolume(claim, storageClass, node.get());
+    return DataSource.of(claim)
+        .map(source -> planClone(claim, source, volume, node.get()))
+        .orElseGet(() -> new Provision(volume));
+  }
+
+  private static Optional<String> validate(PersistentVolumeClaim claim) {
+    if ("Block".equals(claim.getSpec().getVolumeMode())) {
+      return Optional.of("node-local volumes are directories and cannot be used as a block device");
+    }
+    if (claim.getSpec().getSelector() != null) {
+      return Optional.of(
+          "spec.selector is not supported for dynamic provisioning: create the PVC without it, or"
+              + " create a PersistentVolume with these labels");
+    }
+    return DataSource.of(claim)
+        .filter(source -> !source.isClaimBeside(claim))
+        .map(source ->
+            "a node-local volume cannot be populated from the %s %s/%s: use a PVC in the same namespace, or the StorageClass of a CSI driver"
+                .formatted(source.kind(), source.namespace(), source.name()));
+  }
+
+  private static Optional<String> validate(StorageClass storageClass) {
+    String name = storageClass.getMetadata().getName();
+    for (var each : new TreeMap<>(parameters(storageClass)).entrySet()) {
+      if (!each.getKey().equals(NodeDisk.MODE)) {
+        return Optional.of(
+            "StorageClass \"%s\" has the unknown parameter \"%s\": recreate it with no parameter other than \"%s\""
+                .formatted(name, each.getKey(), NodeDisk.MODE));
+      }
+      if (!NodeDisk.isMode(each.getValue())) {
+        return Optional.of(
+            "StorageClass \"%s\" has the invalid mode \"%s\": recreate it with an octal mode such as \"0770\""
+                .formatted(name, each.getValue()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Map<String, String> parameters(StorageClass storageClass) {
+    return Objects.requireNonNullElse(storageClass.getParameters(), Map.of());
+  }
+
+  private Outcome planClone(
+      PersistentVolumeClaim claim, DataSource source, PersistentVolume empty, Node node) {
+    String prefix = "the source PVC \"" + source.name() + "\" ";
+    Optional<PersistentVolume> found =
+        claims
+            .apply(Store.key(source.namespace(), source.name()))
+            .filter(
+                each -> Claims.isBound(each) && each.getMetadata().getDeletionTimestamp() == null)
+            .flatMap(each ->
+                volumes
+                    .apply(Claims.volumeName(each))
+                    .filter(sourceVolume -> VolumeMatch.isFor(sourceVolume, each)));
+    if (found.isEmpty()) {
+      return new Reject(prefix + "does not exist, is not bound, or is being deleted");
+    }
+    Optional<String> handle = NodeDisk.handle(found.get());
+    if (handle.isEmpty()) {
+      return new Reject(
+          prefix + "is not a node-local volume: use the same StorageClass as the source");
+    }
+    var capacity = found.get().getSpec().getCapacity();
+    if (Claims.storage(capacity) > Claims.bytes(claim)) {
+      return new Reject(prefix + "is larger: request at least " + capacity.get("storage"));
+    }
+    if (!VolumeMatch.isReachedFrom(found.get(), node)) {
+      return new Reschedule(prefix + "is not on node \"" + node.getMetadata().getName() + "\"");
+    }
+    return new Provision(
+        new PersistentVolumeBuilder(empty)
+            .editMetadata()
+            .addToAnnotations(NodeDiskStep.COPY_OF, handle.get())
+            .endMetadata()
+            .build());
+  }
+
+  private static PersistentVolume buildVolume(
+      PersistentVolumeClaim claim, StorageClass storageClass, Node node) {
+    String name = NodeDisk.handle(claim);
+    String host = LabelSelectors.labels(node).getOrDefault(HOSTNAME, node.getMetadata().getName());
+    return new PersistentVolumeBuilder()
+        .withNewMetadata()
+        .withName(name)
+        .addToAnnotations(PersistentVolumeController.PROVISIONED_BY, NodeDisk.DRIVER)
+        .addToAnnotations(Claims.SELECTED_NODE, node.getMetadata().getName())
+        .withFinalizers(NodeDiskStep.FINALIZER)
+        .endMetadata()
+        .withNewSpec()
+        .withCapacity(claim.getSpec().getResources().getRequests())
+        .withAccessModes(claim.getSpec().getAccessModes())
+        .withVolumeMode("Filesystem")
+        .withStorageClassName(storageClass.getMetadata().getName())
+        .withPersistentVolumeReclaimPolicy(storageClass.getReclaimPolicy())
+        .withClaimRef(VolumeMatch.reference(claim))
+        .withNewCsi()
+        .withDriver(NodeDisk.DRIVER)
+        .withVolumeHandle(name)
+        .withVolumeAttributes(parameters(storageClass))
+        .endCsi()
+        .withNewNodeAffinity()
+        .withNewRequired()
+        .addNewNodeSelectorTerm()
+        .addNewMatchExpression()
+        .withKey(HOSTNAME)
+        .withOperator("In")
+        .withValues(host)
+        .endMatchExpression()
+        .endNodeSelectorTerm()
+        .endRequired()
+        .endNodeAffinity()
+        .endSpec()
+        .build();
+  }
+}

@@ -1,0 +1,337 @@
+package kontiki.orchestrator.controllers.persistentvolume;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.DeleteOptions;
+import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.Indexes;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.controllers.Controller;
+import kontiki.orchestrator.controllers.ControllerContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provisions PVs on the nodes' local disks and maintains the default StorageClass for them.
+ *
+ * <p>A node creates the directory when the first pod starts, or for a clone before its PVC is
+ * bound. It deletes the directory only on request, after the PVC is gone. A finalizer keeps the PV
+ * until then, no matter who deletes it. Data is never deleted merely because another object was not
+ * found.
+ */
+public final class NodeDiskProvisioner implements Controller {
+  private static final String PROVISIONING_FAILED = "ProvisioningFailed";
+
+  /** A blocked PVC or PV may become unblocked without any change to the object itself. */
+  private static final Duration RESYNC_PERIOD = Duration.ofSeconds(15);
+
+  private static final Duration COPY_POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration COPY_RETRY_DELAY = Duration.ofSeconds(30);
+
+  private final Resource<PersistentVolumeClaim> claims;
+  private final Resource<PersistentVolume> volumes;
+  private final Resource<StorageClass> classes;
+  private final Resource<Node> nodes;
+  private final Store<PersistentVolumeClaim> claimStore;
+  private final Store<PersistentVolume> volumeStore;
+  private final Store<StorageClass> classStore;
+  private final Store<Pod> podStore;
+  private final Events events;
+  private final WorkLoop<String> classLoop;
+  private final WorkLoop<String> claimLoop;
+  private final WorkLoop<String> volumeLoop;
+
+  /**
+   * @param className the name of the StorageClass to maintain
+   */
+  public NodeDiskProvisioner(ControllerContext context, String className) {
+    this.volumes = context.client().resource(PersistentVolume.class);
+    this.claims = context.client().resource(PersistentVolumeClaim.class);
+    this.classes = context.client().resource(StorageClass.class);
+    this.nodes = context.client().resource(Node.class);
+    this.claimStore = context.cluster().volumeClaims.store();
+    this.volumeStore = context.cluster().volumes.store();
+    this.classStore = context.cluster().storageClasses.store();
+    this.podStore = context.cluster().pods.store();
+    this.events = context.events().apply(NodeDisk.DRIVER);
+    WorkQueue<String> classQueue = new WorkQueue<>(context.clock());
+    WorkQueue<String> claimQueue = new WorkQueue<>(context.clock());
+    WorkQueue<String> volumeQueue = new WorkQueue<>(context.clock());
+    this.classLoop = new WorkLoop<>("node-disk-class", classQueue, this::ensureStorageClass);
+    this.claimLoop =
+        context.loop(
+            "node-disk-claims", context.cluster().volumeClaims, claimQueue, this::provision);
+    this.volumeLoop =
+        context.loop("node-disk-volumes", context.cluster().volumes, volumeQueue, this::syncVolume);
+    classQueue.add(className);
+    context.cluster().storageClasses.handler(ResourceHandler.each(_ -> classQueue.add(className)));
+    context
+        .cluster()
+        .volumeClaims
+        .handler(
+            ResourceHandler.each(claim -> {
+              if (needsProvisioning(claim)) {
+                claimQueue.add(Store.key(claim));
+              }
+            }));
+    context
+        .cluster()
+        .volumes
+        .handler(
+            ResourceHandler.each(volume -> {
+              if (NodeDiskStep.of(volume, List::of) != NodeDiskStep.NOTHING
+                  || isNewlyUsed(volume)) {
+                volumeQueue.add(Store.key(volume));
+              }
+            }));
+    context
+        .cluster()
+        .pods
+        .handler(
+            ResourceHandler.each(pod ->
+                Indexes.claims(pod).stream()
+                    .flatMap(claim -> volumeStore.byIndex(Indexes.CLAIM, claim).stream())
+                    .filter(this::isNewlyUsed)
+                    .forEach(volume -> volumeQueue.add(Store.key(volume)))));
+  }
+
+  @Override
+  public String name() {
+    return "node-disk-provisioner";
+  }
+
+  @Override
+  public List<WorkLoop<?>> loops() {
+    return List.of(classLoop, claimLoop, volumeLoop);
+  }
+
+  /** Creates the StorageClass if it is missing. User changes to it are preserved. */
+  private @Nullable Duration ensureStorageClass(String name) {
+    if (classStore.get(name).isEmpty()) {
+      StorageClass storageClass =
+          new StorageClassBuilder()
+              .withNewMetadata()
+              .withName(name)
+              .addToAnnotations("storageclass.kubernetes.io/is-default-class", "true")
+              .endMetadata()
+              .withProvisioner(NodeDisk.DRIVER)
+              .withReclaimPolicy("Delete")
+              .withAllowVolumeExpansion(true)
+              .withVolumeBindingMode("WaitForFirstConsumer")
+              .build();
+      createIfAbsent(() -> classes.create(storageClass));
+    }
+    return null;
+  }
+
+  private static void createIfAbsent(Runnable create) {
+    try {
+      create.run();
+    } catch (ApiException e) {
+      if (!e.isAlreadyExists()) {
+        throw e;
+      }
+    }
+  }
+
+  private static boolean needsProvisioning(PersistentVolumeClaim claim) {
+    return NodeDisk.DRIVER.equals(
+            Claims.annotation(claim.getMetadata(), PersistentVolumeController.PROVISIONER))
+        && Claims.volumeName(claim).isEmpty()
+        && claim.getMetadata().getDeletionTimestamp() == null;
+  }
+
+  private @Nullable Duration provision(String key) {
+    Optional<PersistentVolumeClaim> found =
+        claimStore.get(key).filter(NodeDiskProvisioner::needsProvisioning);
+    if (found.isEmpty() || volumeStore.get(NodeDisk.handle(found.get())).isPresent()) {
+      return null;
+    }
+    PersistentVolumeClaim claim = found.get();
+    Optional<StorageClass> storageClass = classStore.get(Claims.storageClass(claim));
+    String node = Claims.annotation(claim.getMetadata(), Claims.SELECTED_NODE);
+    if (storageClass.isEmpty()) {
+      return RESYNC_PERIOD;
+    }
+    if (node.isEmpty()
+        && "WaitForFirstConsumer".equals(storageClass.get().getVolumeBindingMode())) {
+      return null;
+    }
+    Optional<Node> selectedNode = node.isEmpty() ? Optional.empty() : nodes.find(node);
+    switch (new NodeDiskPlanner(claimStore::get, volumeStore::get)
+        .decide(claim, storageClass.get(), selectedNode)) {
+      case NodeDiskPlanner.Provision(PersistentVolume volume) -> {
+        createIfAbsent(() -> volumes.create(volume));
+        if (NodeDiskStep.source(volume).isEmpty()) {
+          recordSuccess(claim, volume);
+        }
+      }
+      case NodeDiskPlanner.Reject(String message) -> {
+        events.warning(claim, PROVISIONING_FAILED, message);
+        return RESYNC_PERIOD;
+      }
+      case NodeDiskPlanner.Reschedule(String message) -> {
+        events.warning(claim, PROVISIONING_FAILED, message + "; rescheduling the pod");
+        var unselected =
+            new PersistentVolumeClaimBuilder(claim)
+                .editMetadata()
+                .removeFromAnnotations(Claims.SELECTED_NODE);
+        var _ =
+            claims
+                .inNamespace(claim.getMetadata().getNamespace())
+                .update(unselected.endMetadata().build());
+      }
+    }
+    return null;
+  }
+
+  private void recordSuccess(HasMetadata eventTarget, PersistentVolume volume) {
+    events.normal(
+        eventTarget,
+        "ProvisioningSucceeded",
+        "Successfully provisioned volume " + volume.getMetadata().getName());
+  }
+
+  private @Nullable Duration syncVolume(String name) {
+    Optional<PersistentVolume> found = volumeStore.get(name);
+    if (found.isEmpty()) {
+      return null;
+    }
+    PersistentVolume volume = found.get();
+    var changed = new PersistentVolumeBuilder(volume).editMetadata();
+    switch (NodeDiskStep.of(volume, volumeStore::list)) {
+      case ADD_FINALIZER -> {
+        var _ =
+            volumes.update(changed.addToFinalizers(NodeDiskStep.FINALIZER).endMetadata().build());
+      }
+      case COPY -> {
+        return copy(volume);
+      }
+      case DELETE -> {
+        var _ = volumes.deleteIfPresent(name, DeleteOptions.DEFAULT);
+      }
+      case WAIT -> {
+        return RESYNC_PERIOD;
+      }
+      case REMOVE_FINALIZER -> {
+        if (!NodeDiskStep.isRetained(volume)) {
+          deleteDirectory(volume);
+        }
+        var _ =
+            volumes.update(
+                changed.removeFromFinalizers(NodeDiskStep.FINALIZER).endMetadata().build());
+      }
+      case NOTHING -> {
+        if (isNewlyUsed(volume)) {
+          var _ =
+              volumes.update(
+                  changed.addToAnnotations(NodeDisk.HAS_DATA, "true").endMetadata().build());
+        }
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Returns whether a container has run with the volume and the PV is not annotated accordingly
+   * yet.
+   */
+  private boolean isNewlyUsed(PersistentVolume volume) {
+    var claim = volume.getSpec().getClaimRef();
+    String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
+    return NodeDisk.handle(volume).isPresent()
+        && !NodeDisk.hasData(volume)
+        && VolumeMatch.phase(volume).equals("Bound")
+        && claim != null
+        && podStore
+            .byIndex(Indexes.CLAIM, Store.key(claim.getNamespace(), claim.getName()))
+            .stream()
+            .filter(pod -> node.isEmpty() || node.equals(pod.getSpec().getNodeName()))
+            .anyMatch(pod -> hasRunSince(pod, volume.getMetadata().getCreationTimestamp()));
+  }
+
+  /** A pod that ran before the PV was created used an earlier PVC of the same name. */
+  private static boolean hasRunSince(Pod pod, String created) {
+    return pod.getStatus() != null
+        && Stream.of(
+                pod.getStatus().getInitContainerStatuses(), pod.getStatus().getContainerStatuses())
+            .flatMap(List::stream)
+            .flatMap(status -> Stream.of(status.getState(), status.getLastState()))
+            .filter(Objects::nonNull)
+            .anyMatch(state ->
+                state.getRunning() != null
+                    || (state.getTerminated() != null
+                        && isAtOrAfter(state.getTerminated().getStartedAt(), created)));
+  }
+
+  private static boolean isAtOrAfter(@Nullable String time, String other) {
+    return time != null && !Instant.parse(time).isBefore(Instant.parse(other));
+  }
+
+  /**
+   * Asks the node to copy a clone. The node responds with 409 until the copy is complete and synced
+   * to disk.
+   */
+  private @Nullable Duration copy(PersistentVolume volume) {
+    String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
+    String source = NodeDiskStep.source(volume);
+    HasMetadata eventTarget =
+        Optional.ofNullable(volume.getSpec().getClaimRef())
+            .<HasMetadata>flatMap(claim -> claimStore.get(claim.getNamespace(), claim.getName()))
+            .orElse(volume);
+    try {
+      var _ = nodes.subresource("PUT", node, path(volume) + "/from/" + source, Map.of());
+    } catch (ApiException e) {
+      if (e.code() == 409) {
+        return COPY_POLL_INTERVAL;
+      }
+      events.warning(
+          eventTarget,
+          PROVISIONING_FAILED,
+          "node %s failed to copy the volume %s, will retry: %s"
+              .formatted(node, source, e.getMessage()));
+      return COPY_RETRY_DELAY;
+    }
+    var completed =
+        new PersistentVolumeBuilder(volume)
+            .editMetadata()
+            .removeFromAnnotations(NodeDiskStep.COPY_OF)
+            .addToAnnotations(NodeDisk.HAS_DATA, "true");
+    recordSuccess(eventTarget, volumes.update(completed.endMetadata().build()));
+    return null;
+  }
+
+  private static String path(PersistentVolume volume) {
+    return "proxy/disks/" + NodeDisk.handle(volume).orElseThrow();
+  }
+
+  private void deleteDirectory(PersistentVolume volume) {
+    String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
+    // There is nothing to delete if the node was removed, or if a manually created PV names no
+    // node.
+    if (!node.isEmpty() && nodes.find(node).isPresent()) {
+      var _ = nodes.subresource("DELETE", node, path(volume), Map.of());
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package kontiki.orchestrator.controllers.persistentvolume;
+
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.client.volume.VolumeMatch;
+
+/** The next action for a node-local PV. Pure. */
+enum NodeDiskStep {
+  /** Add the finalizer, so that the PV is never removed before its directory. */
+  ADD_FINALIZER,
+  /** Ask the node to copy the clone's data from its source. */
+  COPY,
+  DELETE,
+  /** Delay deletion, because a clone is still being copied from this PV. */
+  WAIT,
+  /** Delete the directory unless it is retained, then remove the finalizer. */
+  REMOVE_FINALIZER,
+  NOTHING;
+
+  /** The finalizer on every PV that has, or may have, a directory on its node. */
+  static final String FINALIZER = NodeDisk.DRIVER + "/directory";
+
+  /**
+   * The annotation that holds a clone's source handle until the copy completes. The clone is not
+   * bound until then.
+   */
+  static final String COPY_OF = NodeDisk.DRIVER + "/to-be-copied-from";
+
+  /**
+   * Returns the next step for a PV.
+   *
+   * @param all supplies all PVs; called only if this PV is about to be removed
+   */
+  static NodeDiskStep of(PersistentVolume volume, Supplier<List<PersistentVolume>> all) {
+    Optional<String> handle = NodeDisk.handle(volume);
+    if (handle.isEmpty()) {
+      return NOTHING;
+    }
+    boolean hasFinalizer = volume.getMetadata().getFinalizers().contains(FINALIZER);
+    if (volume.getMetadata().getDeletionTimestamp() != null) {
+      // If the PV was deleted while bound, keep its data until the PVC is gone.
+      if (!hasFinalizer || VolumeMatch.phase(volume).equals("Bound")) {
+        return NOTHING;
+      }
+      return all.get().stream().map(NodeDiskStep::source).anyMatch(handle.get()::equals)
+          ? WAIT
+          : REMOVE_FINALIZER;
+    }
+    if (!hasFinalizer) {
+      return ADD_FINALIZER;
+    }
+    if (VolumeMatch.phase(volume).equals("Released")) {
+      return isRetained(volume) ? NOTHING : DELETE;
+    }
+    return source(volume).isEmpty() ? NOTHING : COPY;
+  }
+
+  /**
+   * Returns the handle of the volume that this clone still has to be copied from, or an empty
+   * string.
+   */
+  static String source(PersistentVolume volume) {
+    String source = Claims.annotation(volume.getMetadata(), COPY_OF);
+    return NodeDisk.isHandle(source) ? source : "";
+  }
+
+  /** Returns whether the directory outlives the PV. An incomplete clone is never retained. */
+  static boolean isRetained(PersistentVolume volume) {
+    return !"Delete".equals(volume.getSpec().getPersistentVolumeReclaimPolicy())
+        && source(volume).isEmpty();
+  }
+}

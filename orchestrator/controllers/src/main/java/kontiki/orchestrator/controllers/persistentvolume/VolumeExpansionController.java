@@ -1,0 +1,116 @@
+package kontiki.orchestrator.controllers.persistentvolume;
+
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.controllers.Controller;
+import kontiki.orchestrator.controllers.ControllerContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles PVCs that request more than their current capacity. A node-local directory takes its
+ * limit from its PV, so updating the capacity is enough. Other volumes are expanded by their
+ * drivers. Level-triggered by PVC key.
+ */
+public final class VolumeExpansionController implements Controller {
+  private final Resource<PersistentVolume> volumes;
+  private final Resource<PersistentVolumeClaim> claims;
+  private final Store<PersistentVolume> volumeStore;
+  private final Store<PersistentVolumeClaim> claimStore;
+  private final Events events;
+  private final WorkLoop<String> loop;
+
+  public VolumeExpansionController(ControllerContext context) {
+    this.volumes = context.client().resource(PersistentVolume.class);
+    this.claims = context.client().resource(PersistentVolumeClaim.class);
+    this.volumeStore = context.cluster().volumes.store();
+    this.claimStore = context.cluster().volumeClaims.store();
+    this.events = context.events().apply("volume_expand");
+    WorkQueue<String> queue = new WorkQueue<>(context.clock());
+    this.loop =
+        context.loop("volume-expand", context.cluster().volumeClaims, queue, this::reconcile);
+    context
+        .cluster()
+        .volumeClaims
+        .handler(
+            ResourceHandler.each(claim -> {
+              if (needsExpansion(claim)) {
+                queue.add(Store.key(claim));
+              }
+            }));
+  }
+
+  /** Returns whether a bound PVC requests more than the capacity in its status. */
+  private static boolean needsExpansion(PersistentVolumeClaim claim) {
+    var status = claim.getStatus();
+    return Claims.isBound(claim)
+        && status != null
+        && "Bound".equals(status.getPhase())
+        && Claims.storage(status.getCapacity()) < Claims.bytes(claim);
+  }
+
+  @Override
+  public String name() {
+    return "persistentvolume-expander";
+  }
+
+  @Override
+  public List<WorkLoop<?>> loops() {
+    return List.of(loop);
+  }
+
+  private @Nullable Duration reconcile(String key) {
+    Optional<PersistentVolumeClaim> found =
+        claimStore.get(key).filter(VolumeExpansionController::needsExpansion);
+    Optional<PersistentVolume> volume =
+        found.flatMap(claim -> volumeStore.get(Claims.volumeName(claim)));
+    if (volume.isEmpty()) {
+      return null;
+    }
+    PersistentVolumeClaim claim = found.get();
+    boolean isLargeEnough =
+        Claims.storage(volume.get().getSpec().getCapacity()) >= Claims.bytes(claim);
+    if (NodeDisk.handle(volume.get()).isPresent()) {
+      expand(claim, volume.get(), isLargeEnough);
+    } else if (!isLargeEnough) {
+      events.normal(
+          claim, "ExternalExpanding", "waiting for an external controller to expand this PVC");
+    }
+    return null;
+  }
+
+  private void expand(PersistentVolumeClaim claim, PersistentVolume volume, boolean isLargeEnough) {
+    Quantity requested = claim.getSpec().getResources().getRequests().get("storage");
+    if (!isLargeEnough) {
+      var _ =
+          volumes.update(
+              new PersistentVolumeBuilder(volume)
+                  .editSpec()
+                  .addToCapacity("storage", requested)
+                  .endSpec()
+                  .build());
+    }
+    var _ =
+        claims
+            .inNamespace(claim.getMetadata().getNamespace())
+            .updateStatus(
+                new PersistentVolumeClaimBuilder(claim)
+                    .editStatus()
+                    .addToCapacity("storage", requested)
+                    .endStatus()
+                    .build());
+  }
+}

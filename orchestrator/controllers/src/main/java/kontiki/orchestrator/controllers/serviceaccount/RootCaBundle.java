@@ -1,0 +1,79 @@
+package kontiki.orchestrator.controllers.serviceaccount;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.TextFiles;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The CA bundle that pods use to verify the API server. Notifies listeners when a CA rotation
+ * changes it. Thread-safe.
+ */
+public final class RootCaBundle {
+  private static final Logger LOG = LoggerFactory.getLogger(RootCaBundle.class);
+
+  /** How often the file is checked for changes. */
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private volatile String pem;
+
+  public RootCaBundle(String pem) {
+    this.pem = pem;
+  }
+
+  /** Loads the bundle from a file and keeps polling the file for changes. */
+  public static RootCaBundle watching(Path file) throws IOException {
+    RootCaBundle certificates = new RootCaBundle(TextFiles.readPem(file));
+    Thread.ofVirtual().name("root-certificates").start(() -> certificates.pollFile(file));
+    return certificates;
+  }
+
+  String pem() {
+    return pem;
+  }
+
+  /** Registers a listener, which runs after each change on the thread that detected it. */
+  void onChange(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /** Replaces the bundle and notifies the listeners if it changed. */
+  public void update(String newPem) {
+    if (!newPem.equals(pem)) {
+      pem = newPem;
+      listeners.forEach(Runnable::run);
+    }
+  }
+
+  private void pollFile(Path file) {
+    String lastError = "";
+    try {
+      while (true) {
+        Thread.sleep(POLL_INTERVAL);
+        try {
+          String text = TextFiles.readPem(file);
+          if (!text.equals(pem) && !Pem.certificates(text, file.toString()).isEmpty()) {
+            update(text);
+            LOG.info("event=root-certificates-changed file={}", file);
+          }
+          lastError = "";
+        } catch (IOException | PkiException e) {
+          String reason = String.valueOf(e.getMessage());
+          if (!reason.equals(lastError)) {
+            lastError = reason;
+            LOG.warn("event=root-certificates-kept file={} reason=\"{}\"", file, reason);
+          }
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package kontiki.orchestrator.controllers.statefulset;
+
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.Store;
+
+/** Creates the PVCs of a StatefulSet's pods and maintains their owner references. Thread-safe. */
+final class StatefulSetPvcControl {
+  private final Resource<PersistentVolumeClaim> claims;
+  private final Store<PersistentVolumeClaim> store;
+  private final Events events;
+
+  StatefulSetPvcControl(
+      Resource<PersistentVolumeClaim> claims, Store<PersistentVolumeClaim> store, Events events) {
+    this.claims = claims;
+    this.store = store;
+    this.events = events;
+  }
+
+  /**
+   * Creates the missing PVCs of an ordinal.
+   *
+   * @return whether a pod can use all of them; false while one is about to be deleted
+   */
+  boolean ensureClaims(StatefulSet set, int ordinal) {
+    String pod = StatefulSetPods.name(set, ordinal);
+    boolean usable = true;
+    for (PersistentVolumeClaim wanted : StatefulSetPvcs.of(set, ordinal)) {
+      Optional<PersistentVolumeClaim> existing = store.get(Store.key(wanted));
+      if (existing.isEmpty()) {
+        create(set, pod, wanted);
+      }
+      usable &= existing.filter(claim -> StatefulSetPvcs.isPendingDeletion(claim, pod)).isEmpty();
+    }
+    return usable;
+  }
+
+  private void create(StatefulSet set, String pod, PersistentVolumeClaim claim) {
+    String what = "create Claim " + claim.getMetadata().getName();
+    String where = "Pod " + pod + " in StatefulSet " + set.getMetadata().getName();
+    try {
+      claims.create(claim);
+      events.normal(set, "SuccessfulCreate", what + " " + where + " success");
+    } catch (ApiException e) {
+      if (e.isAlreadyExists()) {
+        return;
+      }
+      if (!e.isNamespaceTerminating()) {
+        events.warning(
+            set, "FailedCreate", what + " for " + where + " failed error: " + e.getMessage());
+      }
+      throw e;
+    }
+  }
+
+  /** Sets the owner references of a pod's PVCs according to the retention policy. */
+  void syncOwners(StatefulSet set, Pod pod) {
+    int ordinal = StatefulSetPods.ordinal(set, pod).orElseThrow();
+    boolean wanted = StatefulSetPods.isInOrdinalRange(set, ordinal);
+    for (PersistentVolumeClaim template : set.getSpec().getVolumeClaimTemplates()) {
+      String name = StatefulSetPvcs.name(set, template, ordinal);
+      Resource<PersistentVolumeClaim> existing =
+          claims.inNamespace(set.getMetadata().getNamespace());
+      store
+          .get(set.getMetadata().getNamespace(), name)
+          // The pod is about to be deleted, so this is the last chance to make it the PVC's owner.
+          .or(() -> wanted ? Optional.empty() : existing.find(name))
+          .ifPresent(claim ->
+              StatefulSetPvcs.desiredOwners(set, pod, wanted, claim)
+                  .ifPresent(owners -> existing.mergePatch(name, patch(claim, owners))));
+    }
+  }
+
+  private static Map<String, Object> patch(
+      PersistentVolumeClaim claim, List<OwnerReference> owners) {
+    Map<String, Object> meta = new LinkedHashMap<>();
+    meta.put("uid", claim.getMetadata().getUid());
+    meta.put("resourceVersion", claim.getMetadata().getResourceVersion());
+    meta.put("ownerReferences", owners);
+    return Map.of("metadata", meta);
+  }
+}

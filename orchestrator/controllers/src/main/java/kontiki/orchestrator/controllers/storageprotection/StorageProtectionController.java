@@ -1,0 +1,184 @@
+package kontiki.orchestrator.controllers.storageprotection;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttributesClass;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import kontiki.orchestrator.client.Informer;
+import kontiki.orchestrator.client.ListOptions;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.controllers.ClusterInformers;
+import kontiki.orchestrator.controllers.Controller;
+import kontiki.orchestrator.controllers.ControllerContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Uses a finalizer to block the deletion of objects of one kind while they are in use. The API
+ * server adds the finalizer to new objects, and this controller adds it where it is missing.
+ */
+public final class StorageProtectionController<T extends HasMetadata> implements Controller {
+  private final String finalizer;
+  private final Resource<T> resource;
+  private final Store<T> store;
+  private final Predicate<T> inUse;
+  private final WorkQueue<String> queue;
+  private final WorkLoop<String> loop;
+
+  /**
+   * @param name the controller name; the finalizer is this name prefixed with {@code
+   *     kubernetes.io/}
+   */
+  private StorageProtectionController(
+      String name,
+      ControllerContext context,
+      Resource<T> resource,
+      Informer<T> informer,
+      Predicate<T> inUse) {
+    this.finalizer = "kubernetes.io/" + name;
+    this.resource = resource;
+    this.store = informer.store();
+    this.inUse = inUse;
+    this.queue = new WorkQueue<>(context.clock());
+    this.loop = context.loop(name, informer, queue, this::reconcile);
+    informer.handler(ResourceHandler.each(object -> queue.add(Store.key(object))));
+  }
+
+  /** Creates the controller for PVCs, which are in use while a pod mounts them. */
+  public static Controller ofClaims(ControllerContext context) {
+    Resource<Pod> pods = context.client().resource(Pod.class);
+    StorageProtectionController<PersistentVolumeClaim> protection =
+        new StorageProtectionController<>(
+            "pvc-protection",
+            context,
+            context.client().resource(PersistentVolumeClaim.class),
+            context.cluster().volumeClaims,
+            // The cache may be stale, so list the pods from the API server.
+            claim ->
+                pods
+                    .inNamespace(claim.getMetadata().getNamespace())
+                    .listAll(ListOptions.ALL)
+                    .items()
+                    .stream()
+                    .anyMatch(pod -> PvcUsage.uses(pod, claim)));
+    context
+        .cluster()
+        .pods
+        .handler(
+            ResourceHandler.each(pod ->
+                Claims.of(pod)
+                    .forEach(name ->
+                        protection.enqueueIfTerminating(
+                            Store.key(pod.getMetadata().getNamespace(), name)))));
+    return protection;
+  }
+
+  /** Creates the controller for PVs, which are in use while they are bound. */
+  public static Controller ofVolumes(ControllerContext context) {
+    return new StorageProtectionController<>(
+        "pv-protection",
+        context,
+        context.client().resource(PersistentVolume.class),
+        context.cluster().volumes,
+        volume -> volume.getStatus() != null && "Bound".equals(volume.getStatus().getPhase()));
+  }
+
+  /**
+   * Creates the controller for VolumeAttributesClasses, which are in use while a PVC or PV refers
+   * to them.
+   */
+  public static Controller ofAttributesClasses(ControllerContext context) {
+    ClusterInformers cluster = context.cluster();
+    StorageProtectionController<VolumeAttributesClass> protection =
+        new StorageProtectionController<>(
+            "vac-protection",
+            context,
+            context.client().resource(VolumeAttributesClass.class),
+            cluster.volumeAttributesClasses,
+            found -> {
+              String name = found.getMetadata().getName();
+              return cluster.volumes.store().list().stream()
+                      .anyMatch(
+                          volume -> VolumeAttributesClassReferences.names(volume).contains(name))
+                  || cluster.volumeClaims.store().list().stream()
+                      .anyMatch(
+                          claim -> VolumeAttributesClassReferences.names(claim).contains(name));
+            });
+    cluster.volumes.handler(ResourceHandler.each(_ -> protection.enqueueAllTerminating()));
+    cluster.volumeClaims.handler(ResourceHandler.each(_ -> protection.enqueueAllTerminating()));
+    return protection;
+  }
+
+  @Override
+  public String name() {
+    return finalizer.substring(finalizer.indexOf('/') + 1);
+  }
+
+  @Override
+  public List<WorkLoop<?>> loops() {
+    return List.of(loop);
+  }
+
+  private static boolean isBeingDeleted(HasMetadata object) {
+    return object.getMetadata().getDeletionTimestamp() != null;
+  }
+
+  private void enqueueIfTerminating(String key) {
+    if (store.get(key).filter(StorageProtectionController::isBeingDeleted).isPresent()) {
+      queue.add(key);
+    }
+  }
+
+  private void enqueueAllTerminating() {
+    store.list().stream()
+        .filter(StorageProtectionController::isBeingDeleted)
+        .forEach(object -> queue.add(Store.key(object)));
+  }
+
+  private @Nullable Duration reconcile(String key) {
+    Optional<T> cached = store.get(key);
+    if (cached.isEmpty()) {
+      return null;
+    }
+    T object = cached.get();
+    boolean hasFinalizer = object.getMetadata().getFinalizers().contains(finalizer);
+    if (isBeingDeleted(object) ? hasFinalizer && !inUse.test(object) : !hasFinalizer) {
+      toggleFinalizer(object);
+    }
+    return null;
+  }
+
+  /** Adds or removes the finalizer, unless the object has changed since it was cached. */
+  private void toggleFinalizer(T object) {
+    String namespace = object.getMetadata().getNamespace();
+    Resource<T> client = namespace == null ? resource : resource.inNamespace(namespace);
+    Optional<T> live = client.find(object.getMetadata().getName());
+    boolean same =
+        live.isPresent()
+            && live.get()
+                .getMetadata()
+                .getResourceVersion()
+                .equals(object.getMetadata().getResourceVersion());
+    if (!same) {
+      // The watch event for that change will requeue the object.
+      return;
+    }
+    T changed = live.get();
+    List<String> finalizers = new ArrayList<>(changed.getMetadata().getFinalizers());
+    if (!finalizers.remove(finalizer)) {
+      finalizers.add(finalizer);
+    }
+    changed.getMetadata().setFinalizers(finalizers);
+    client.update(changed);
+  }
+}
