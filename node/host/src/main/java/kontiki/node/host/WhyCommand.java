@@ -13,10 +13,10 @@ import kontiki.orchestrator.cli.ClusterOptions;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.KubeConfig;
-import kontiki.orchestrator.scheduler.Explainer;
-import kontiki.orchestrator.scheduler.Explanation;
-import kontiki.orchestrator.scheduler.profile.Profile;
-import kontiki.orchestrator.scheduler.profile.SchedulerFile;
+import kontiki.orchestrator.scheduler.SchedulingExplainer;
+import kontiki.orchestrator.scheduler.SchedulingExplanation;
+import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
+import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,13 +67,14 @@ public final class WhyCommand implements Callable<Integer> {
     if (output != null && !output.equals("json")) {
       throw new IllegalArgumentException("--output must be json: " + output);
     }
-    SchedulerFile settings =
+    SchedulerConfiguration settings =
         schedulerConfig == null
-            ? SchedulerFile.none(Profile.DEFAULT_NAME)
-            : SchedulerFile.load(schedulerConfig);
+            ? SchedulerConfiguration.defaults(SchedulerProfile.DEFAULT_NAME)
+            : SchedulerConfiguration.load(schedulerConfig);
     KubeConfig config = cluster.load();
     try (ApiClient client = ApiClient.connect(config)) {
-      Explanation why = Explainer.explain(client, cluster.namespace(config), pod(), settings);
+      SchedulingExplanation why =
+          SchedulingExplainer.explain(client, cluster.namespace(config), pod(), settings);
       PrintWriter out = spec.commandLine().getOut();
       if (output == null) {
         print(out, why);
@@ -94,7 +95,7 @@ public final class WhyCommand implements Callable<Integer> {
     return all.substring(slash + 1);
   }
 
-  private static void print(PrintWriter out, Explanation why) {
+  private static void print(PrintWriter out, SchedulingExplanation why) {
     out.println("pod " + why.pod() + " " + why.state() + ".");
     if (!why.fitting().isEmpty()) {
       out.println();
@@ -104,7 +105,7 @@ public final class WhyCommand implements Callable<Integer> {
     if (!why.refusing().isEmpty()) {
       out.println();
       out.println("Infeasible nodes:");
-      for (Explanation.Group group : why.refusing()) {
+      for (SchedulingExplanation.RejectedNodes group : why.refusing()) {
         String reasons =
             group.reasons().stream()
                 .map(reason -> reason.text() + " (" + reason.plugin() + ")")
@@ -117,7 +118,7 @@ public final class WhyCommand implements Callable<Integer> {
     }
   }
 
-  private static String line(Explanation.Place place) {
+  private static String line(SchedulingExplanation.NodeScore place) {
     Map<String, Long> points = new LinkedHashMap<>();
     new TreeSet<>(place.points().keySet())
         .forEach(plugin -> points.put(plugin, place.points().getOrDefault(plugin, 0L)));

@@ -22,11 +22,11 @@ import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
-import kontiki.orchestrator.scheduler.plugin.ClusterChange;
+import kontiki.orchestrator.scheduler.plugin.ClusterEvent;
 import kontiki.orchestrator.scheduler.plugin.PodVolumes;
-import kontiki.orchestrator.scheduler.profile.Profile;
+import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,72 +41,77 @@ final class Scheduler {
   static final int MAX_BINDINGS = 64;
 
   /** Every request has a timeout, so a loop that spends this long on one pod is stuck. */
-  static final Duration HANGS_AFTER = Duration.ofMinutes(5);
+  static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
 
   /** The scheduling attempt in progress. */
-  private record Begun(String pod, Instant at) {}
+  private record Attempt(String pod, Instant startedAt) {}
 
   private final Resource<Pod> pods;
-  private final ClusterView view;
-  private final Map<String, Placement> placements;
+  private final SchedulerInformers informers;
+  private final Map<String, SchedulingAlgorithm> algorithms;
   private final Events events;
   private final Executor binder;
   private final InstantSource clock;
   private final RandomGenerator random;
   private final Semaphore bindings = new Semaphore(MAX_BINDINGS);
-  private final PodNotes notes;
-  private final Displacement displacement;
-  private final VolumeReservation reservation;
-  private volatile @Nullable Begun begun;
+  private final PodStatusUpdater statusUpdater;
+  private final PreemptionExecutor preemptionExecutor;
+  private final VolumeBinder volumeBinder;
+  private volatile @Nullable Attempt currentAttempt;
 
   Scheduler(
       ApiClient client,
-      ClusterView view,
-      List<Profile> profiles,
+      SchedulerInformers informers,
+      List<SchedulerProfile> profiles,
       Events events,
       Executor binder,
       InstantSource clock,
       RandomGenerator random) {
     this.pods = client.resource(Pod.class);
-    this.view = view;
-    this.placements =
-        profiles.stream().collect(Collectors.toUnmodifiableMap(Profile::name, Placement::new));
+    this.informers = informers;
+    this.algorithms =
+        profiles.stream()
+            .collect(
+                Collectors.toUnmodifiableMap(SchedulerProfile::name, SchedulingAlgorithm::new));
     this.events = events;
     this.binder = binder;
     this.clock = clock;
     this.random = random;
-    this.notes = new PodNotes(pods, clock);
-    this.displacement = new Displacement(pods, view.cache(), notes, events);
-    this.reservation = new VolumeReservation(client);
+    this.statusUpdater = new PodStatusUpdater(pods, clock);
+    this.preemptionExecutor =
+        new PreemptionExecutor(pods, informers.cache(), statusUpdater, events);
+    this.volumeBinder = new VolumeBinder(client);
   }
 
   /** Schedules one pod. Returns false if no pod is ready. */
   boolean step() throws InterruptedException {
-    Optional<Pod> next = view.queue().poll();
+    Optional<Pod> next = informers.queue().poll();
     if (next.isPresent()) {
-      scheduleAlone(next.get());
+      scheduleSafely(next.get());
     }
     return next.isPresent();
   }
 
   /** Schedules pods until the queue is closed. */
   void run() throws InterruptedException {
-    for (Optional<Pod> next = view.queue().take(); next.isPresent(); next = view.queue().take()) {
-      begun = new Begun(Store.key(next.get()), clock.instant());
-      scheduleAlone(next.get());
-      begun = null;
+    for (Optional<Pod> next = informers.queue().take();
+        next.isPresent();
+        next = informers.queue().take()) {
+      currentAttempt = new Attempt(Store.key(next.get()), clock.instant());
+      scheduleSafely(next.get());
+      currentAttempt = null;
     }
   }
 
   /** A pod that hits a bug gets an event and is retried with backoff. */
-  private void scheduleAlone(Pod pod) throws InterruptedException {
+  private void scheduleSafely(Pod pod) throws InterruptedException {
     try {
       schedule(pod);
     } catch (RuntimeException | StackOverflowError e) {
       LOG.error("pod={} event=defect", Store.key(pod), e);
-      view.queue().failed(Store.key(pod));
+      informers.queue().requeueAfterError(Store.key(pod));
       events.warning(
           pod,
           "FailedScheduling",
@@ -118,58 +123,62 @@ final class Scheduler {
 
   /** Returns why the loop is stuck, or empty if it is healthy. Thread-safe and non-blocking. */
   Optional<String> stuck() {
-    Begun one = begun;
-    return one != null && clock.instant().isAfter(one.at().plus(HANGS_AFTER))
-        ? Optional.of("the scheduler has been stuck on pod " + one.pod() + " since " + one.at())
+    Attempt attempt = currentAttempt;
+    return attempt != null && clock.instant().isAfter(attempt.startedAt().plus(STALL_TIMEOUT))
+        ? Optional.of(
+            "the scheduler has been stuck on pod "
+                + attempt.pod()
+                + " since "
+                + attempt.startedAt())
         : Optional.empty();
   }
 
   private void schedule(Pod pod) throws InterruptedException {
     PodInfo info = PodInfo.of(pod);
-    boolean settled = !view.cache().isAssumed(info.key()) || settle(info);
-    if (!settled) {
+    boolean resolved = !informers.cache().isAssumed(info.key()) || resolveAssumedPod(info);
+    if (!resolved) {
       return;
     }
-    if (view.cache().isPlaced(info.key()) || Pods.isTerminating(pod)) {
-      view.queue().delete(info.key());
+    if (informers.cache().isAssigned(info.key()) || Pods.isTerminating(pod)) {
+      informers.queue().delete(info.key());
       return;
     }
-    Snapshot snapshot = view.snapshot();
-    Decision decision = placement(pod).decide(info, snapshot, random);
+    ClusterSnapshot snapshot = informers.snapshot();
+    ScheduleResult decision = algorithmFor(pod).decide(info, snapshot, random);
     switch (decision) {
-      case Decision.Placed placed -> {
+      case ScheduleResult.Scheduled placed -> {
         PodVolumes volumes = PodVolumes.of(info, snapshot.storage());
-        if (volumes.isComplete()) {
+        if (volumes.isFullyBound()) {
           bind(info, placed);
         } else {
           awaitVolumes(info, volumes, node(snapshot, placed.node()));
         }
       }
-      case Decision.Unschedulable no -> {
-        view.cache().breakPromise(info.key());
-        refuse(info, no, "");
+      case ScheduleResult.Unschedulable unschedulable -> {
+        informers.cache().clearNomination(info.key());
+        handleUnschedulable(info, unschedulable, "");
       }
-      case Decision.Displacing plan -> {
-        displacement.begin(info, plan);
-        refuse(info, plan.until(), plan.node());
-        binder.execute(() -> displacement.run(info, plan));
+      case ScheduleResult.Preempting plan -> {
+        preemptionExecutor.nominate(info, plan);
+        handleUnschedulable(info, plan.unschedulable(), plan.node());
+        binder.execute(() -> preemptionExecutor.deleteVictims(info, plan));
       }
     }
-    String promised = snapshot.promisedTo(info);
-    if (!promised.isEmpty() && !promised.equals(chosenNode(decision))) {
-      view.queue().changed(ClusterChange.POD_GONE);
+    String nominatedNode = snapshot.nominatedNodeOf(info);
+    if (!nominatedNode.isEmpty() && !nominatedNode.equals(chosenNode(decision))) {
+      informers.queue().onClusterEvent(ClusterEvent.POD_DELETED);
     }
   }
 
-  private static String chosenNode(Decision decision) {
+  private static String chosenNode(ScheduleResult decision) {
     return switch (decision) {
-      case Decision.Placed placed -> placed.node();
-      case Decision.Displacing plan -> plan.node();
-      case Decision.Unschedulable _ -> "";
+      case ScheduleResult.Scheduled placed -> placed.node();
+      case ScheduleResult.Preempting plan -> plan.node();
+      case ScheduleResult.Unschedulable _ -> "";
     };
   }
 
-  private static Node node(Snapshot snapshot, String name) {
+  private static Node node(ClusterSnapshot snapshot, String name) {
     return snapshot.nodes().stream()
         .filter(each -> each.name().equals(name))
         .findFirst()
@@ -179,37 +188,40 @@ final class Scheduler {
 
   /** Nominates the node to hold the pod's resources. The pod is retried when its PVCs are bound. */
   private void awaitVolumes(PodInfo pod, PodVolumes volumes, Node node) {
-    view.cache().promise(pod, node.getMetadata().getName());
+    informers.cache().nominate(pod, node.getMetadata().getName());
     binder.execute(() -> {
       try {
-        reservation.reserve(volumes, node);
-        view.queue().unschedulable(pod.key(), Set.of(ClusterChange.STORAGE));
+        volumeBinder.reserve(volumes, node);
+        informers.queue().markUnschedulable(pod.key(), Set.of(ClusterEvent.STORAGE));
       } catch (ApiException e) {
         LOG.info("pod={} event=volumes-not-reserved error={}", pod.key(), e.getMessage());
-        view.queue().failed(pod.key());
+        informers.queue().requeueAfterError(pod.key());
       }
     });
   }
 
   /** Returns the pod's schedulerName, or the default. */
-  static String nameFor(Pod pod) {
+  static String schedulerNameOf(Pod pod) {
     String name = pod.getSpec().getSchedulerName();
-    return name == null || name.isEmpty() ? Profile.DEFAULT_NAME : name;
+    return name == null || name.isEmpty() ? SchedulerProfile.DEFAULT_NAME : name;
   }
 
-  private Placement placement(Pod pod) {
+  private SchedulingAlgorithm algorithmFor(Pod pod) {
     return Objects.requireNonNull(
-        placements.get(nameFor(pod)), "no profile matches the pod's schedulerName");
+        algorithms.get(schedulerNameOf(pod)), "no profile matches the pod's schedulerName");
   }
 
   /**
-   * @param promised the nominated node, or an empty string
+   * @param nominatedNode the nominated node, or an empty string
    */
-  private void refuse(PodInfo info, Decision.Unschedulable no, String promised) {
+  private void handleUnschedulable(
+      PodInfo info, ScheduleResult.Unschedulable unschedulable, String nominatedNode) {
     Pod pod = info.pod();
-    events.warning(pod, "FailedScheduling", no.message());
-    view.queue().unschedulable(Store.key(pod), placement(pod).hints(info, no.plugins()));
-    notes.waits(pod, no.message(), promised);
+    events.warning(pod, "FailedScheduling", unschedulable.message());
+    informers
+        .queue()
+        .markUnschedulable(Store.key(pod), algorithmFor(pod).hints(info, unschedulable.plugins()));
+    statusUpdater.markUnschedulable(pod, unschedulable.message(), nominatedNode);
   }
 
   /**
@@ -217,36 +229,36 @@ final class Scheduler {
    *
    * @return false if the pod is deleted, or if the request fails, in which case the pod is retried
    */
-  private boolean settle(PodInfo pod) {
+  private boolean resolveAssumedPod(PodInfo pod) {
     try {
       Optional<Pod> live =
           pods.inNamespace(pod.namespace()).find(pod.pod().getMetadata().getName());
       if (live.isEmpty() || Pods.nodeName(live.get()).isEmpty()) {
-        view.forget(pod);
+        informers.forget(pod);
       }
       if (live.isEmpty()) {
-        view.queue().delete(pod.key());
+        informers.queue().delete(pod.key());
       }
       return live.isPresent();
     } catch (ApiException e) {
-      view.queue().failed(pod.key());
+      informers.queue().requeueAfterError(pod.key());
       return false;
     }
   }
 
-  private void bind(PodInfo pod, Decision.Placed placed) throws InterruptedException {
-    view.cache().assume(pod, placed.node());
+  private void bind(PodInfo pod, ScheduleResult.Scheduled placed) throws InterruptedException {
+    informers.cache().assume(pod, placed.node());
     bindings.acquire();
     binder.execute(() -> {
       try {
-        bindNow(pod, placed.node());
+        sendBinding(pod, placed.node());
       } finally {
         bindings.release();
       }
     });
   }
 
-  private void bindNow(PodInfo pod, String node) {
+  private void sendBinding(PodInfo pod, String node) {
     Binding binding =
         new BindingBuilder()
             .withNewMetadata()
@@ -263,28 +275,28 @@ final class Scheduler {
     try {
       pods.inNamespace(pod.namespace())
           .subresource("POST", pod.pod().getMetadata().getName(), "binding", binding);
-      view.queue().delete(pod.key());
+      informers.queue().delete(pod.key());
       events.normal(pod.pod(), "Scheduled", "Successfully assigned " + pod.key() + " to " + node);
       LOG.debug("pod={} event=bound node={}", pod.key(), node);
     } catch (ApiException e) {
       if (e.code() == 0 || e.code() >= 500) {
         // The result is unknown, so the pod stays assumed until the next attempt checks it.
         LOG.info("pod={} event=binding-unknown node={} error={}", pod.key(), node, e.getMessage());
-        view.queue().failed(pod.key());
+        informers.queue().requeueAfterError(pod.key());
         return;
       }
-      view.forget(pod);
+      informers.forget(pod);
       if (e.isNotFound()) {
-        view.queue().delete(pod.key());
+        informers.queue().delete(pod.key());
         return;
       }
       LOG.warn("pod={} event=binding-failed node={} error={}", pod.key(), node, e.getMessage());
       events.warning(pod.pod(), "FailedScheduling", "binding rejected: " + e.getMessage());
-      view.queue().failed(pod.key());
+      informers.queue().requeueAfterError(pod.key());
     } catch (RuntimeException e) {
       LOG.error("pod={} event=defect", pod.key(), e);
-      view.forget(pod);
-      view.queue().failed(pod.key());
+      informers.forget(pod);
+      informers.queue().requeueAfterError(pod.key());
     }
   }
 }

@@ -9,67 +9,67 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /**
  * Caches the nodes and their pods from the informers, plus assumed pods, whose binding has not been
  * observed yet. Thread-safe. A snapshot recomputes only the nodes that changed since the last one.
  */
 final class SchedulerCache {
-  private static final class Slot {
+  private static final class NodeEntry {
     private final Map<String, PodInfo> pods = new LinkedHashMap<>();
     private NodeInfo info;
     private int index;
 
-    Slot(Node node) {
+    NodeEntry(Node node) {
       this.info = NodeInfo.of(node, List.of());
     }
   }
 
   /** The node to which a pod is bound or assumed. */
-  private record Place(String node, PodInfo pod) {}
+  private record Assignment(String node, PodInfo pod) {}
 
-  private final Map<String, Slot> slots = new LinkedHashMap<>();
-  private final Map<String, Place> placed = new LinkedHashMap<>();
-  private final Map<String, Map<String, PodInfo>> homeless = new LinkedHashMap<>();
+  private final Map<String, NodeEntry> nodeEntries = new LinkedHashMap<>();
+  private final Map<String, Assignment> assignments = new LinkedHashMap<>();
+  private final Map<String, Map<String, PodInfo>> podsOnUnknownNodes = new LinkedHashMap<>();
   private final Set<String> assumed = new LinkedHashSet<>();
-  private final Map<String, Snapshot.Promise> promises = new LinkedHashMap<>();
+  private final Map<String, ClusterSnapshot.Nomination> nominations = new LinkedHashMap<>();
 
   // The nodes of the last snapshot, by entry index, and the changes since then.
   private final List<NodeInfo> infos = new ArrayList<>();
-  private final Set<Slot> touched = new LinkedHashSet<>();
-  private boolean otherNodes;
+  private final Set<NodeEntry> dirty = new LinkedHashSet<>();
+  private boolean nodeSetChanged;
   private List<NodeInfo> snapshot = List.of();
 
   synchronized void putNode(Node node) {
     String name = node.getMetadata().getName();
-    Slot slot = slots.get(name);
-    if (slot == null) {
-      slot = new Slot(node);
-      slots.put(name, slot);
-      Map<String, PodInfo> waiting = homeless.remove(name);
+    NodeEntry entry = nodeEntries.get(name);
+    if (entry == null) {
+      entry = new NodeEntry(node);
+      nodeEntries.put(name, entry);
+      Map<String, PodInfo> waiting = podsOnUnknownNodes.remove(name);
       if (waiting != null) {
-        slot.pods.putAll(waiting);
+        entry.pods.putAll(waiting);
       }
-      otherNodes = true;
+      nodeSetChanged = true;
     } else {
-      slot.info = NodeInfo.of(node, List.of());
+      entry.info = NodeInfo.of(node, List.of());
     }
-    touched.add(slot);
+    dirty.add(entry);
   }
 
   synchronized void removeNode(String name) {
-    Slot slot = slots.remove(name);
-    if (slot == null) {
+    NodeEntry entry = nodeEntries.remove(name);
+    if (entry == null) {
       return;
     }
-    if (!slot.pods.isEmpty()) {
-      homeless.put(name, new LinkedHashMap<>(slot.pods));
+    if (!entry.pods.isEmpty()) {
+      podsOnUnknownNodes.put(name, new LinkedHashMap<>(entry.pods));
     }
-    touched.remove(slot);
-    otherNodes = true;
+    dirty.remove(entry);
+    nodeSetChanged = true;
   }
 
   /**
@@ -79,21 +79,21 @@ final class SchedulerCache {
    */
   synchronized boolean putPod(Pod pod) {
     PodInfo info = PodInfo.of(pod);
-    Place before = placed.get(info.key());
+    Assignment before = assignments.get(info.key());
     assumed.remove(info.key());
-    place(info, Pods.nodeName(pod));
-    return before != null && info.requests().lacksSomeOf(before.pod().requests());
+    assign(info, Pods.nodeName(pod));
+    return before != null && info.requests().hasLessOfAny(before.pod().requests());
   }
 
   synchronized void removePod(String key) {
     assumed.remove(key);
-    take(key);
+    unassign(key);
   }
 
   /** Counts the pod on the node before its binding is confirmed. */
   synchronized void assume(PodInfo pod, String node) {
     assumed.add(pod.key());
-    place(pod, node);
+    assign(pod, node);
   }
 
   /**
@@ -110,78 +110,78 @@ final class SchedulerCache {
     return assumed.contains(key);
   }
 
-  synchronized boolean isPlaced(String key) {
-    return placed.containsKey(key);
+  synchronized boolean isAssigned(String key) {
+    return assignments.containsKey(key);
   }
 
   /** Nominates a node for the pod, so that lower-priority pods cannot take the resources. */
-  synchronized void promise(PodInfo pod, String node) {
-    promises.put(pod.key(), new Snapshot.Promise(pod, node));
+  synchronized void nominate(PodInfo pod, String node) {
+    nominations.put(pod.key(), new ClusterSnapshot.Nomination(pod, node));
   }
 
   /** Returns whether the pod had a nomination. */
-  synchronized boolean breakPromise(String key) {
-    return promises.remove(key) != null;
+  synchronized boolean clearNomination(String key) {
+    return nominations.remove(key) != null;
   }
 
-  synchronized List<Snapshot.Promise> promises() {
-    return List.copyOf(promises.values());
+  synchronized List<ClusterSnapshot.Nomination> nominations() {
+    return List.copyOf(nominations.values());
   }
 
-  private void place(PodInfo pod, String node) {
+  private void assign(PodInfo pod, String node) {
     String key = pod.key();
-    promises.remove(key);
-    take(key);
-    placed.put(key, new Place(node, pod));
-    Slot slot = slots.get(node);
-    if (slot == null) {
-      homeless.computeIfAbsent(node, name -> new LinkedHashMap<>()).put(key, pod);
+    nominations.remove(key);
+    unassign(key);
+    assignments.put(key, new Assignment(node, pod));
+    NodeEntry entry = nodeEntries.get(node);
+    if (entry == null) {
+      podsOnUnknownNodes.computeIfAbsent(node, name -> new LinkedHashMap<>()).put(key, pod);
     } else {
-      slot.pods.put(key, pod);
-      touched.add(slot);
+      entry.pods.put(key, pod);
+      dirty.add(entry);
     }
   }
 
   /** Removes a pod from its node, if it has one. */
-  private void take(String key) {
-    Place old = placed.remove(key);
+  private void unassign(String key) {
+    Assignment old = assignments.remove(key);
     if (old == null) {
       return;
     }
-    Slot slot = slots.get(old.node());
-    if (slot != null) {
-      slot.pods.remove(key);
-      touched.add(slot);
+    NodeEntry entry = nodeEntries.get(old.node());
+    if (entry != null) {
+      entry.pods.remove(key);
+      dirty.add(entry);
       return;
     }
-    Map<String, PodInfo> left = homeless.get(old.node());
-    if (left != null) {
-      left.remove(key);
-      if (left.isEmpty()) {
-        homeless.remove(old.node());
+    Map<String, PodInfo> remaining = podsOnUnknownNodes.get(old.node());
+    if (remaining != null) {
+      remaining.remove(key);
+      if (remaining.isEmpty()) {
+        podsOnUnknownNodes.remove(old.node());
       }
     }
   }
 
   /** Returns the current nodes in the order in which they were added. */
   synchronized List<NodeInfo> nodes() {
-    if (touched.isEmpty() && !otherNodes) {
+    if (dirty.isEmpty() && !nodeSetChanged) {
       return snapshot;
     }
-    for (Slot slot : touched) {
-      slot.info = slot.info.with(slot.pods.values());
-      if (!otherNodes) {
-        infos.set(slot.index, slot.info);
+    for (NodeEntry entry : dirty) {
+      entry.info = entry.info.with(entry.pods.values());
+      if (!nodeSetChanged) {
+        infos.set(entry.index, entry.info);
       }
     }
-    touched.clear();
-    if (otherNodes) {
+    dirty.clear();
+    if (nodeSetChanged) {
       infos.clear();
-      for (Slot slot : slots.values()) {
-        slot.index = infos.size();
-        infos.add(slot.info);
+      for (NodeEntry entry : nodeEntries.values()) {
+        entry.index = infos.size();
+        infos.add(entry.info);
       }
-      otherNodes = false;
+      nodeSetChanged = false;
     }
     snapshot = List.copyOf(infos);
     return snapshot;

@@ -10,8 +10,8 @@ import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.LeaderElectionFlags;
-import kontiki.orchestrator.scheduler.profile.Profile;
-import kontiki.orchestrator.scheduler.profile.SchedulerFile;
+import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
+import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,10 +49,10 @@ public final class SchedulerCommand implements Callable<Integer> {
 
   @Option(
       names = "--scheduler-name",
-      defaultValue = Profile.DEFAULT_NAME,
+      defaultValue = SchedulerProfile.DEFAULT_NAME,
       paramLabel = "NAME",
       description = "Schedule the pods with this schedulerName (default: default-scheduler).")
-  private String name = Profile.DEFAULT_NAME;
+  private String name = SchedulerProfile.DEFAULT_NAME;
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private LeaderElectionFlags election = new LeaderElectionFlags();
@@ -60,20 +60,24 @@ public final class SchedulerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    SchedulerFile settings = config == null ? SchedulerFile.none(name) : SchedulerFile.load(config);
-    Path access = kubeconfig == null ? settings.kubeconfig().orElse(null) : kubeconfig;
-    if (access == null) {
+    SchedulerConfiguration settings =
+        config == null
+            ? SchedulerConfiguration.defaults(name)
+            : SchedulerConfiguration.load(config);
+    Path kubeconfigFile = kubeconfig == null ? settings.kubeconfig().orElse(null) : kubeconfig;
+    if (kubeconfigFile == null) {
       throw new ParameterException(
           spec.commandLine(),
           "no kubeconfig specified: set --kubeconfig, or clientConnection.kubeconfig in --config");
     }
-    ApiClient client = ApiClient.unlimited(KubeConfig.load(access), SchedulerFile.COMPONENT);
+    ApiClient client =
+        ApiClient.unlimited(KubeConfig.load(kubeconfigFile), SchedulerConfiguration.COMPONENT);
     String source = settings.profiles().getFirst().name();
     EventRecorder events = new EventRecorder(client, source, null, InstantSource.system());
     SchedulerLoops loops = new SchedulerLoops(client, settings, events);
-    ElectedProcess.Settings elected =
-        settings.election().orElseGet(() -> election.settings(SchedulerFile.COMPONENT));
-    ElectedProcess process = new ElectedProcess(client, elected, loops);
+    ElectedProcess.Settings electionSettings =
+        settings.election().orElseGet(() -> election.settings(SchedulerConfiguration.COMPONENT));
+    ElectedProcess process = new ElectedProcess(client, electionSettings, loops);
     health.serve(process.health());
     process.run();
     return 0;

@@ -9,27 +9,28 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.InformerSet;
-import kontiki.orchestrator.scheduler.profile.SchedulerFile;
+import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link Scheduler}: one thread for scheduling, and virtual threads for binding. */
 final class SchedulerLoops implements ElectedProcess.Loops {
-  private final ClusterView view;
+  private final SchedulerInformers informers;
   private final Scheduler scheduler;
   private final ExecutorService binder = Executors.newVirtualThreadPerTaskExecutor();
   private volatile @Nullable Thread thread;
 
-  SchedulerLoops(ApiClient client, SchedulerFile settings, Events events) {
+  SchedulerLoops(ApiClient client, SchedulerConfiguration settings, Events events) {
     InstantSource clock = InstantSource.system();
     RandomGenerator random = RandomGenerator.getDefault();
-    this.view = new ClusterView(new InformerSet(client, clock, random), clock, settings);
+    this.informers =
+        new SchedulerInformers(new InformerSet(client, clock, random), clock, settings);
     this.scheduler =
-        new Scheduler(client, view, settings.profiles(), events, binder, clock, random);
+        new Scheduler(client, informers, settings.profiles(), events, binder, clock, random);
   }
 
   @Override
   public InformerSet views() {
-    return view.informers();
+    return informers.informers();
   }
 
   @Override
@@ -48,13 +49,13 @@ final class SchedulerLoops implements ElectedProcess.Loops {
   @Override
   public Optional<String> stuck() {
     Thread running = thread;
-    boolean ended = running != null && !running.isAlive();
-    return ended ? Optional.of("the scheduler thread has exited") : scheduler.stuck();
+    boolean exited = running != null && !running.isAlive();
+    return exited ? Optional.of("the scheduler thread has exited") : scheduler.stuck();
   }
 
   @Override
   public void stop() {
-    view.queue().close();
+    informers.queue().close();
     Thread running = thread;
     if (running != null) {
       running.interrupt();

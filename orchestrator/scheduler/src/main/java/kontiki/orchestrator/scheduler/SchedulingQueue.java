@@ -18,20 +18,20 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.scheduler.plugin.ClusterChange;
+import kontiki.orchestrator.scheduler.plugin.ClusterEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The queue of pending pods. Active pods are ordered by priority and age. Pods that recently failed
- * back off. Unschedulable pods wait for a relevant cluster event, or at most {@link #MOST_WAIT}.
- * Holds one entry per pending pod. Thread-safe.
+ * back off. Unschedulable pods wait for a relevant cluster event, or at most {@link
+ * #MAX_UNSCHEDULABLE_TIME}. Holds one entry per pending pod. Thread-safe.
  */
 final class SchedulingQueue {
-  static final Duration MOST_WAIT = Duration.ofMinutes(5);
+  static final Duration MAX_UNSCHEDULABLE_TIME = Duration.ofMinutes(5);
 
   private static final int MAX_DOUBLINGS = 10;
 
-  private enum Place {
+  private enum State {
     ACTIVE,
     BACKOFF,
     UNSCHEDULABLE,
@@ -42,11 +42,11 @@ final class SchedulingQueue {
   private static final class Entry {
     private Pod pod;
     private final long order;
-    private Place place = Place.ACTIVE; // Only move() changes this.
+    private State state = State.ACTIVE; // Only move() changes this.
     private int attempts;
-    private Instant until = Instant.MIN;
-    private Hints hints = new Hints(Set.of(), List.of());
-    private boolean changedMeanwhile;
+    private Instant readyAt = Instant.MIN;
+    private QueueingHints hints = new QueueingHints(Set.of(), List.of());
+    private boolean changedInFlight;
 
     Entry(Pod pod, long order) {
       this.pod = pod;
@@ -60,8 +60,8 @@ final class SchedulingQueue {
   }
 
   private final InstantSource clock;
-  private final Duration firstBackoff;
-  private final Duration mostBackoff;
+  private final Duration initialBackoff;
+  private final Duration maxBackoff;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Map<String, Entry> entries = new HashMap<>();
@@ -69,18 +69,18 @@ final class SchedulingQueue {
       new PriorityQueue<>(
           Comparator.comparing((Entry e) -> -(long) e.priority()).thenComparing(e -> e.order));
   private final PriorityQueue<Entry> waiting =
-      new PriorityQueue<>(Comparator.comparing((Entry e) -> e.until).thenComparing(e -> e.order));
+      new PriorityQueue<>(Comparator.comparing((Entry e) -> e.readyAt).thenComparing(e -> e.order));
 
   /** The in-flight and unschedulable pods, which cluster events may affect. */
-  private final Set<Entry> concerned = new HashSet<>();
+  private final Set<Entry> awaitingEvents = new HashSet<>();
 
   private long order;
   private boolean closed;
 
-  SchedulingQueue(InstantSource clock, Duration firstBackoff, Duration mostBackoff) {
+  SchedulingQueue(InstantSource clock, Duration initialBackoff, Duration maxBackoff) {
     this.clock = clock;
-    this.firstBackoff = firstBackoff;
-    this.mostBackoff = mostBackoff;
+    this.initialBackoff = initialBackoff;
+    this.maxBackoff = maxBackoff;
   }
 
   /** Adds or updates a pending pod. */
@@ -97,8 +97,8 @@ final class SchedulingQueue {
       } else {
         entry.pod = pod;
         if (specChanged) {
-          entry.changedMeanwhile = true;
-          wake(entry);
+          entry.changedInFlight = true;
+          requeue(entry);
         }
       }
       changed.signalAll();
@@ -125,8 +125,8 @@ final class SchedulingQueue {
   private void remove(String key) {
     Entry entry = entries.remove(key);
     if (entry != null) {
-      concerned.remove(entry);
-      switch (entry.place) {
+      awaitingEvents.remove(entry);
+      switch (entry.state) {
         case ACTIVE -> active.remove(entry);
         case BACKOFF, UNSCHEDULABLE -> waiting.remove(entry);
         case IN_FLIGHT -> {}
@@ -156,8 +156,8 @@ final class SchedulingQueue {
         Entry first = waiting.peek();
         long nanos =
             first == null
-                ? MOST_WAIT.toNanos()
-                : Math.max(1, Duration.between(clock.instant(), first.until).toNanos());
+                ? MAX_UNSCHEDULABLE_TIME.toNanos()
+                : Math.max(1, Duration.between(clock.instant(), first.readyAt).toNanos());
         if (!changed.await(nanos, TimeUnit.NANOSECONDS)) {
           continue;
         }
@@ -171,7 +171,7 @@ final class SchedulingQueue {
   private @Nullable Pod takeActive() {
     Instant now = clock.instant();
     for (Entry first = waiting.peek();
-        first != null && !first.until.isAfter(now);
+        first != null && !first.readyAt.isAfter(now);
         first = waiting.peek()) {
       waiting.remove();
       activate(first);
@@ -180,44 +180,44 @@ final class SchedulingQueue {
     if (entry == null) {
       return null;
     }
-    move(entry, Place.IN_FLIGHT);
+    move(entry, State.IN_FLIGHT);
     entry.attempts++;
-    entry.changedMeanwhile = false;
+    entry.changedInFlight = false;
     return entry.pod;
   }
 
-  private void move(Entry entry, Place place) {
-    entry.place = place;
-    if (place == Place.IN_FLIGHT || place == Place.UNSCHEDULABLE) {
-      concerned.add(entry);
+  private void move(Entry entry, State state) {
+    entry.state = state;
+    if (state == State.IN_FLIGHT || state == State.UNSCHEDULABLE) {
+      awaitingEvents.add(entry);
     } else {
-      concerned.remove(entry);
+      awaitingEvents.remove(entry);
     }
   }
 
   private void activate(Entry entry) {
-    move(entry, Place.ACTIVE);
+    move(entry, State.ACTIVE);
     active.add(entry);
   }
 
   /** Marks an in-flight pod as unschedulable until one of the given events occurs. */
-  void unschedulable(String key, Set<ClusterChange> helpedBy) {
-    unschedulable(key, new Hints(helpedBy, List.of()));
+  void markUnschedulable(String key, Set<ClusterEvent> requeueEvents) {
+    markUnschedulable(key, new QueueingHints(requeueEvents, List.of()));
   }
 
-  void unschedulable(String key, Hints hints) {
+  void markUnschedulable(String key, QueueingHints hints) {
     lock.lock();
     try {
       Entry entry = entries.get(key);
-      if (entry == null || entry.place != Place.IN_FLIGHT) {
+      if (entry == null || entry.state != State.IN_FLIGHT) {
         return;
       }
       entry.hints = hints;
-      if (entry.changedMeanwhile) {
+      if (entry.changedInFlight) {
         backOff(entry);
       } else {
-        move(entry, Place.UNSCHEDULABLE);
-        entry.until = clock.instant().plus(MOST_WAIT);
+        move(entry, State.UNSCHEDULABLE);
+        entry.readyAt = clock.instant().plus(MAX_UNSCHEDULABLE_TIME);
         waiting.add(entry);
       }
       changed.signalAll();
@@ -227,11 +227,11 @@ final class SchedulingQueue {
   }
 
   /** Retries a pod with backoff after a transient error. */
-  void failed(String key) {
+  void requeueAfterError(String key) {
     lock.lock();
     try {
       Entry entry = entries.get(key);
-      if (entry != null && entry.place == Place.IN_FLIGHT) {
+      if (entry != null && entry.state == State.IN_FLIGHT) {
         backOff(entry);
         changed.signalAll();
       }
@@ -241,38 +241,38 @@ final class SchedulingQueue {
   }
 
   private void backOff(Entry entry) {
-    move(entry, Place.BACKOFF);
-    entry.until = clock.instant().plus(backoff(entry.attempts));
+    move(entry, State.BACKOFF);
+    entry.readyAt = clock.instant().plus(backoff(entry.attempts));
     waiting.add(entry);
   }
 
   private Duration backoff(int attempts) {
-    Duration wait = firstBackoff.multipliedBy(1L << Math.min(attempts - 1, MAX_DOUBLINGS));
-    return wait.compareTo(mostBackoff) > 0 ? mostBackoff : wait;
+    Duration wait = initialBackoff.multipliedBy(1L << Math.min(attempts - 1, MAX_DOUBLINGS));
+    return wait.compareTo(maxBackoff) > 0 ? maxBackoff : wait;
   }
 
   /** Requeues the pods that this event may help. They become active after their backoff. */
-  void changed(ClusterChange change) {
-    wakeThose(hints -> hints.changes().contains(change));
+  void onClusterEvent(ClusterEvent change) {
+    requeueMatching(hints -> hints.changes().contains(change));
   }
 
-  void changed(Hints.NodeChange change) {
-    wakeThose(hints -> hints.mayHelp(change));
+  void onClusterEvent(QueueingHints.NodeChange change) {
+    requeueMatching(hints -> hints.mayHelp(change));
   }
 
-  private void wakeThose(Predicate<Hints> helped) {
+  private void requeueMatching(Predicate<QueueingHints> matches) {
     lock.lock();
     try {
-      List<Entry> woken = new ArrayList<>();
-      for (Entry entry : concerned) {
-        if (entry.place == Place.IN_FLIGHT) {
-          entry.changedMeanwhile = true;
-        } else if (entry.place == Place.UNSCHEDULABLE && helped.test(entry.hints)) {
-          woken.add(entry);
+      List<Entry> requeued = new ArrayList<>();
+      for (Entry entry : awaitingEvents) {
+        if (entry.state == State.IN_FLIGHT) {
+          entry.changedInFlight = true;
+        } else if (entry.state == State.UNSCHEDULABLE && matches.test(entry.hints)) {
+          requeued.add(entry);
         }
       }
-      woken.forEach(this::wake);
-      if (!woken.isEmpty()) {
+      requeued.forEach(this::requeue);
+      if (!requeued.isEmpty()) {
         changed.signalAll();
       }
     } finally {
@@ -281,16 +281,16 @@ final class SchedulingQueue {
   }
 
   /** Moves an unschedulable pod to backoff, or to the active queue if its backoff has expired. */
-  private void wake(Entry entry) {
-    if (entry.place != Place.UNSCHEDULABLE) {
+  private void requeue(Entry entry) {
+    if (entry.state != State.UNSCHEDULABLE) {
       return;
     }
     waiting.remove(entry);
-    Instant tried = entry.until.minus(MOST_WAIT);
-    Instant earliest = tried.plus(backoff(entry.attempts));
+    Instant lastAttempt = entry.readyAt.minus(MAX_UNSCHEDULABLE_TIME);
+    Instant earliest = lastAttempt.plus(backoff(entry.attempts));
     if (earliest.isAfter(clock.instant())) {
-      move(entry, Place.BACKOFF);
-      entry.until = earliest;
+      move(entry, State.BACKOFF);
+      entry.readyAt = earliest;
       waiting.add(entry);
     } else {
       activate(entry);
@@ -302,7 +302,7 @@ final class SchedulingQueue {
     lock.lock();
     try {
       Entry first = active.isEmpty() ? waiting.peek() : null;
-      return first == null ? Optional.empty() : Optional.of(first.until);
+      return first == null ? Optional.empty() : Optional.of(first.readyAt);
     } finally {
       lock.unlock();
     }

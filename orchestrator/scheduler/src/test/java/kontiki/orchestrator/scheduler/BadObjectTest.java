@@ -1,9 +1,9 @@
 package kontiki.orchestrator.scheduler;
 
-import static kontiki.orchestrator.scheduler.Manifests.holding;
-import static kontiki.orchestrator.scheduler.Manifests.node;
-import static kontiki.orchestrator.scheduler.Manifests.pod;
-import static kontiki.orchestrator.scheduler.Manifests.snapshot;
+import static kontiki.orchestrator.scheduler.SchedulerFixtures.node;
+import static kontiki.orchestrator.scheduler.SchedulerFixtures.nodeWithPods;
+import static kontiki.orchestrator.scheduler.SchedulerFixtures.pod;
+import static kontiki.orchestrator.scheduler.SchedulerFixtures.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Node;
@@ -19,8 +19,8 @@ class BadObjectTest {
   private static final String TERM =
       "{'topologyKey':'zone','labelSelector':{'matchLabels':{'app':'web'}}}";
 
-  private static Decision decide(Pod pod, NodeInfo... nodes) {
-    return new Placement().decide(PodInfo.of(pod), snapshot(nodes), new Random(1));
+  private static ScheduleResult decide(Pod pod, NodeInfo... nodes) {
+    return new SchedulingAlgorithm().decide(PodInfo.of(pod), snapshot(nodes), new Random(1));
   }
 
   private static String antiAffinity(String kind, int count, String term) {
@@ -29,28 +29,30 @@ class BadObjectTest {
   }
 
   @Test
-  void requestsThatOverflowDoNotFit() {
+  void overflowingRequestsDoNotFit() {
     Pod pod = pod("p", "'memory':'7Ei'");
     pod.getSpec().getContainers().add(pod.getSpec().getContainers().getFirst());
-    assertThat(decide(pod, holding(node("a", "", "")))).isInstanceOf(Decision.Unschedulable.class);
+    assertThat(decide(pod, nodeWithPods(node("a", "", ""))))
+        .isInstanceOf(ScheduleResult.Unschedulable.class);
   }
 
   @Test
-  void aPodWithTooManyTermsIsRefusedAndHasNoSayOverOthers() {
+  void podWithTooManyTermsIsRejectedAndDoesNotAffectOthers() {
     Pod large = pod("large", "", antiAffinity("required", 501, TERM));
     Node node = node("a", "'zone':'a'", "");
-    assertThat(decide(large, holding(node)))
+    assertThat(decide(large, nodeWithPods(node)))
         .isInstanceOfSatisfying(
-            Decision.Unschedulable.class,
+            ScheduleResult.Unschedulable.class,
             refused -> assertThat(refused.message()).contains("more than 1000 entries"));
-    assertThat(decide(pod("p", ""), holding(node, large))).isInstanceOf(Decision.Placed.class);
+    assertThat(decide(pod("p", ""), nodeWithPods(node, large)))
+        .isInstanceOf(ScheduleResult.Scheduled.class);
     Pod atLimit = pod("limit", "", antiAffinity("required", 500, TERM));
-    assertThat(decide(pod("p", ""), holding(node, atLimit)))
-        .isInstanceOf(Decision.Unschedulable.class);
+    assertThat(decide(pod("p", ""), nodeWithPods(node, atLimit)))
+        .isInstanceOf(ScheduleResult.Unschedulable.class);
   }
 
   @Test
-  void incompleteTermsOfARunningPodDoNotFailOthers() {
+  void incompleteTermsOfRunningPodDoNotFailOthers() {
     Pod noTerm = pod("a", "", antiAffinity("preferred", 1, "{'weight':1}"));
     Pod noOperator =
         pod(
@@ -61,16 +63,16 @@ class BadObjectTest {
     assertThat(
             decide(
                 pod("p", ""),
-                holding(node("a", "", ""), noTerm, noOperator),
-                holding(node("b", "", ""))))
-        .isInstanceOf(Decision.Placed.class);
+                nodeWithPods(node("a", "", ""), noTerm, noOperator),
+                nodeWithPods(node("b", "", ""))))
+        .isInstanceOf(ScheduleResult.Scheduled.class);
   }
 
   @Test
-  void aNodeOnWhichAPluginFailsIsSkipped() {
+  void skipsNodeOnWhichPluginThrows() {
     Node broken = node("a", "", "");
     broken.getSpec().getTaints().add(null);
-    assertThat(decide(pod("p", ""), holding(broken), holding(node("b", "", ""))))
-        .isEqualTo(new Decision.Placed("b", 1));
+    assertThat(decide(pod("p", ""), nodeWithPods(broken), nodeWithPods(node("b", "", ""))))
+        .isEqualTo(new ScheduleResult.Scheduled("b", 1));
   }
 }

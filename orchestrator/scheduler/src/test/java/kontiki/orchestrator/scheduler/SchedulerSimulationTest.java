@@ -34,7 +34,7 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.scheduler.profile.SchedulerFile;
+import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,23 +47,29 @@ class SchedulerSimulationTest {
   private final List<String> events = new ArrayList<>();
   private final List<Runnable> bindings = new ArrayList<>();
 
-  private final class World {
+  private final class TestCluster {
     private final RandomGenerator random;
     private final MemoryApi api;
     private final ApiClient client;
-    private final ClusterView view;
+    private final SchedulerInformers view;
     private final Scheduler scheduler;
 
-    World(long seed) {
+    TestCluster(long seed) {
       System.out.println("simulation seed=" + seed);
       random = new Random(seed);
       api = new MemoryApi(clock, random);
       client = new ApiClient(api);
-      SchedulerFile settings = SchedulerFile.none("default-scheduler");
-      view = new ClusterView(new InformerSet(client, clock, random), clock, settings);
+      SchedulerConfiguration settings = SchedulerConfiguration.defaults("default-scheduler");
+      view = new SchedulerInformers(new InformerSet(client, clock, random), clock, settings);
       scheduler =
           new Scheduler(
-              client, view, settings.profiles(), new Notes(), bindings::add, clock, random);
+              client,
+              view,
+              settings.profiles(),
+              new RecordedEvents(),
+              bindings::add,
+              clock,
+              random);
     }
 
     Resource<Pod> pods() {
@@ -104,7 +110,7 @@ class SchedulerSimulationTest {
     }
 
     /** Removes terminating pods, as the kubelet would. */
-    void endWhatIsTerminating() {
+    void removeTerminatingPods() {
       pods().listAll(ListOptions.ALL).items().stream()
           .filter(Pods::isTerminating)
           .forEach(pod -> pods().delete(pod.getMetadata().getName(), DeleteOptions.force(null)));
@@ -153,8 +159,8 @@ class SchedulerSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-  void neverOverloadsANodeAndFillsThemAll(long seed) throws InterruptedException {
-    World world = new World(seed);
+  void fillsAllNodesWithoutOvercommitting(long seed) throws InterruptedException {
+    TestCluster world = new TestCluster(seed);
     world.client.resource(Node.class).create(node("a"));
     world.client.resource(Node.class).create(node("b"));
     for (int i = 0; i < 8; i++) {
@@ -177,8 +183,8 @@ class SchedulerSimulationTest {
   }
 
   @Test
-  void wakesAWaitingPodWhenRoomIsMade() throws InterruptedException {
-    World world = new World(77);
+  void requeuesPendingPodWhenResourcesAreFreed() throws InterruptedException {
+    TestCluster world = new TestCluster(77);
     world.client.resource(Node.class).create(node("a"));
     for (int i = 0; i < 4; i++) {
       world.pods().create(pod("p" + i));
@@ -214,8 +220,8 @@ class SchedulerSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void anImportantPodGetsTheRoomOfAnother(long seed) throws InterruptedException {
-    World world = new World(seed);
+  void highPriorityPodPreemptsAnother(long seed) throws InterruptedException {
+    TestCluster world = new TestCluster(seed);
     world.client.resource(Node.class).create(node("a"));
     for (int i = 0; i < 6; i++) {
       world.pods().create(pod("p" + i));
@@ -223,7 +229,7 @@ class SchedulerSimulationTest {
     world.settle(() -> world.load().equals(Map.of("a", 3)));
     world.pods().create(new PodBuilder(pod("vip")).editSpec().withPriority(7).endSpec().build());
     world.settle(() -> {
-      world.endWhatIsTerminating();
+      world.removeTerminatingPods();
       return !Pods.nodeName(world.pods().get("vip")).isEmpty();
     });
     assertThat(world.load()).isEqualTo(Map.of("a", 3));
@@ -232,8 +238,8 @@ class SchedulerSimulationTest {
   }
 
   @Test
-  void wakesAWaitingPodWhenTheNodeIsGoneThatItWasSpreadFrom() throws InterruptedException {
-    World world = new World(5);
+  void requeuesSpreadPodWhenNodeIsDeleted() throws InterruptedException {
+    TestCluster world = new TestCluster(5);
     for (String name : List.of("a", "b")) {
       Node node =
           new NodeBuilder(node(name))
@@ -258,7 +264,7 @@ class SchedulerSimulationTest {
   }
 
   /** Binds the reserved PVs, as the PV controller would. */
-  private static void bindClaims(World world) {
+  private static void bindClaims(TestCluster world) {
     Resource<PersistentVolumeClaim> claims =
         world.client.resource(PersistentVolumeClaim.class).inNamespace("default");
     for (PersistentVolume volume :
@@ -274,21 +280,30 @@ class SchedulerSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {21, 22, 23, 24})
-  void aPodGoesWhereItsVolumeIs(long seed) throws InterruptedException {
-    World world = new World(seed);
-    world.client.resource(StorageClass.class).create(Storages.waiting("local"));
+  void schedulesPodOnNodeOfItsVolume(long seed) throws InterruptedException {
+    TestCluster world = new TestCluster(seed);
+    world
+        .client
+        .resource(StorageClass.class)
+        .create(StorageFixtures.waitForFirstConsumerClass("local"));
     for (String name : List.of("a", "b", "c")) {
-      world.client.resource(Node.class).create(Storages.labelled(node(name)));
+      world.client.resource(Node.class).create(StorageFixtures.labelled(node(name)));
     }
-    world.client.resource(PersistentVolume.class).create(Storages.volume("vb", "local", "b"));
-    world.client.resource(PersistentVolume.class).create(Storages.volume("vc", "local", "c"));
+    world
+        .client
+        .resource(PersistentVolume.class)
+        .create(StorageFixtures.volume("vb", "local", "b"));
+    world
+        .client
+        .resource(PersistentVolume.class)
+        .create(StorageFixtures.volume("vc", "local", "c"));
     for (String name : List.of("d1", "d2", "d3")) {
       world
           .client
           .resource(PersistentVolumeClaim.class)
           .inNamespace("default")
-          .create(Storages.claim(name, "local"));
-      world.pods().create(Storages.with(pod("p" + name), name));
+          .create(StorageFixtures.claim(name, "local"));
+      world.pods().create(StorageFixtures.with(pod("p" + name), name));
     }
     for (int i = 0; i < 300; i++) {
       world.act();
@@ -303,14 +318,14 @@ class SchedulerSimulationTest {
   }
 
   /** Creates a node with a CSI volume limit. */
-  private static CSINode limited(String name, int volumes) {
+  private static CSINode nodeWithVolumeLimit(String name, int volumes) {
     return new CSINodeBuilder()
         .withNewMetadata()
         .withName(name)
         .endMetadata()
         .withNewSpec()
         .addNewDriver()
-        .withName(Storages.DRIVER)
+        .withName(StorageFixtures.DRIVER)
         .withNodeID(name)
         .withNewAllocatable(volumes)
         .endDriver()
@@ -320,20 +335,20 @@ class SchedulerSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {31, 32, 33, 34})
-  void aNodeGetsNoMoreVolumesThanItsDriverGives(long seed) throws InterruptedException {
-    World world = new World(seed);
+  void respectsCsiVolumeLimit(long seed) throws InterruptedException {
+    TestCluster world = new TestCluster(seed);
     for (String name : List.of("a", "b")) {
       world.client.resource(Node.class).create(node(name));
-      world.client.resource(CSINode.class).create(limited(name, 1));
+      world.client.resource(CSINode.class).create(nodeWithVolumeLimit(name, 1));
     }
     for (String name : List.of("d1", "d2", "d3")) {
-      world.client.resource(PersistentVolume.class).create(Storages.ofDriver("v" + name));
+      world.client.resource(PersistentVolume.class).create(StorageFixtures.ofDriver("v" + name));
       world
           .client
           .resource(PersistentVolumeClaim.class)
           .inNamespace("default")
-          .create(Storages.bound(name, "v" + name));
-      world.pods().create(Storages.with(pod("p" + name), name));
+          .create(StorageFixtures.bound(name, "v" + name));
+      world.pods().create(StorageFixtures.with(pod("p" + name), name));
     }
     for (int i = 0; i < 300; i++) {
       world.act();
@@ -341,7 +356,7 @@ class SchedulerSimulationTest {
     String full = "2 node(s) exceed max volume count";
     world.settle(() -> events.stream().anyMatch(event -> event.contains(full)));
     assertThat(world.load()).isEqualTo(Map.of("a", 1, "b", 1));
-    world.client.resource(CSINode.class).update(limited("b", 2));
+    world.client.resource(CSINode.class).update(nodeWithVolumeLimit("b", 2));
     world.settle(() -> world.load().equals(Map.of("a", 1, "b", 2)));
   }
 
@@ -361,7 +376,7 @@ class SchedulerSimulationTest {
         .build();
   }
 
-  private final class Notes implements Events {
+  private final class RecordedEvents implements Events {
     @Override
     public void normal(HasMetadata about, String reason, String message) {
       events.add(reason + ": " + message);

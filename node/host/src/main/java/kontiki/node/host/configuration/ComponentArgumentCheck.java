@@ -16,7 +16,7 @@ import kontiki.orchestrator.apiserver.audit.AuditPolicy;
 import kontiki.orchestrator.apiserver.options.AuditOptions;
 import kontiki.orchestrator.apiserver.options.AuthenticationOptions;
 import kontiki.orchestrator.apiserver.options.AuthorizationOptions;
-import kontiki.orchestrator.scheduler.profile.SchedulerFile;
+import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -75,7 +75,7 @@ public final class ComponentArgumentCheck {
         checkGroup(mixin.userObject());
       }
       if (role == ComponentRole.SCHEDULER && parsed.hasMatchedOption("--config")) {
-        var _ = SchedulerFile.load(parsed.matchedOption("--config").getValue());
+        var _ = SchedulerConfiguration.load(parsed.matchedOption("--config").getValue());
       }
       return parser.getCommand() instanceof EtcdCommand etcd
           ? EtcdFlagCheck.check(etcd)

@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.scheduler.Decision;
-import kontiki.orchestrator.scheduler.Placement;
-import kontiki.orchestrator.scheduler.model.Budget;
+import kontiki.orchestrator.scheduler.ScheduleResult;
+import kontiki.orchestrator.scheduler.SchedulingAlgorithm;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot.StorageLister;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
+import kontiki.orchestrator.scheduler.model.PdbInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot.Storage;
 
 /**
  * Schedules every pending pod. The tenant's running pods stay on their own node, because Kubernetes
@@ -92,24 +92,24 @@ class SchedulerIsolationTest extends IsolationProperty {
                         .toList()))
             .toList();
     var cluster =
-        new kontiki.orchestrator.scheduler.model.Snapshot(
+        new kontiki.orchestrator.scheduler.model.ClusterSnapshot(
             nodes,
             Map.of(),
             _ -> Optional.empty(),
-            objects.of(PodDisruptionBudget.class).stream().map(Budget::of).toList(),
+            objects.of(PodDisruptionBudget.class).stream().map(PdbInfo::of).toList(),
             List.of(),
             new Claims(objects.of(PersistentVolumeClaim.class)));
-    Placement placement = new Placement();
-    Map<String, Decision> decisions = new HashMap<>();
+    SchedulingAlgorithm placement = new SchedulingAlgorithm();
+    Map<String, ScheduleResult> decisions = new HashMap<>();
     for (PodInfo pod : pods) {
-      Decision decision = placement.decide(pod, cluster, new Random(1));
+      ScheduleResult decision = placement.decide(pod, cluster, new Random(1));
       assertThat(decision.toString()).doesNotContain("caused plugin");
       decisions.put(pod.key(), decision);
     }
-    return (Decision.Placed) decisions.get(BYSTANDER + "/pending");
+    return (ScheduleResult.Scheduled) decisions.get(BYSTANDER + "/pending");
   }
 
-  private record Claims(List<PersistentVolumeClaim> all) implements Storage {
+  private record Claims(List<PersistentVolumeClaim> all) implements StorageLister {
     @Override
     public Optional<PersistentVolumeClaim> claim(String namespace, String name) {
       return all.stream()

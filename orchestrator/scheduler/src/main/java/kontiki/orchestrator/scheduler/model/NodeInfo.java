@@ -14,52 +14,52 @@ import kontiki.orchestrator.client.LabelSelectors;
  * A node with its pods and their aggregated requests. Immutable.
  *
  * @param maxPods the node's pod limit
- * @param comparable the sum of {@link PodInfo#comparable}
- * @param choosy the pods that have pod affinity or anti-affinity terms
+ * @param nonZeroRequested the sum of {@link PodInfo#nonZeroRequests}
+ * @param podsWithAffinity the pods that have pod affinity or anti-affinity terms
  * @param images the size in bytes of each image on the node, keyed by each of its names
  */
 public record NodeInfo(
     Node node,
     List<PodInfo> pods,
-    Resources allocatable,
+    ResourceAmounts allocatable,
     long maxPods,
-    Resources requested,
-    Resources comparable,
-    List<PodInfo> choosy,
+    ResourceAmounts requested,
+    ResourceAmounts nonZeroRequested,
+    List<PodInfo> podsWithAffinity,
     Map<String, Long> images) {
 
   public static NodeInfo of(Node node, Collection<PodInfo> pods) {
     Map<String, Quantity> allocatable =
         node.getStatus() == null ? null : node.getStatus().getAllocatable();
-    Quantity most = allocatable == null ? null : allocatable.get("pods");
+    Quantity podLimit = allocatable == null ? null : allocatable.get("pods");
     return new NodeInfo(
             node,
             List.of(),
-            Resources.of(allocatable),
-            most == null ? 0 : Quantity.getAmountInBytes(most).longValue(),
-            Resources.NONE,
-            Resources.NONE,
+            ResourceAmounts.of(allocatable),
+            podLimit == null ? 0 : Quantity.getAmountInBytes(podLimit).longValue(),
+            ResourceAmounts.NONE,
+            ResourceAmounts.NONE,
             List.of(),
             images(node))
         .with(pods);
   }
 
   /** Returns a copy of this node with the given pods. */
-  public NodeInfo with(Collection<PodInfo> others) {
-    Resources sum = Resources.NONE;
-    Resources comparableSum = Resources.NONE;
-    for (PodInfo pod : others) {
+  public NodeInfo with(Collection<PodInfo> newPods) {
+    ResourceAmounts sum = ResourceAmounts.NONE;
+    ResourceAmounts nonZeroSum = ResourceAmounts.NONE;
+    for (PodInfo pod : newPods) {
       sum = sum.plus(pod.requests());
-      comparableSum = comparableSum.plus(pod.comparable());
+      nonZeroSum = nonZeroSum.plus(pod.nonZeroRequests());
     }
     return new NodeInfo(
         node,
-        List.copyOf(others),
+        List.copyOf(newPods),
         allocatable,
         maxPods,
         sum,
-        comparableSum,
-        others.stream().filter(PodInfo::isChoosy).toList(),
+        nonZeroSum,
+        newPods.stream().filter(PodInfo::hasAffinityTerms).toList(),
         images);
   }
 

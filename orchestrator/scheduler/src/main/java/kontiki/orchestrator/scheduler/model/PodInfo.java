@@ -14,39 +14,41 @@ import org.jspecify.annotations.Nullable;
  * A pod with precomputed data for scheduling.
  *
  * @param requests the pod's resource requests
- * @param comparable the requests with defaults for containers that have none, used for scoring
+ * @param nonZeroRequests the requests with defaults for containers that have none, used for scoring
  */
 public record PodInfo(
     Pod pod,
-    Resources requests,
-    Resources comparable,
+    ResourceAmounts requests,
+    ResourceAmounts nonZeroRequests,
     List<HostPort> hostPorts,
     List<PodAffinityTerm> affinity,
     List<PodAffinityTerm> antiAffinity,
-    List<WeightedPodAffinityTerm> preferred,
-    List<WeightedPodAffinityTerm> avoided) {
+    List<WeightedPodAffinityTerm> preferredAffinity,
+    List<WeightedPodAffinityTerm> preferredAntiAffinity) {
 
   public static PodInfo of(Pod pod) {
     // A pod created with a nodeName bypasses the limits; its terms must not slow down other pods.
     Affinity affinity =
-        PodLimits.hasTooManyPodRules(pod.getSpec()) ? null : pod.getSpec().getAffinity();
-    var near = affinity == null ? null : affinity.getPodAffinity();
-    var far = affinity == null ? null : affinity.getPodAntiAffinity();
+        PodComplexityLimits.hasTooManyPodRules(pod.getSpec()) ? null : pod.getSpec().getAffinity();
+    var podAffinity = affinity == null ? null : affinity.getPodAffinity();
+    var podAntiAffinity = affinity == null ? null : affinity.getPodAntiAffinity();
     return new PodInfo(
         pod,
-        Resources.requests(pod, false),
-        Resources.requests(pod, true),
+        ResourceAmounts.requests(pod, false),
+        ResourceAmounts.requests(pod, true),
         HostPort.of(pod),
-        near == null
+        podAffinity == null
             ? List.of()
-            : required(near.getRequiredDuringSchedulingIgnoredDuringExecution()),
-        far == null ? List.of() : required(far.getRequiredDuringSchedulingIgnoredDuringExecution()),
-        near == null
+            : required(podAffinity.getRequiredDuringSchedulingIgnoredDuringExecution()),
+        podAntiAffinity == null
             ? List.of()
-            : weighted(near.getPreferredDuringSchedulingIgnoredDuringExecution()),
-        far == null
+            : required(podAntiAffinity.getRequiredDuringSchedulingIgnoredDuringExecution()),
+        podAffinity == null
             ? List.of()
-            : weighted(far.getPreferredDuringSchedulingIgnoredDuringExecution()));
+            : weighted(podAffinity.getPreferredDuringSchedulingIgnoredDuringExecution()),
+        podAntiAffinity == null
+            ? List.of()
+            : weighted(podAntiAffinity.getPreferredDuringSchedulingIgnoredDuringExecution()));
   }
 
   private static List<PodAffinityTerm> required(List<PodAffinityTerm> terms) {
@@ -65,11 +67,11 @@ public record PodInfo(
   }
 
   /** Returns whether the pod has any pod affinity or anti-affinity terms. */
-  boolean isChoosy() {
+  boolean hasAffinityTerms() {
     return !(affinity.isEmpty()
         && antiAffinity.isEmpty()
-        && preferred.isEmpty()
-        && avoided.isEmpty());
+        && preferredAffinity.isEmpty()
+        && preferredAntiAffinity.isEmpty());
   }
 
   public String key() {

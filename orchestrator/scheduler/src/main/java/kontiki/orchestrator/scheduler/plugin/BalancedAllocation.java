@@ -2,10 +2,10 @@ package kontiki.orchestrator.scheduler.plugin;
 
 import java.util.List;
 import java.util.Set;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Resources;
-import kontiki.orchestrator.scheduler.model.Snapshot;
+import kontiki.orchestrator.scheduler.model.ResourceAmounts;
 
 /** Prefers nodes on which resources such as CPU and memory would be evenly utilized. */
 public final class BalancedAllocation implements ScorePlugin {
@@ -24,14 +24,14 @@ public final class BalancedAllocation implements ScorePlugin {
   }
 
   @Override
-  public long[] score(PodInfo pod, Snapshot snapshot, List<NodeInfo> nodes) {
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
     long[] scores = new long[nodes.size()];
     if (resources.stream().allMatch(name -> pod.requests().amount(name) == 0)) {
       // The pod requests none of the resources, so it cannot affect the balance.
       return scores;
     }
     for (int i = 0; i < scores.length; i++) {
-      scores[i] = (long) ((1 - deviation(pod, nodes.get(i))) * MOST);
+      scores[i] = (long) ((1 - deviation(pod, nodes.get(i))) * MAX_SCORE);
     }
     return scores;
   }
@@ -42,13 +42,13 @@ public final class BalancedAllocation implements ScorePlugin {
     double sum = 0;
     double squares = 0;
     for (String name : resources) {
-      long there = node.allocatable().amount(name);
-      if (there > 0) {
-        long used = Resources.sum(node.requested().amount(name), pod.requests().amount(name));
-        double part = Math.min(1, (double) used / there);
+      long allocatable = node.allocatable().amount(name);
+      if (allocatable > 0) {
+        long used = ResourceAmounts.sum(node.requested().amount(name), pod.requests().amount(name));
+        double fraction = Math.min(1, (double) used / allocatable);
         count++;
-        sum += part;
-        squares += part * part;
+        sum += fraction;
+        squares += fraction * fraction;
       }
     }
     double mean = count == 0 ? 0 : sum / count;

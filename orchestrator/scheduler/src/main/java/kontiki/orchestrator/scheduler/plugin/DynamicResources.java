@@ -1,8 +1,8 @@
 package kontiki.orchestrator.scheduler.plugin;
 
 import java.util.Set;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /**
  * Rejects pods with resource claims. Dynamic resource allocation is not implemented, and a pod that
@@ -15,15 +15,16 @@ public final class DynamicResources implements FilterPlugin {
   }
 
   @Override
-  public NodeTest prepare(PodInfo pod, Snapshot snapshot) {
+  public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
     return pod.pod().getSpec().getResourceClaims().isEmpty()
         ? NodeTest.ALL
         : node ->
-            Verdict.nowhere("resource claims (dynamic resource allocation) are not supported");
+            FilterStatus.podUnschedulable(
+                "resource claims (dynamic resource allocation) are not supported");
   }
 
   @Override
-  public Set<ClusterChange> helpedBy() {
+  public Set<ClusterEvent> requeueEvents() {
     return Set.of();
   }
 }

@@ -1,23 +1,23 @@
 package kontiki.orchestrator.scheduler.plugin;
 
 import java.util.Set;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /** Decides which nodes can run a pod. Implementations are pure and stateless. */
 public interface FilterPlugin {
   /** Tests nodes for one pod and snapshot, using state that is computed once for all nodes. */
   interface NodeTest {
-    NodeTest ALL = node -> Verdict.OK;
+    NodeTest ALL = node -> FilterStatus.OK;
 
-    Verdict test(NodeInfo node);
+    FilterStatus test(NodeInfo node);
   }
 
   String name();
 
-  NodeTest prepare(PodInfo pod, Snapshot snapshot);
+  NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot);
 
   /** Returns the events after which a pod rejected by this plugin should be retried. */
-  Set<ClusterChange> helpedBy();
+  Set<ClusterEvent> requeueEvents();
 }

@@ -2,14 +2,14 @@ package kontiki.orchestrator.scheduler.plugin;
 
 import io.fabric8.kubernetes.api.model.Container;
 import java.util.List;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /** Prefers nodes that already have the pod's images, weighted by image size. */
 public final class ImageLocality implements ScorePlugin {
-  private static final long LEAST_BYTES = 23L << 20;
-  private static final long MOST_BYTES_EACH = 1000L << 20;
+  private static final long MIN_THRESHOLD = 23L << 20;
+  private static final long MAX_CONTAINER_THRESHOLD = 1000L << 20;
 
   @Override
   public String name() {
@@ -17,23 +17,23 @@ public final class ImageLocality implements ScorePlugin {
   }
 
   @Override
-  public long[] score(PodInfo pod, Snapshot snapshot, List<NodeInfo> nodes) {
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
     List<Container> containers = pod.pod().getSpec().getContainers();
-    long most = MOST_BYTES_EACH * Math.max(1, containers.size());
+    long maxThreshold = MAX_CONTAINER_THRESHOLD * Math.max(1, containers.size());
     long[] bytes = new long[nodes.size()];
     for (Container container : containers) {
       String image = normalized(container.getImage() == null ? "" : container.getImage());
-      long having = nodes.stream().filter(n -> n.images().containsKey(image)).count();
+      long nodesWithImage = nodes.stream().filter(n -> n.images().containsKey(image)).count();
       for (int i = 0; i < bytes.length; i++) {
         Long size = nodes.get(i).images().get(image);
         if (size != null) {
-          bytes[i] += size * having / nodes.size();
+          bytes[i] += size * nodesWithImage / nodes.size();
         }
       }
     }
     for (int i = 0; i < bytes.length; i++) {
-      long counted = Math.clamp(bytes[i], LEAST_BYTES, most);
-      bytes[i] = MOST * (counted - LEAST_BYTES) / (most - LEAST_BYTES);
+      long clamped = Math.clamp(bytes[i], MIN_THRESHOLD, maxThreshold);
+      bytes[i] = MAX_SCORE * (clamped - MIN_THRESHOLD) / (maxThreshold - MIN_THRESHOLD);
     }
     return bytes;
   }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
-import kontiki.orchestrator.scheduler.plugin.Tally.Places;
+import kontiki.orchestrator.scheduler.plugin.NodeAggregateCache.TopologyCounts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,19 +17,21 @@ import org.jspecify.annotations.Nullable;
  * thread-safe; handles one scheduling attempt at a time.
  */
 public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
-  private final Tally<Question, Neighbours> required = new Tally<>();
-  private final Tally<Question, Places> wishes = new Tally<>();
-  private final int demand;
-  private final boolean ignoresPresent;
+  private final NodeAggregateCache<CacheKey, TermCounts> filterCache = new NodeAggregateCache<>();
+  private final NodeAggregateCache<CacheKey, TopologyCounts> scoreCache =
+      new NodeAggregateCache<>();
+  private final int hardPodAffinityWeight;
+  private final boolean ignoreExistingPreferredTerms;
   private Map<String, Map<String, String>> namespaceLabels = Map.of();
 
   /**
-   * @param demand the score weight of an existing pod's required affinity to the incoming pod
-   * @param ignoresPresent whether to ignore the preferred terms of existing pods
+   * @param hardPodAffinityWeight the score weight of an existing pod's required affinity to the
+   *     incoming pod
+   * @param ignoreExistingPreferredTerms whether to ignore the preferred terms of existing pods
    */
-  public InterPodAffinity(int demand, boolean ignoresPresent) {
-    this.demand = demand;
-    this.ignoresPresent = ignoresPresent;
+  public InterPodAffinity(int hardPodAffinityWeight, boolean ignoreExistingPreferredTerms) {
+    this.hardPodAffinityWeight = hardPodAffinityWeight;
+    this.ignoreExistingPreferredTerms = ignoreExistingPreferredTerms;
   }
 
   @Override
@@ -38,66 +40,70 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
   }
 
   /** The inputs of the cached counts, apart from the nodes and the namespace labels. */
-  private record Question(
+  private record CacheKey(
       String namespace,
       Map<String, String> labels,
       List<PodAffinityTerm> affinity,
       List<PodAffinityTerm> antiAffinity,
       List<WeightedPodAffinityTerm> preferred,
       List<WeightedPodAffinityTerm> avoided) {
-    static Question of(PodInfo pod) {
-      return new Question(
+    static CacheKey of(PodInfo pod) {
+      return new CacheKey(
           pod.namespace(),
           pod.labels(),
           pod.affinity(),
           pod.antiAffinity(),
-          pod.preferred(),
-          pod.avoided());
+          pod.preferredAffinity(),
+          pod.preferredAntiAffinity());
     }
   }
 
   /**
    * The matching pods in each topology domain.
    *
-   * @param guarded existing pods whose anti-affinity matches the incoming pod
+   * @param existingAntiAffinityCounts existing pods whose anti-affinity matches the incoming pod
    * @param avoided pods that match the incoming pod's anti-affinity
-   * @param wanted for each affinity term, the pods that match all affinity terms
+   * @param affinityCounts for each affinity term, the pods that match all affinity terms
    */
-  private record Neighbours(Places guarded, Places avoided, List<Places> wanted) {
-    static Neighbours none(PodInfo pod) {
-      List<Places> wanted = pod.affinity().stream().map(_ -> new Places()).toList();
-      return new Neighbours(new Places(), new Places(), wanted);
+  private record TermCounts(
+      TopologyCounts existingAntiAffinityCounts,
+      TopologyCounts avoided,
+      List<TopologyCounts> affinityCounts) {
+    static TermCounts none(PodInfo pod) {
+      List<TopologyCounts> affinityCounts =
+          pod.affinity().stream().map(_ -> new TopologyCounts()).toList();
+      return new TermCounts(new TopologyCounts(), new TopologyCounts(), affinityCounts);
     }
   }
 
-  private void forgetOtherLabels(Snapshot snapshot) {
+  private void invalidateOnNamespaceChange(ClusterSnapshot snapshot) {
     if (snapshot.namespaceLabels() != namespaceLabels) {
       namespaceLabels = snapshot.namespaceLabels();
-      required.clear();
-      wishes.clear();
+      filterCache.clear();
+      scoreCache.clear();
     }
   }
 
   @Override
-  public NodeTest prepare(PodInfo pod, Snapshot snapshot) {
-    forgetOtherLabels(snapshot);
-    Neighbours neighbours =
-        required.of(
-            Question.of(pod),
+  public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
+    invalidateOnNamespaceChange(snapshot);
+    TermCounts counts =
+        filterCache.of(
+            CacheKey.of(pod),
             snapshot,
-            () -> Neighbours.none(pod),
-            (sums, node, sign) -> meet(sums, pod, node, sign, snapshot));
-    boolean anyMatch = neighbours.wanted().stream().anyMatch(places -> !places.isEmpty());
-    boolean first = !anyMatch && matchesItself(pod, snapshot);
-    return node -> test(pod, node, neighbours, first);
+            () -> TermCounts.none(pod),
+            (sums, node, sign) -> countNode(sums, pod, node, sign, snapshot));
+    boolean anyMatch = counts.affinityCounts().stream().anyMatch(domains -> !domains.isEmpty());
+    boolean isFirstOfGroup = !anyMatch && matchesItself(pod, snapshot);
+    return node -> test(pod, node, counts, isFirstOfGroup);
   }
 
-  private static void meet(
-      Neighbours sums, PodInfo pod, NodeInfo node, int sign, Snapshot snapshot) {
-    for (PodInfo other : node.choosy()) {
+  private static void countNode(
+      TermCounts sums, PodInfo pod, NodeInfo node, int sign, ClusterSnapshot snapshot) {
+    for (PodInfo other : node.podsWithAffinity()) {
       for (PodAffinityTerm term : other.antiAffinity()) {
         if (matches(term, other, pod, snapshot)) {
-          sums.guarded().add(term.getTopologyKey(), node, sign);
+          sums.existingAntiAffinityCounts().add(term.getTopologyKey(), node, sign);
         }
       }
     }
@@ -112,84 +118,88 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
       }
       if (pod.affinity().stream().allMatch(term -> matches(term, pod, other, snapshot))) {
         for (int i = 0; i < pod.affinity().size(); i++) {
-          sums.wanted().get(i).add(pod.affinity().get(i).getTopologyKey(), node, sign);
+          sums.affinityCounts().get(i).add(pod.affinity().get(i).getTopologyKey(), node, sign);
         }
       }
     }
   }
 
-  private static boolean matchesItself(PodInfo pod, Snapshot snapshot) {
+  private static boolean matchesItself(PodInfo pod, ClusterSnapshot snapshot) {
     return pod.affinity().stream().allMatch(term -> matches(term, pod, pod, snapshot));
   }
 
-  private static Verdict test(PodInfo pod, NodeInfo node, Neighbours neighbours, boolean first) {
+  private static FilterStatus test(
+      PodInfo pod, NodeInfo node, TermCounts counts, boolean isFirstOfGroup) {
     for (int i = 0; i < pod.affinity().size(); i++) {
       String label = pod.affinity().get(i).getTopologyKey();
       String value = node.labels().get(label);
       // The first pod of a group with affinity to itself may go to any domain.
-      if (neighbours.wanted().get(i).at(label, value) == 0 && !(first && value != null)) {
-        return Verdict.never("node(s) didn't match pod affinity rules");
+      if (counts.affinityCounts().get(i).at(label, value) == 0
+          && !(isFirstOfGroup && value != null)) {
+        return FilterStatus.unresolvable("node(s) didn't match pod affinity rules");
       }
     }
-    if (neighbours.avoided().touch(node)) {
-      return Verdict.refused("node(s) didn't match pod anti-affinity rules");
+    if (counts.avoided().hasAnyFor(node)) {
+      return FilterStatus.unschedulable("node(s) didn't match pod anti-affinity rules");
     }
-    return neighbours.guarded().touch(node)
-        ? Verdict.refused("node(s) didn't satisfy existing pods anti-affinity rules")
-        : Verdict.OK;
+    return counts.existingAntiAffinityCounts().hasAnyFor(node)
+        ? FilterStatus.unschedulable("node(s) didn't satisfy existing pods anti-affinity rules")
+        : FilterStatus.OK;
   }
 
   @Override
-  public long[] score(PodInfo pod, Snapshot snapshot, List<NodeInfo> nodes) {
-    forgetOtherLabels(snapshot);
-    Places weights =
-        wishes.of(
-            Question.of(pod),
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
+    invalidateOnNamespaceChange(snapshot);
+    TopologyCounts weights =
+        scoreCache.of(
+            CacheKey.of(pod),
             snapshot,
-            Places::new,
-            (sums, node, sign) -> weigh(sums, pod, node, sign, snapshot));
+            TopologyCounts::new,
+            (sums, node, sign) -> addWeights(sums, pod, node, sign, snapshot));
     long[] scores = new long[nodes.size()];
     if (weights.isEmpty()) {
       return scores;
     }
-    long least = Long.MAX_VALUE;
-    long most = Long.MIN_VALUE;
+    long min = Long.MAX_VALUE;
+    long max = Long.MIN_VALUE;
     for (int i = 0; i < scores.length; i++) {
       scores[i] = weights.at(nodes.get(i));
-      least = Math.min(least, scores[i]);
-      most = Math.max(most, scores[i]);
+      min = Math.min(min, scores[i]);
+      max = Math.max(max, scores[i]);
     }
     for (int i = 0; i < scores.length; i++) {
-      scores[i] = most == least ? 0 : MOST * (scores[i] - least) / (most - least);
+      scores[i] = max == min ? 0 : MAX_SCORE * (scores[i] - min) / (max - min);
     }
     return scores;
   }
 
-  private void weigh(Places sums, PodInfo pod, NodeInfo node, int sign, Snapshot snapshot) {
-    boolean hasWishes = !pod.preferred().isEmpty() || !pod.avoided().isEmpty();
-    for (PodInfo other : hasWishes ? node.pods() : node.choosy()) {
-      weigh(sums, pod.preferred(), sign, pod, other, node, snapshot);
-      weigh(sums, pod.avoided(), -sign, pod, other, node, snapshot);
-      if (!ignoresPresent) {
-        weigh(sums, other.preferred(), sign, other, pod, node, snapshot);
-        weigh(sums, other.avoided(), -sign, other, pod, node, snapshot);
+  private void addWeights(
+      TopologyCounts sums, PodInfo pod, NodeInfo node, int sign, ClusterSnapshot snapshot) {
+    boolean hasPreferredTerms =
+        !pod.preferredAffinity().isEmpty() || !pod.preferredAntiAffinity().isEmpty();
+    for (PodInfo other : hasPreferredTerms ? node.pods() : node.podsWithAffinity()) {
+      addWeights(sums, pod.preferredAffinity(), sign, pod, other, node, snapshot);
+      addWeights(sums, pod.preferredAntiAffinity(), -sign, pod, other, node, snapshot);
+      if (!ignoreExistingPreferredTerms) {
+        addWeights(sums, other.preferredAffinity(), sign, other, pod, node, snapshot);
+        addWeights(sums, other.preferredAntiAffinity(), -sign, other, pod, node, snapshot);
       }
       for (PodAffinityTerm term : other.affinity()) {
         if (matches(term, other, pod, snapshot)) {
-          sums.add(term.getTopologyKey(), node, (long) sign * demand);
+          sums.add(term.getTopologyKey(), node, (long) sign * hardPodAffinityWeight);
         }
       }
     }
   }
 
-  private static void weigh(
-      Places sums,
+  private static void addWeights(
+      TopologyCounts sums,
       List<WeightedPodAffinityTerm> terms,
       int sign,
       PodInfo owner,
       PodInfo target,
       NodeInfo node,
-      Snapshot snapshot) {
+      ClusterSnapshot snapshot) {
     for (WeightedPodAffinityTerm weighted : terms) {
       PodAffinityTerm term = weighted.getPodAffinityTerm();
       if (matches(term, owner, target, snapshot)) {
@@ -200,7 +210,7 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
 
   /** Returns whether a term of the owner pod matches the target pod. */
   private static boolean matches(
-      PodAffinityTerm term, PodInfo owner, PodInfo target, Snapshot snapshot) {
+      PodAffinityTerm term, PodInfo owner, PodInfo target, ClusterSnapshot snapshot) {
     List<String> namespaces = term.getNamespaces();
     boolean byName =
         namespaces.isEmpty() && term.getNamespaceSelector() == null
@@ -231,13 +241,13 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
   }
 
   @Override
-  public Set<ClusterChange> helpedBy() {
+  public Set<ClusterEvent> requeueEvents() {
     return Set.of(
-        ClusterChange.NODE_ADDED,
-        ClusterChange.NODE_GONE,
-        ClusterChange.NODE_LABELS,
-        ClusterChange.POD_PLACED,
-        ClusterChange.POD_GONE,
-        ClusterChange.NAMESPACE);
+        ClusterEvent.NODE_ADDED,
+        ClusterEvent.NODE_DELETED,
+        ClusterEvent.NODE_LABELS,
+        ClusterEvent.POD_ASSIGNED,
+        ClusterEvent.POD_DELETED,
+        ClusterEvent.NAMESPACE);
   }
 }

@@ -3,20 +3,20 @@ package kontiki.orchestrator.scheduler.plugin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Resources;
-import kontiki.orchestrator.scheduler.model.Snapshot;
+import kontiki.orchestrator.scheduler.model.ResourceAmounts;
 
 /** Rejects nodes without enough allocatable resources, and scores nodes by utilization. */
 public final class NodeResourcesFit implements FilterPlugin, ScorePlugin {
-  private final ResourceStrategy strategy;
+  private final ResourceScoringStrategy strategy;
   private final Set<String> ignored;
 
   /**
    * @param ignored the names or groups of extended resources that are managed elsewhere
    */
-  public NodeResourcesFit(ResourceStrategy strategy, Set<String> ignored) {
+  public NodeResourcesFit(ResourceScoringStrategy strategy, Set<String> ignored) {
     this.strategy = strategy;
     this.ignored = Set.copyOf(ignored);
   }
@@ -27,51 +27,51 @@ public final class NodeResourcesFit implements FilterPlugin, ScorePlugin {
   }
 
   @Override
-  public NodeTest prepare(PodInfo pod, Snapshot snapshot) {
+  public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
     return node -> test(pod, node);
   }
 
-  private Verdict test(PodInfo pod, NodeInfo node) {
+  private FilterStatus test(PodInfo pod, NodeInfo node) {
     List<String> missing = new ArrayList<>();
     boolean resolvable = true;
     if (node.pods().size() + 1 > node.maxPods()) {
       missing.add("Too many pods");
     }
-    Resources wanted = pod.requests();
-    Resources all = node.allocatable();
-    Resources used = node.requested();
-    if (lacks(wanted.milliCpu(), used.milliCpu(), all.milliCpu())) {
+    ResourceAmounts requested = pod.requests();
+    ResourceAmounts allocatable = node.allocatable();
+    ResourceAmounts used = node.requested();
+    if (isInsufficient(requested.milliCpu(), used.milliCpu(), allocatable.milliCpu())) {
       missing.add("Insufficient cpu");
-      resolvable &= wanted.milliCpu() <= all.milliCpu();
+      resolvable &= requested.milliCpu() <= allocatable.milliCpu();
     }
-    if (lacks(wanted.memory(), used.memory(), all.memory())) {
+    if (isInsufficient(requested.memory(), used.memory(), allocatable.memory())) {
       missing.add("Insufficient memory");
-      resolvable &= wanted.memory() <= all.memory();
+      resolvable &= requested.memory() <= allocatable.memory();
     }
-    if (lacks(wanted.storage(), used.storage(), all.storage())) {
+    if (isInsufficient(requested.storage(), used.storage(), allocatable.storage())) {
       missing.add("Insufficient ephemeral-storage");
-      resolvable &= wanted.storage() <= all.storage();
+      resolvable &= requested.storage() <= allocatable.storage();
     }
-    for (var e : wanted.extended().entrySet()) {
+    for (var e : requested.extended().entrySet()) {
       if (ignored.contains(e.getKey()) || ignored.contains(e.getKey().split("/", 2)[0])) {
         continue;
       }
-      long there = all.extended().getOrDefault(e.getKey(), 0L);
-      long taken = used.extended().getOrDefault(e.getKey(), 0L);
-      if (lacks(e.getValue(), taken, there)) {
+      long available = allocatable.extended().getOrDefault(e.getKey(), 0L);
+      long inUse = used.extended().getOrDefault(e.getKey(), 0L);
+      if (isInsufficient(e.getValue(), inUse, available)) {
         missing.add("Insufficient " + e.getKey());
-        resolvable &= e.getValue() <= there;
+        resolvable &= e.getValue() <= available;
       }
     }
-    return missing.isEmpty() ? Verdict.OK : new Verdict.Refused(missing, resolvable);
+    return missing.isEmpty() ? FilterStatus.OK : new FilterStatus.Rejected(missing, resolvable);
   }
 
-  private static boolean lacks(long wanted, long used, long all) {
-    return wanted > 0 && wanted > all - used;
+  private static boolean isInsufficient(long requested, long used, long allocatable) {
+    return requested > 0 && requested > allocatable - used;
   }
 
   @Override
-  public long[] score(PodInfo pod, Snapshot snapshot, List<NodeInfo> nodes) {
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
     long[] scores = new long[nodes.size()];
     for (int i = 0; i < scores.length; i++) {
       scores[i] = strategy.score(pod, nodes.get(i));
@@ -80,11 +80,11 @@ public final class NodeResourcesFit implements FilterPlugin, ScorePlugin {
   }
 
   @Override
-  public Set<ClusterChange> helpedBy() {
+  public Set<ClusterEvent> requeueEvents() {
     return Set.of(
-        ClusterChange.NODE_ADDED,
-        ClusterChange.NODE_RESOURCES,
-        ClusterChange.POD_GONE,
-        ClusterChange.POD_SHRUNK);
+        ClusterEvent.NODE_ADDED,
+        ClusterEvent.NODE_RESOURCES,
+        ClusterEvent.POD_DELETED,
+        ClusterEvent.POD_SCALED_DOWN);
   }
 }

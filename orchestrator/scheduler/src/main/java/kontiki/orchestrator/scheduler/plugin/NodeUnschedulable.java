@@ -4,8 +4,8 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.TaintBuilder;
 import java.util.Set;
 import kontiki.orchestrator.client.Tolerations;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /** Rejects cordoned nodes. */
 public final class NodeUnschedulable implements FilterPlugin {
@@ -21,16 +21,16 @@ public final class NodeUnschedulable implements FilterPlugin {
   }
 
   @Override
-  public NodeTest prepare(PodInfo pod, Snapshot snapshot) {
+  public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
     boolean tolerated = Tolerations.tolerated(CORDON, pod.pod().getSpec().getTolerations());
     return node ->
         node.unschedulable() && !tolerated
-            ? Verdict.never("node(s) were unschedulable")
-            : Verdict.OK;
+            ? FilterStatus.unresolvable("node(s) were unschedulable")
+            : FilterStatus.OK;
   }
 
   @Override
-  public Set<ClusterChange> helpedBy() {
-    return Set.of(ClusterChange.NODE_ADDED, ClusterChange.NODE_TAINTS);
+  public Set<ClusterEvent> requeueEvents() {
+    return Set.of(ClusterEvent.NODE_ADDED, ClusterEvent.NODE_TAINTS);
   }
 }

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.volume.Attaching;
 import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /**
  * Enforces the per-driver volume limit in the node's CSINode. A volume shared by several pods
@@ -24,7 +24,7 @@ public final class NodeVolumeLimits implements FilterPlugin {
    *
    * @param name a unique name; the PVC's name if the volume is not provisioned yet
    */
-  private record Counted(String driver, String name) {}
+  private record CsiVolume(String driver, String name) {}
 
   @Override
   public String name() {
@@ -32,43 +32,47 @@ public final class NodeVolumeLimits implements FilterPlugin {
   }
 
   @Override
-  public NodeTest prepare(PodInfo pod, Snapshot snapshot) {
-    Snapshot.Storage storage = snapshot.storage();
-    Set<Counted> wanted = volumes(List.of(pod), storage);
-    Set<String> drivers = wanted.stream().map(Counted::driver).collect(Collectors.toSet());
+  public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
+    ClusterSnapshot.StorageLister storage = snapshot.storage();
+    Set<CsiVolume> wanted = volumes(List.of(pod), storage);
+    Set<String> drivers = wanted.stream().map(CsiVolume::driver).collect(Collectors.toSet());
     return wanted.isEmpty()
         ? NodeTest.ALL
         : node -> {
-          if (drivers.stream().allMatch(each -> storage.limit(each, node.name()).isEmpty())) {
-            return Verdict.OK;
+          if (drivers.stream().allMatch(each -> storage.volumeLimit(each, node.name()).isEmpty())) {
+            return FilterStatus.OK;
           }
-          Set<Counted> there = volumes(node.pods(), storage);
-          Set<Counted> then = new HashSet<>(there);
-          then.addAll(wanted);
+          Set<CsiVolume> attached = volumes(node.pods(), storage);
+          Set<CsiVolume> withPod = new HashSet<>(attached);
+          withPod.addAll(wanted);
           boolean fits =
               drivers.stream()
                   .allMatch(each -> {
-                    long count = count(then, each);
+                    long count = count(withPod, each);
                     // A node that is already over the limit still accepts a pod that adds no
                     // volumes.
-                    return count == count(there, each)
-                        || count <= storage.limit(each, node.name()).orElse(Integer.MAX_VALUE);
+                    return count == count(attached, each)
+                        || count
+                            <= storage.volumeLimit(each, node.name()).orElse(Integer.MAX_VALUE);
                   });
-          return fits ? Verdict.OK : Verdict.refused("node(s) exceed max volume count");
+          return fits
+              ? FilterStatus.OK
+              : FilterStatus.unschedulable("node(s) exceed max volume count");
         };
   }
 
-  private static long count(Set<Counted> volumes, String driver) {
+  private static long count(Set<CsiVolume> volumes, String driver) {
     return volumes.stream().filter(each -> each.driver().equals(driver)).count();
   }
 
-  private static Set<Counted> volumes(Collection<PodInfo> pods, Snapshot.Storage storage) {
-    Set<Counted> all = new HashSet<>();
+  private static Set<CsiVolume> volumes(
+      Collection<PodInfo> pods, ClusterSnapshot.StorageLister storage) {
+    Set<CsiVolume> all = new HashSet<>();
     for (PodInfo pod : pods) {
       for (String claim : Claims.of(pod.pod())) {
         storage
             .claim(pod.namespace(), claim)
-            .flatMap(found -> counted(found, storage))
+            .flatMap(found -> toCsiVolume(found, storage))
             .ifPresent(all::add);
       }
     }
@@ -76,25 +80,26 @@ public final class NodeVolumeLimits implements FilterPlugin {
   }
 
   /** Returns empty if the volume does not belong to a CSI driver. */
-  private static Optional<Counted> counted(PersistentVolumeClaim claim, Snapshot.Storage storage) {
+  private static Optional<CsiVolume> toCsiVolume(
+      PersistentVolumeClaim claim, ClusterSnapshot.StorageLister storage) {
     Optional<PersistentVolume> volume = storage.volume(Claims.volumeName(claim));
     return volume.isPresent()
         ? volume
             .map(each -> each.getSpec().getCsi())
             .map(csi ->
-                new Counted(
+                new CsiVolume(
                     csi.getDriver(), Attaching.volume(csi.getDriver(), csi.getVolumeHandle())))
         : storage
             .storageClass(Claims.storageClass(claim))
             .map(StorageClass::getProvisioner)
             .map(driver ->
-                new Counted(
+                new CsiVolume(
                     driver,
                     claim.getMetadata().getNamespace() + "/" + claim.getMetadata().getName()));
   }
 
   @Override
-  public Set<ClusterChange> helpedBy() {
-    return Set.of(ClusterChange.NODE_ADDED, ClusterChange.POD_GONE, ClusterChange.STORAGE);
+  public Set<ClusterEvent> requeueEvents() {
+    return Set.of(ClusterEvent.NODE_ADDED, ClusterEvent.POD_DELETED, ClusterEvent.STORAGE);
   }
 }

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Tolerations;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   private static final String HOSTNAME = "kubernetes.io/hostname";
   private static final String ZONE = "topology.kubernetes.io/zone";
-  private static final String REFUSED = "node(s) didn't match pod topology spread constraints";
+  private static final String CONSTRAINTS_NOT_MATCHED =
+      "node(s) didn't match pod topology spread constraints";
 
-  private final Tally<Question, Crowds> tally = new Tally<>();
+  private final NodeAggregateCache<CacheKey, DomainTotals> cache = new NodeAggregateCache<>();
   private final @Nullable List<TopologySpreadConstraint> defaults;
 
   /**
@@ -45,11 +46,11 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   }
 
   @Override
-  public NodeTest prepare(PodInfo pod, Snapshot snapshot) {
-    List<Count> counts = new ArrayList<>();
+  public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
+    List<ConstraintState> counts = new ArrayList<>();
     List<TopologySpreadConstraint> rules = constraints(pod, snapshot, "DoNotSchedule");
     for (TopologySpreadConstraint rule : rules) {
-      counts.add(Count.of(rule, crowds(pod, rule, keys(rules), snapshot)));
+      counts.add(ConstraintState.of(rule, domainTotals(pod, rule, keys(rules), snapshot)));
     }
     if (counts.isEmpty()) {
       return NodeTest.ALL;
@@ -57,32 +58,33 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
     return node -> test(pod, node, counts);
   }
 
-  private static Verdict test(PodInfo pod, NodeInfo node, List<Count> counts) {
-    for (Count count : counts) {
+  private static FilterStatus test(PodInfo pod, NodeInfo node, List<ConstraintState> counts) {
+    for (ConstraintState count : counts) {
       TopologySpreadConstraint constraint = count.constraint();
       String value = node.labels().get(constraint.getTopologyKey());
       if (value == null) {
-        return Verdict.never(REFUSED + " (missing required label)");
+        return FilterStatus.unresolvable(CONSTRAINTS_NOT_MATCHED + " (missing required label)");
       }
       int self = LabelSelectors.matches(constraint.getLabelSelector(), pod.labels()) ? 1 : 0;
-      long here = count.pods().getOrDefault(value, 0L);
-      if (here + self - count.least() > constraint.getMaxSkew()) {
-        return Verdict.refused(REFUSED);
+      long matching = count.pods().getOrDefault(value, 0L);
+      if (matching + self - count.min() > constraint.getMaxSkew()) {
+        return FilterStatus.unschedulable(CONSTRAINTS_NOT_MATCHED);
       }
     }
-    return Verdict.OK;
+    return FilterStatus.OK;
   }
 
   /** The number of matching pods in each eligible domain, and the global minimum. */
-  private record Count(TopologySpreadConstraint constraint, Map<String, Long> pods, long least) {
-    static Count of(TopologySpreadConstraint constraint, Crowds crowds) {
+  private record ConstraintState(
+      TopologySpreadConstraint constraint, Map<String, Long> pods, long min) {
+    static ConstraintState of(TopologySpreadConstraint constraint, DomainTotals totals) {
       String key = constraint.getTopologyKey();
-      Map<String, Long> pods = crowds.pods().of(key);
-      Set<String> places = crowds.nodes().of(key).keySet();
-      long least = places.stream().mapToLong(one -> pods.getOrDefault(one, 0L)).min().orElse(0);
-      Integer domains = constraint.getMinDomains();
-      boolean tooFew = domains != null && places.size() < domains;
-      return new Count(constraint, pods, tooFew ? 0 : least);
+      Map<String, Long> pods = totals.pods().of(key);
+      Set<String> domains = totals.nodes().of(key).keySet();
+      long min = domains.stream().mapToLong(one -> pods.getOrDefault(one, 0L)).min().orElse(0);
+      Integer minDomains = constraint.getMinDomains();
+      boolean tooFew = minDomains != null && domains.size() < minDomains;
+      return new ConstraintState(constraint, pods, tooFew ? 0 : min);
     }
   }
 
@@ -92,14 +94,16 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
    * @param nodes the number of nodes
    * @param pods the number of matching pods
    */
-  private record Crowds(Tally.Places nodes, Tally.Places pods) {
-    static Crowds none() {
-      return new Crowds(new Tally.Places(), new Tally.Places());
+  private record DomainTotals(
+      NodeAggregateCache.TopologyCounts nodes, NodeAggregateCache.TopologyCounts pods) {
+    static DomainTotals none() {
+      return new DomainTotals(
+          new NodeAggregateCache.TopologyCounts(), new NodeAggregateCache.TopologyCounts());
     }
   }
 
   /** The inputs of the cached totals, apart from the nodes. */
-  private record Question(
+  private record CacheKey(
       String namespace,
       TopologySpreadConstraint constraint,
       List<String> keys,
@@ -108,12 +112,12 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
       @Nullable NodeAffinity affinity,
       @Nullable List<Toleration> tolerations) {
 
-    static Question of(PodInfo pod, TopologySpreadConstraint constraint, List<String> keys) {
+    static CacheKey of(PodInfo pod, TopologySpreadConstraint constraint, List<String> keys) {
       List<@Nullable String> values = new ArrayList<>();
       constraint.getMatchLabelKeys().forEach(key -> values.add(pod.labels().get(key)));
       PodSpec spec = pod.pod().getSpec();
       Affinity affinity = spec.getAffinity();
-      return new Question(
+      return new CacheKey(
           pod.namespace(),
           constraint,
           keys,
@@ -128,31 +132,36 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
     return constraints.stream().map(TopologySpreadConstraint::getTopologyKey).toList();
   }
 
-  private static boolean hasAll(NodeInfo node, List<String> keys) {
+  private static boolean hasAllKeys(NodeInfo node, List<String> keys) {
     return node.labels().keySet().containsAll(keys);
   }
 
   /**
    * @param keys the topology keys that a node must have to be counted
    */
-  private Crowds crowds(
-      PodInfo pod, TopologySpreadConstraint constraint, List<String> keys, Snapshot snapshot) {
+  private DomainTotals domainTotals(
+      PodInfo pod,
+      TopologySpreadConstraint constraint,
+      List<String> keys,
+      ClusterSnapshot snapshot) {
     String key = constraint.getTopologyKey();
-    return tally.of(
-        Question.of(pod, constraint, keys),
+    return cache.of(
+        CacheKey.of(pod, constraint, keys),
         snapshot,
-        Crowds::none,
-        (crowds, node, sign) -> {
-          if (hasAll(node, keys) && counts(pod, constraint, node)) {
-            crowds.nodes().add(key, node, sign);
-            crowds.pods().add(key, node, sign * like(pod, constraint, node));
+        DomainTotals::none,
+        (totals, node, sign) -> {
+          if (hasAllKeys(node, keys) && isEligibleNode(pod, constraint, node)) {
+            totals.nodes().add(key, node, sign);
+            totals.pods().add(key, node, sign * countMatchingPods(pod, constraint, node));
           }
         });
   }
 
-  private static boolean counts(PodInfo pod, TopologySpreadConstraint constraint, NodeInfo node) {
+  private static boolean isEligibleNode(
+      PodInfo pod, TopologySpreadConstraint constraint, NodeInfo node) {
     boolean affinity =
-        "Ignore".equals(constraint.getNodeAffinityPolicy()) || NodeAffinityRule.matches(pod, node);
+        "Ignore".equals(constraint.getNodeAffinityPolicy())
+            || NodeAffinityPlugin.matches(pod, node);
     boolean taints =
         !"Honor".equals(constraint.getNodeTaintsPolicy())
             || node.taints().stream()
@@ -161,7 +170,8 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
     return affinity && taints;
   }
 
-  private static long like(PodInfo pod, TopologySpreadConstraint constraint, NodeInfo node) {
+  private static long countMatchingPods(
+      PodInfo pod, TopologySpreadConstraint constraint, NodeInfo node) {
     long count = 0;
     for (PodInfo other : node.pods()) {
       boolean same =
@@ -183,21 +193,21 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
     return true;
   }
 
-  private static List<TopologySpreadConstraint> own(PodInfo pod) {
+  private static List<TopologySpreadConstraint> podConstraints(PodInfo pod) {
     return pod.pod().getSpec().getTopologySpreadConstraints();
   }
 
   private List<TopologySpreadConstraint> constraints(
-      PodInfo pod, Snapshot snapshot, String whenUnsatisfiable) {
+      PodInfo pod, ClusterSnapshot snapshot, String whenUnsatisfiable) {
     return constraints(pod, snapshot).stream()
         .filter(one -> whenUnsatisfiable.equals(one.getWhenUnsatisfiable()))
         .toList();
   }
 
   /** Returns the pod's constraints, or else the defaults with the selector of the pod's owners. */
-  private List<TopologySpreadConstraint> constraints(PodInfo pod, Snapshot snapshot) {
-    if (!own(pod).isEmpty() || (defaults != null && defaults.isEmpty())) {
-      return own(pod);
+  private List<TopologySpreadConstraint> constraints(PodInfo pod, ClusterSnapshot snapshot) {
+    if (!podConstraints(pod).isEmpty() || (defaults != null && defaults.isEmpty())) {
+      return podConstraints(pod);
     }
     Optional<LabelSelector> selector = snapshot.owners().selectorOf(pod);
     if (selector.isEmpty()) {
@@ -205,13 +215,14 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
     }
     LabelSelector found = selector.get();
     return defaults == null
-        ? List.of(wish(HOSTNAME, 3, found), wish(ZONE, 5, found))
+        ? List.of(softConstraint(HOSTNAME, 3, found), softConstraint(ZONE, 5, found))
         : defaults.stream()
             .map(one -> new TopologySpreadConstraintBuilder(one).withLabelSelector(found).build())
             .toList();
   }
 
-  private static TopologySpreadConstraint wish(String key, int skew, LabelSelector selector) {
+  private static TopologySpreadConstraint softConstraint(
+      String key, int skew, LabelSelector selector) {
     return new TopologySpreadConstraintBuilder()
         .withTopologyKey(key)
         .withMaxSkew(skew)
@@ -221,64 +232,65 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   }
 
   @Override
-  public long[] score(PodInfo pod, Snapshot snapshot, List<NodeInfo> nodes) {
-    List<TopologySpreadConstraint> wishes = constraints(pod, snapshot, "ScheduleAnyway");
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
+    List<TopologySpreadConstraint> softConstraints = constraints(pod, snapshot, "ScheduleAnyway");
     // The system defaults spread across nodes even if the nodes have no zone label.
-    List<String> keys = own(pod).isEmpty() && defaults == null ? List.of() : keys(wishes);
+    List<String> keys =
+        podConstraints(pod).isEmpty() && defaults == null ? List.of() : keys(softConstraints);
     if (keys.isEmpty()) {
-      return compare(pod, snapshot, nodes, wishes, keys);
+      return scoreNodes(pod, snapshot, nodes, softConstraints, keys);
     }
-    List<NodeInfo> labelled = nodes.stream().filter(node -> hasAll(node, keys)).toList();
-    long[] compared = compare(pod, snapshot, labelled, wishes, keys);
+    List<NodeInfo> labelled = nodes.stream().filter(node -> hasAllKeys(node, keys)).toList();
+    long[] labelledScores = scoreNodes(pod, snapshot, labelled, softConstraints, keys);
     long[] scores = new long[nodes.size()];
     int next = 0;
     for (int i = 0; i < scores.length; i++) {
-      scores[i] = hasAll(nodes.get(i), keys) ? compared[next++] : 0;
+      scores[i] = hasAllKeys(nodes.get(i), keys) ? labelledScores[next++] : 0;
     }
     return scores;
   }
 
-  private long[] compare(
+  private long[] scoreNodes(
       PodInfo pod,
-      Snapshot snapshot,
+      ClusterSnapshot snapshot,
       List<NodeInfo> nodes,
-      List<TopologySpreadConstraint> wishes,
+      List<TopologySpreadConstraint> softConstraints,
       List<String> keys) {
     long[] scores = new long[nodes.size()];
-    double[] crowds = new double[scores.length];
-    for (TopologySpreadConstraint wish : wishes) {
-      String key = wish.getTopologyKey();
-      Map<String, Long> pods = crowds(pod, wish, keys, snapshot).pods().of(key);
-      long places = nodes.stream().map(node -> node.labels().get(key)).distinct().count();
-      double weight = Math.log(places + 2);
+    double[] totals = new double[scores.length];
+    for (TopologySpreadConstraint constraint : softConstraints) {
+      String key = constraint.getTopologyKey();
+      Map<String, Long> pods = domainTotals(pod, constraint, keys, snapshot).pods().of(key);
+      long domains = nodes.stream().map(node -> node.labels().get(key)).distinct().count();
+      double weight = Math.log(domains + 2);
       for (int i = 0; i < scores.length; i++) {
         String value = nodes.get(i).labels().get(key);
         if (value != null) {
-          crowds[i] += pods.getOrDefault(value, 0L) * weight + wish.getMaxSkew() - 1;
+          totals[i] += pods.getOrDefault(value, 0L) * weight + constraint.getMaxSkew() - 1;
         }
       }
     }
-    double most = 0;
-    double least = Double.MAX_VALUE;
-    for (double crowd : crowds) {
-      most = Math.max(most, crowd);
-      least = Math.min(least, crowd);
+    double max = 0;
+    double min = Double.MAX_VALUE;
+    for (double total : totals) {
+      max = Math.max(max, total);
+      min = Math.min(min, total);
     }
     for (int i = 0; i < scores.length; i++) {
-      scores[i] = most == 0 ? MOST : Math.round(MOST * (most + least - crowds[i]) / most);
+      scores[i] = max == 0 ? MAX_SCORE : Math.round(MAX_SCORE * (max + min - totals[i]) / max);
     }
     return scores;
   }
 
   @Override
-  public Set<ClusterChange> helpedBy() {
+  public Set<ClusterEvent> requeueEvents() {
     return Set.of(
-        ClusterChange.NODE_ADDED,
-        ClusterChange.NODE_GONE,
-        ClusterChange.NODE_LABELS,
-        ClusterChange.NODE_TAINTS,
-        ClusterChange.POD_ENDING,
-        ClusterChange.POD_PLACED,
-        ClusterChange.POD_GONE);
+        ClusterEvent.NODE_ADDED,
+        ClusterEvent.NODE_DELETED,
+        ClusterEvent.NODE_LABELS,
+        ClusterEvent.NODE_TAINTS,
+        ClusterEvent.POD_TERMINATING,
+        ClusterEvent.POD_ASSIGNED,
+        ClusterEvent.POD_DELETED);
   }
 }

@@ -18,53 +18,53 @@ import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.DataSource;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /**
  * The PVCs of a pod, split into bound ones and those that wait for the first consumer.
  *
  * @param bound the PVs that the node must be able to access, including clone sources
- * @param open the PVCs that wait for a node to be selected
+ * @param unbound the PVCs that wait for a node to be selected
  * @param problem why the pod cannot run on any node, or an empty string
  */
-public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String problem) {
+public record PodVolumes(List<PersistentVolume> bound, List<UnboundClaim> unbound, String problem) {
   private static final String CONFLICT = "node(s) had volume node affinity conflict";
   private static final String NO_MATCH = "node(s) didn't find available persistent volumes to bind";
-  private static final String NO_ROOM = "node(s) did not have enough free storage";
-  private static final String NOBODY = "kubernetes.io/no-provisioner";
+  private static final String NOT_ENOUGH_SPACE = "node(s) did not have enough free storage";
+  private static final String NO_PROVISIONER = "kubernetes.io/no-provisioner";
 
   /**
    * A PVC that waits for a node to be selected.
    *
    * @param volumes the matching PVs
-   * @param room tests whether there is capacity to provision a volume for a node
+   * @param hasCapacity tests whether there is capacity to provision a volume for a node
    */
-  public record Open(
+  public record UnboundClaim(
       PersistentVolumeClaim claim,
       StorageClass storageClass,
       List<PersistentVolume> volumes,
-      Predicate<Node> room) {}
+      Predicate<Node> hasCapacity) {}
 
   /**
    * The PV selected for a PVC on one node.
    *
    * @param volume empty if a PV must be provisioned
    */
-  public record Choice(PersistentVolumeClaim claim, Optional<PersistentVolume> volume) {}
+  public record ClaimBinding(PersistentVolumeClaim claim, Optional<PersistentVolume> volume) {}
 
   /** The bindings on one node, or the reason why the node is rejected. */
-  public record Outcome(List<Choice> choices, String refusal) {}
+  public record BindingPlan(List<ClaimBinding> bindings, String rejection) {}
 
   /** Returns whether all PVCs are bound. */
-  public boolean isComplete() {
-    return open.isEmpty();
+  public boolean isFullyBound() {
+    return unbound.isEmpty();
   }
 
   /** Classifies the PVCs of a pod. */
-  public static PodVolumes of(PodInfo pod, Snapshot.Storage storage) {
+  public static PodVolumes of(PodInfo pod, ClusterSnapshot.StorageLister storage) {
     List<PersistentVolume> bound = new ArrayList<>();
-    List<Open> open = new ArrayList<>();
+    List<UnboundClaim> unbound = new ArrayList<>();
     for (Volume volume : Claims.volumes(pod.pod()).toList()) {
       Optional<String> name = Claims.name(pod.pod(), volume);
       if (name.isEmpty()) {
@@ -73,55 +73,64 @@ public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String p
       Optional<PersistentVolumeClaim> found = storage.claim(pod.namespace(), name.get());
       String problem = problem(pod, volume, name.get(), found);
       if (!problem.isEmpty()) {
-        return hindered(problem);
+        return unschedulable(problem);
       }
       PersistentVolumeClaim claim = found.orElseThrow();
       if (Claims.isBound(claim)) {
-        Optional<PersistentVolume> its = storage.volume(Claims.volumeName(claim));
-        if (its.isEmpty()) {
-          return hindered(
+        Optional<PersistentVolume> boundVolume = storage.volume(Claims.volumeName(claim));
+        if (boundVolume.isEmpty()) {
+          return unschedulable(
               "persistentvolumeclaim \"%s\" bound to non-existent persistentvolume \"%s\""
                   .formatted(name.get(), Claims.volumeName(claim)));
         }
-        bound.add(its.get());
+        bound.add(boundVolume.get());
         continue;
       }
-      Optional<StorageClass> of =
+      Optional<StorageClass> storageClass =
           storage
               .storageClass(Claims.storageClass(claim))
               .filter(each -> "WaitForFirstConsumer".equals(each.getVolumeBindingMode()));
-      if (of.isEmpty() || !Claims.volumeName(claim).isEmpty()) {
-        return hindered("pod has unbound immediate PersistentVolumeClaims");
+      if (storageClass.isEmpty() || !Claims.volumeName(claim).isEmpty()) {
+        return unschedulable("pod has unbound immediate PersistentVolumeClaims");
       }
-      open.add(waiting(claim, of.get(), storage));
+      unbound.add(unboundClaim(claim, storageClass.get(), storage));
     }
     // Match the smallest PVC first, so that it does not take a PV that a larger one needs.
-    open.sort(Comparator.comparingLong(each -> Claims.bytes(each.claim())));
-    return withSources(bound, open, storage);
+    unbound.sort(Comparator.comparingLong(each -> Claims.bytes(each.claim())));
+    return withCloneSources(bound, unbound, storage);
   }
 
-  private static Open waiting(
-      PersistentVolumeClaim claim, StorageClass of, Snapshot.Storage storage) {
+  private static UnboundClaim unboundClaim(
+      PersistentVolumeClaim claim,
+      StorageClass storageClass,
+      ClusterSnapshot.StorageLister storage) {
     // A clone cannot use an available PV, which would not contain the source's data.
-    List<PersistentVolume> suiting =
-        cloned(claim, of).isPresent()
+    List<PersistentVolume> matching =
+        cloneSource(claim, storageClass).isPresent()
             ? VolumeMatch.reserved(claim, storage.volumes()).stream().toList()
             : candidates(claim, storage.volumes());
-    return new Open(claim, of, suiting, node -> storage.hasRoom(of, Claims.bytes(claim), node));
+    return new UnboundClaim(
+        claim,
+        storageClass,
+        matching,
+        node -> storage.hasCapacity(storageClass, Claims.bytes(claim), node));
   }
 
   /** Returns the source PVC if this PVC is a clone on a node's local disk. */
-  private static Optional<DataSource> cloned(PersistentVolumeClaim claim, StorageClass of) {
+  private static Optional<DataSource> cloneSource(
+      PersistentVolumeClaim claim, StorageClass storageClass) {
     return DataSource.of(claim)
-        .filter(
-            source -> NodeDisk.DRIVER.equals(of.getProvisioner()) && source.isClaimBeside(claim));
+        .filter(source ->
+            NodeDisk.DRIVER.equals(storageClass.getProvisioner()) && source.isClaimBeside(claim));
   }
 
-  private static PodVolumes withSources(
-      List<PersistentVolume> bound, List<Open> open, Snapshot.Storage storage) {
-    List<PersistentVolume> reached = new ArrayList<>(bound);
-    for (Open each : open) {
-      Optional<DataSource> source = cloned(each.claim(), each.storageClass());
+  private static PodVolumes withCloneSources(
+      List<PersistentVolume> bound,
+      List<UnboundClaim> unbound,
+      ClusterSnapshot.StorageLister storage) {
+    List<PersistentVolume> required = new ArrayList<>(bound);
+    for (UnboundClaim each : unbound) {
+      Optional<DataSource> source = cloneSource(each.claim(), each.storageClass());
       if (source.isPresent() && each.volumes().isEmpty()) {
         Optional<PersistentVolume> volume =
             storage
@@ -129,17 +138,17 @@ public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String p
                 .filter(Claims::isBound)
                 .flatMap(claim -> storage.volume(Claims.volumeName(claim)));
         if (volume.isEmpty()) {
-          return hindered(
+          return unschedulable(
               "persistentvolumeclaim \"%s\" is a clone of \"%s\", which does not exist or is not bound"
                   .formatted(each.claim().getMetadata().getName(), source.get().name()));
         }
-        reached.add(volume.get());
+        required.add(volume.get());
       }
     }
-    return new PodVolumes(List.copyOf(reached), List.copyOf(open), "");
+    return new PodVolumes(List.copyOf(required), List.copyOf(unbound), "");
   }
 
-  private static PodVolumes hindered(String problem) {
+  private static PodVolumes unschedulable(String problem) {
     return new PodVolumes(List.of(), List.of(), problem);
   }
 
@@ -175,50 +184,50 @@ public record PodVolumes(List<PersistentVolume> bound, List<Open> open, String p
   }
 
   /** Returns how the PVCs would be bound if the pod ran on the node. */
-  public Outcome on(Node node) {
+  public BindingPlan planFor(Node node) {
     if (!bound.stream().allMatch(volume -> VolumeMatch.isReachedFrom(volume, node))) {
-      return new Outcome(List.of(), CONFLICT);
+      return new BindingPlan(List.of(), CONFLICT);
     }
-    List<Choice> choices = new ArrayList<>();
+    List<ClaimBinding> bindings = new ArrayList<>();
     List<PersistentVolume> taken = new ArrayList<>();
-    for (Open each : open) {
+    for (UnboundClaim each : unbound) {
       Optional<PersistentVolume> reserved = VolumeMatch.reserved(each.claim(), each.volumes());
       if (reserved.isPresent() && !VolumeMatch.isReachedFrom(reserved.get(), node)) {
-        return new Outcome(List.of(), CONFLICT);
+        return new BindingPlan(List.of(), CONFLICT);
       }
-      List<PersistentVolume> left =
+      List<PersistentVolume> available =
           each.volumes().stream().filter(volume -> !taken.contains(volume)).toList();
       String selected = Claims.annotation(each.claim().getMetadata(), Claims.SELECTED_NODE);
       // If provisioning has already started, do not select another PV.
       Optional<PersistentVolume> volume =
           reserved.isPresent() || !selected.isEmpty()
               ? reserved
-              : VolumeMatch.free(each.claim(), left, node);
-      if (volume.isEmpty() && !canBeMade(each, node)) {
-        return new Outcome(List.of(), NO_MATCH);
+              : VolumeMatch.free(each.claim(), available, node);
+      if (volume.isEmpty() && !canProvision(each, node)) {
+        return new BindingPlan(List.of(), NO_MATCH);
       }
-      if (volume.isEmpty() && selected.isEmpty() && !each.room().test(node)) {
-        return new Outcome(List.of(), NO_ROOM);
+      if (volume.isEmpty() && selected.isEmpty() && !each.hasCapacity().test(node)) {
+        return new BindingPlan(List.of(), NOT_ENOUGH_SPACE);
       }
       volume.ifPresent(taken::add);
-      choices.add(new Choice(each.claim(), volume));
+      bindings.add(new ClaimBinding(each.claim(), volume));
     }
-    return new Outcome(choices, "");
+    return new BindingPlan(bindings, "");
   }
 
-  private static boolean canBeMade(Open open, Node node) {
-    String selected = Claims.annotation(open.claim().getMetadata(), Claims.SELECTED_NODE);
-    List<TopologySelectorTerm> places = open.storageClass().getAllowedTopologies();
-    return !NOBODY.equals(open.storageClass().getProvisioner())
+  private static boolean canProvision(UnboundClaim unbound, Node node) {
+    String selected = Claims.annotation(unbound.claim().getMetadata(), Claims.SELECTED_NODE);
+    List<TopologySelectorTerm> topologies = unbound.storageClass().getAllowedTopologies();
+    return !NO_PROVISIONER.equals(unbound.storageClass().getProvisioner())
         && (selected.isEmpty() || selected.equals(node.getMetadata().getName()))
-        && (places == null
-            || places.isEmpty()
-            || places.stream().anyMatch(place -> matches(place, node)));
+        && (topologies == null
+            || topologies.isEmpty()
+            || topologies.stream().anyMatch(term -> matches(term, node)));
   }
 
-  private static boolean matches(TopologySelectorTerm place, Node node) {
+  private static boolean matches(TopologySelectorTerm term, Node node) {
     Map<String, String> labels = LabelSelectors.labels(node);
-    return place.getMatchLabelExpressions().stream()
+    return term.getMatchLabelExpressions().stream()
         .allMatch(each ->
             labels.containsKey(each.getKey())
                 && each.getValues().contains(labels.get(each.getKey())));

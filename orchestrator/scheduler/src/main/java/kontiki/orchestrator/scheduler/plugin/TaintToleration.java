@@ -5,9 +5,9 @@ import io.fabric8.kubernetes.api.model.Toleration;
 import java.util.List;
 import java.util.Set;
 import kontiki.orchestrator.client.Tolerations;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /** Rejects nodes with untolerated taints, and prefers nodes with fewer PreferNoSchedule taints. */
 public final class TaintToleration implements FilterPlugin, ScorePlugin {
@@ -17,23 +17,23 @@ public final class TaintToleration implements FilterPlugin, ScorePlugin {
   }
 
   @Override
-  public NodeTest prepare(PodInfo pod, Snapshot snapshot) {
+  public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
     List<Toleration> tolerations = pod.pod().getSpec().getTolerations();
     return node -> {
       for (Taint taint : node.taints()) {
-        boolean counts =
+        boolean blocking =
             "NoSchedule".equals(taint.getEffect()) || "NoExecute".equals(taint.getEffect());
-        if (counts && !Tolerations.tolerated(taint, tolerations)) {
+        if (blocking && !Tolerations.tolerated(taint, tolerations)) {
           // Do not name the taint: it may contain information that users must not see.
-          return Verdict.never("node(s) had untolerated taint(s)");
+          return FilterStatus.unresolvable("node(s) had untolerated taint(s)");
         }
       }
-      return Verdict.OK;
+      return FilterStatus.OK;
     };
   }
 
   @Override
-  public long[] score(PodInfo pod, Snapshot snapshot, List<NodeInfo> nodes) {
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
     List<Toleration> tolerations = pod.pod().getSpec().getTolerations();
     long[] scores = new long[nodes.size()];
     for (int i = 0; i < scores.length; i++) {
@@ -48,7 +48,7 @@ public final class TaintToleration implements FilterPlugin, ScorePlugin {
   }
 
   @Override
-  public Set<ClusterChange> helpedBy() {
-    return Set.of(ClusterChange.NODE_ADDED, ClusterChange.NODE_TAINTS);
+  public Set<ClusterEvent> requeueEvents() {
+    return Set.of(ClusterEvent.NODE_ADDED, ClusterEvent.NODE_TAINTS);
   }
 }

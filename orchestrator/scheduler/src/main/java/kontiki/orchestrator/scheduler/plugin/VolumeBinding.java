@@ -1,8 +1,8 @@
 package kontiki.orchestrator.scheduler.plugin;
 
 import java.util.Set;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /** Restricts a pod to nodes that can access its PVs and on which its unbound PVCs can be bound. */
 public final class VolumeBinding implements FilterPlugin {
@@ -12,22 +12,22 @@ public final class VolumeBinding implements FilterPlugin {
   }
 
   @Override
-  public NodeTest prepare(PodInfo pod, Snapshot snapshot) {
+  public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
     PodVolumes volumes = PodVolumes.of(pod, snapshot.storage());
     if (!volumes.problem().isEmpty()) {
-      return node -> Verdict.nowhere(volumes.problem());
+      return node -> FilterStatus.podUnschedulable(volumes.problem());
     }
-    if (volumes.isComplete() && volumes.bound().isEmpty()) {
+    if (volumes.isFullyBound() && volumes.bound().isEmpty()) {
       return NodeTest.ALL;
     }
     return node -> {
-      String refusal = volumes.on(node.node()).refusal();
-      return refusal.isEmpty() ? Verdict.OK : Verdict.never(refusal);
+      String rejection = volumes.planFor(node.node()).rejection();
+      return rejection.isEmpty() ? FilterStatus.OK : FilterStatus.unresolvable(rejection);
     };
   }
 
   @Override
-  public Set<ClusterChange> helpedBy() {
-    return Set.of(ClusterChange.NODE_ADDED, ClusterChange.NODE_LABELS, ClusterChange.STORAGE);
+  public Set<ClusterEvent> requeueEvents() {
+    return Set.of(ClusterEvent.NODE_ADDED, ClusterEvent.NODE_LABELS, ClusterEvent.STORAGE);
   }
 }

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /** Ensures that at most one pod in the cluster uses a ReadWriteOncePod PVC. */
 public final class VolumeRestrictions implements FilterPlugin {
-  private static final String TAKEN =
+  private static final String READ_WRITE_ONCE_POD_CONFLICT =
       "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access"
           + " mode";
 
@@ -20,8 +20,8 @@ public final class VolumeRestrictions implements FilterPlugin {
   }
 
   @Override
-  public NodeTest prepare(PodInfo pod, Snapshot snapshot) {
-    List<String> alone =
+  public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
+    List<String> exclusiveClaims =
         Claims.of(pod.pod()).stream()
             .filter(name ->
                 snapshot
@@ -30,24 +30,28 @@ public final class VolumeRestrictions implements FilterPlugin {
                     .filter(claim -> claim.getSpec().getAccessModes().contains("ReadWriteOncePod"))
                     .isPresent())
             .toList();
-    if (alone.isEmpty()) {
+    if (exclusiveClaims.isEmpty()) {
       return NodeTest.ALL;
     }
-    Predicate<NodeInfo> hasOne =
+    Predicate<NodeInfo> usesClaim =
         node ->
             node.pods().stream()
                 .filter(other -> other.namespace().equals(pod.namespace()))
-                .anyMatch(other -> Claims.of(other.pod()).stream().anyMatch(alone::contains));
-    List<String> taken = snapshot.nodes().stream().filter(hasOne).map(NodeInfo::name).toList();
+                .anyMatch(
+                    other -> Claims.of(other.pod()).stream().anyMatch(exclusiveClaims::contains));
+    List<String> conflictingNodes =
+        snapshot.nodes().stream().filter(usesClaim).map(NodeInfo::name).toList();
     return node ->
-        hasOne.test(node)
-            ? Verdict.refused(TAKEN)
+        usesClaim.test(node)
+            ? FilterStatus.unschedulable(READ_WRITE_ONCE_POD_CONFLICT)
             // The PVC is in use on another node, so preemption on this one cannot help.
-            : taken.stream().allMatch(node.name()::equals) ? Verdict.OK : Verdict.never(TAKEN);
+            : conflictingNodes.stream().allMatch(node.name()::equals)
+                ? FilterStatus.OK
+                : FilterStatus.unresolvable(READ_WRITE_ONCE_POD_CONFLICT);
   }
 
   @Override
-  public Set<ClusterChange> helpedBy() {
-    return Set.of(ClusterChange.POD_GONE, ClusterChange.STORAGE);
+  public Set<ClusterEvent> requeueEvents() {
+    return Set.of(ClusterEvent.POD_DELETED, ClusterEvent.STORAGE);
   }
 }

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
-import kontiki.orchestrator.scheduler.model.Snapshot;
 
 /** Restricts a pod to the zones and regions in the labels of its PVs, which older PVs use. */
 public final class VolumeZone implements FilterPlugin {
   /** Maps each topology label to its beta or GA equivalent. */
-  private static final Map<String, String> PLACES =
+  private static final Map<String, String> LABEL_ALIASES =
       Map.of(
           "topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone",
           "topology.kubernetes.io/region", "failure-domain.beta.kubernetes.io/region",
@@ -21,7 +21,7 @@ public final class VolumeZone implements FilterPlugin {
           "failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region");
 
   /** Separates the zones in the label of a multi-zone volume. */
-  private static final String AND = "__";
+  private static final String ZONE_DELIMITER = "__";
 
   @Override
   public String name() {
@@ -29,35 +29,35 @@ public final class VolumeZone implements FilterPlugin {
   }
 
   @Override
-  public NodeTest prepare(PodInfo pod, Snapshot snapshot) {
+  public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
     Map<String, Set<String>> wanted = new LinkedHashMap<>();
     for (PersistentVolume volume : PodVolumes.of(pod, snapshot.storage()).bound()) {
       LabelSelectors.labels(volume)
           .forEach((key, value) -> {
-            if (PLACES.containsKey(key)) {
-              wanted.merge(key, Set.of(value.split(AND)), VolumeZone::common);
+            if (LABEL_ALIASES.containsKey(key)) {
+              wanted.merge(key, Set.of(value.split(ZONE_DELIMITER)), VolumeZone::intersection);
             }
           });
     }
     return wanted.isEmpty()
         ? NodeTest.ALL
         : node ->
-            isThere(node, wanted)
-                ? Verdict.OK
-                : Verdict.never("node(s) had no available volume zone");
+            matchesTopology(node, wanted)
+                ? FilterStatus.OK
+                : FilterStatus.unresolvable("node(s) had no available volume zone");
   }
 
-  private static Set<String> common(Set<String> one, Set<String> other) {
+  private static Set<String> intersection(Set<String> one, Set<String> other) {
     return Set.copyOf(one.stream().filter(other::contains).toList());
   }
 
-  private static boolean isThere(NodeInfo node, Map<String, Set<String>> wanted) {
+  private static boolean matchesTopology(NodeInfo node, Map<String, Set<String>> wanted) {
     Map<String, String> labels = node.labels();
     // A node without any topology label belongs to a cluster without zones.
-    return PLACES.keySet().stream().noneMatch(labels::containsKey)
+    return LABEL_ALIASES.keySet().stream().noneMatch(labels::containsKey)
         || wanted.entrySet().stream()
             .allMatch(each -> {
-              List<String> names = List.of(each.getKey(), PLACES.get(each.getKey()));
+              List<String> names = List.of(each.getKey(), LABEL_ALIASES.get(each.getKey()));
               return names.stream()
                   .filter(labels::containsKey)
                   .map(labels::get)
@@ -66,7 +66,7 @@ public final class VolumeZone implements FilterPlugin {
   }
 
   @Override
-  public Set<ClusterChange> helpedBy() {
-    return Set.of(ClusterChange.NODE_ADDED, ClusterChange.NODE_LABELS, ClusterChange.STORAGE);
+  public Set<ClusterEvent> requeueEvents() {
+    return Set.of(ClusterEvent.NODE_ADDED, ClusterEvent.NODE_LABELS, ClusterEvent.STORAGE);
   }
 }

@@ -1,0 +1,56 @@
+package kontiki.orchestrator.scheduler;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import kontiki.orchestrator.scheduler.model.NodeInfo;
+import kontiki.orchestrator.scheduler.plugin.ClusterEvent;
+import kontiki.orchestrator.scheduler.plugin.FilterPlugin;
+import kontiki.orchestrator.scheduler.plugin.FilterStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster events that may make an unschedulable pod schedulable. Pure.
+ *
+ * @param changes the event types that could resolve a rejection
+ * @param nodeRequirements the tests that a node must pass regardless of the pods on it
+ */
+record QueueingHints(Set<ClusterEvent> changes, List<FilterPlugin.NodeTest> nodeRequirements) {
+  QueueingHints {
+    changes = Set.copyOf(changes);
+    nodeRequirements = List.copyOf(nodeRequirements);
+  }
+
+  /**
+   * A node was added or updated. Both versions are given without their pods.
+   *
+   * @param before null if the node is new
+   */
+  record NodeChange(Set<ClusterEvent> kinds, @Nullable NodeInfo before, NodeInfo after) {}
+
+  /**
+   * Ignores changes after which the node still fails the requirements. The change that makes the
+   * node pass therefore counts whatever its type: a new node is tainted until it is ready.
+   */
+  boolean mayHelp(NodeChange change) {
+    NodeInfo before = change.before();
+    return meetsRequirements(change.after())
+        && (!Collections.disjoint(changes, change.kinds())
+            || (before != null && !meetsRequirements(before)));
+  }
+
+  private boolean meetsRequirements(NodeInfo node) {
+    return nodeRequirements.stream().allMatch(requirement -> fits(requirement, node));
+  }
+
+  /**
+   * A test that throws counts as passed: the pod is retried, and that attempt reports the error.
+   */
+  private static boolean fits(FilterPlugin.NodeTest requirement, NodeInfo node) {
+    try {
+      return requirement.test(node) instanceof FilterStatus.Fits;
+    } catch (RuntimeException e) {
+      return true;
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package kontiki.orchestrator.scheduler;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSchedulingGate;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.InformerSet;
+import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
+import kontiki.orchestrator.scheduler.model.NodeInfo;
+import kontiki.orchestrator.scheduler.model.PodInfo;
+import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
+import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
+
+/**
+ * Explains why a pod is on its node or still pending, by repeating the scheduling decision against
+ * the current cluster state without changing anything.
+ */
+public final class SchedulingExplainer {
+  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(60);
+
+  private SchedulingExplainer() {}
+
+  /**
+   * Explains a pod using the default profile.
+   *
+   * @throws IOException if the informer caches do not sync in time
+   */
+  public static SchedulingExplanation explain(ApiClient client, String namespace, String name)
+      throws IOException, InterruptedException {
+    return explain(
+        client, namespace, name, SchedulerConfiguration.defaults(SchedulerProfile.DEFAULT_NAME));
+  }
+
+  /**
+   * Explains a pod using the profile that matches its schedulerName.
+   *
+   * @throws IOException if the informer caches do not sync in time
+   */
+  public static SchedulingExplanation explain(
+      ApiClient client, String namespace, String name, SchedulerConfiguration settings)
+      throws IOException, InterruptedException {
+    Pod pod = client.resource(Pod.class).inNamespace(namespace).get(name);
+    InstantSource clock = InstantSource.system();
+    try (InformerSet informers = new InformerSet(client, clock, new Random())) {
+      SchedulerInformers view = new SchedulerInformers(informers, clock, settings);
+      informers.start();
+      if (!informers.awaitSync(SYNC_TIMEOUT)) {
+        throw new IOException("timed out waiting for caches to sync: " + informers.waiting());
+      }
+      // Exclude the pod itself, as in the original decision.
+      view.cache().removePod(Store.key(pod));
+      return explain(pod, view.snapshot(), settings.profiles());
+    }
+  }
+
+  static SchedulingExplanation explain(
+      Pod pod, ClusterSnapshot snapshot, List<SchedulerProfile> profiles) {
+    String scheduler = Scheduler.schedulerNameOf(pod);
+    Optional<SchedulerProfile> profile =
+        profiles.stream().filter(one -> one.name().equals(scheduler)).findFirst();
+    String profileWarning =
+        profile.isPresent()
+            ? ""
+            : "; the profile of "
+                + scheduler
+                + " is unknown, so the default profile is used: pass its configuration with"
+                + " --scheduler-config";
+    // Clear the nodeName set by the binding, or the NodeName plugin would reject all other nodes.
+    PodInfo info = PodInfo.of(new PodBuilder(pod).editSpec().withNodeName(null).endSpec().build());
+    SchedulingAlgorithm placement =
+        profile.map(SchedulingAlgorithm::new).orElseGet(SchedulingAlgorithm::new);
+    List<SchedulingExplanation.RejectedNodes> rejected = placement.rejections(info, snapshot);
+    return new SchedulingExplanation(
+        info.key(),
+        describeState(pod) + profileWarning,
+        rejected,
+        placement.scoreFeasibleNodes(info, snapshot),
+        suggest(info, snapshot, rejected));
+  }
+
+  private static String describeState(Pod pod) {
+    List<String> gates =
+        pod.getSpec().getSchedulingGates().stream().map(PodSchedulingGate::getName).toList();
+    if (Pods.isFinished(pod)) {
+      return "has finished: " + Pods.phase(pod);
+    }
+    if (!Pods.nodeName(pod).isEmpty()) {
+      return "is on " + Pods.nodeName(pod) + describeWaitingContainer(pod);
+    }
+    if (!gates.isEmpty()) {
+      return "is blocked by the scheduling gates "
+          + gates
+          + ": the client that added them must remove them";
+    }
+    String scheduler = Scheduler.schedulerNameOf(pod);
+    return Pods.condition(pod, "PodScheduled").isPresent()
+        ? "is waiting for a node"
+        : "has not been processed yet: its scheduler is " + scheduler;
+  }
+
+  /** Describes the first waiting container and its reason, or returns an empty string. */
+  private static String describeWaitingContainer(Pod pod) {
+    return Stream.ofNullable(pod.getStatus())
+        .flatMap(status ->
+            Stream.concat(
+                status.getInitContainerStatuses().stream(), status.getContainerStatuses().stream()))
+        .filter(one -> one.getState() != null && one.getState().getWaiting() != null)
+        .map(one ->
+            "; container "
+                + one.getName()
+                + " is waiting: "
+                + one.getState().getWaiting().getReason())
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Returns a suggested fix for each plugin that rejects a node. */
+  private static List<String> suggest(
+      PodInfo pod, ClusterSnapshot snapshot, List<SchedulingExplanation.RejectedNodes> rejected) {
+    TreeSet<String> plugins = new TreeSet<>();
+    rejected.forEach(group -> group.reasons().forEach(reason -> plugins.add(reason.plugin())));
+    List<String> out = new ArrayList<>();
+    for (String plugin : plugins) {
+      out.add(plugin + ": " + suggest(plugin, pod, snapshot, rejected));
+    }
+    return out;
+  }
+
+  private static String suggest(
+      String plugin,
+      PodInfo pod,
+      ClusterSnapshot snapshot,
+      List<SchedulingExplanation.RejectedNodes> rejected) {
+    return switch (plugin) {
+      case "NodeResourcesFit" -> suggestForResources(pod, snapshot, rejected);
+      case "DynamicResources" ->
+          "remove spec.resourceClaims, and request the device in resources.limits if nodes"
+              + " advertise it";
+      case "TaintToleration" ->
+          "add a toleration to the pod, or remove the taint: kubectl taint nodes NODE KEY-";
+      case "NodeUnschedulable" -> "make the node schedulable again: kubectl uncordon NODE";
+      case "NodeAffinity" ->
+          "label a node to match the pod's nodeSelector and node affinity, or relax them";
+      case "NodePorts" -> "remove hostPort and use a Service, or choose another port";
+      case "NodeVolumeLimits" ->
+          "add nodes: the CSI driver's volume limit is reached (kubectl get csinode -o yaml)";
+      case "VolumeBinding" ->
+          "check the PVCs: kubectl describe pvc; each needs a provisioner, or a PV of its class,"
+              + " size and access mode that this node can access";
+      case "VolumeRestrictions" ->
+          "delete the pod that uses the PVC, or create a PVC that pods can share: ReadWriteOnce";
+      case "VolumeZone" -> "add nodes in the zone of the pod's volumes";
+      case "PodTopologySpread" ->
+          "increase maxSkew, or add nodes in the topology domains with few matching pods";
+      case "InterPodAffinity" ->
+          "check the (anti-)affinity of this pod and of the pods on the nodes; use preferred"
+              + " instead of required terms";
+      default -> "see the reasons it reported";
+    };
+  }
+
+  /** Describes each insufficient resource, with the requested and the available amount. */
+  private static String suggestForResources(
+      PodInfo pod, ClusterSnapshot snapshot, List<SchedulingExplanation.RejectedNodes> rejected) {
+    List<SchedulingExplanation.Reason> reasons =
+        rejected.stream().flatMap(group -> group.reasons().stream()).toList();
+    List<String> resources = new ArrayList<>(List.of("cpu", "memory", "ephemeral-storage"));
+    resources.addAll(new TreeSet<>(pod.requests().extended().keySet()));
+    List<String> shortages = new ArrayList<>();
+    for (String resource : resources) {
+      if (reasons.contains(
+          new SchedulingExplanation.Reason("NodeResourcesFit", "Insufficient " + resource))) {
+        shortages.add(describeShortage(resource, pod, snapshot));
+      }
+    }
+    List<Long> limits =
+        snapshot.nodes().stream()
+            .filter(node -> node.pods().size() >= node.maxPods())
+            .map(NodeInfo::maxPods)
+            .toList();
+    String reduceRequests = shortages.isEmpty() ? "" : "reduce the requests, ";
+    if (!limits.isEmpty()) {
+      shortages.add(
+          "%d node(s) have reached their pod limit (at most %d)"
+              .formatted(limits.size(), Collections.max(limits)));
+    }
+    return String.join("; ", shortages)
+        + ": "
+        + reduceRequests
+        + "delete other pods, or add a node";
+  }
+
+  private static String describeShortage(String resource, PodInfo pod, ClusterSnapshot snapshot) {
+    long free = 0;
+    for (NodeInfo node : snapshot.nodes()) {
+      free =
+          Math.max(free, node.allocatable().amount(resource) - node.requested().amount(resource));
+    }
+    return "the pod requests %s of %s, but no node has more than %s free"
+        .formatted(
+            amount(resource, pod.requests().amount(resource)), resource, amount(resource, free));
+  }
+
+  private static String amount(String resource, long amount) {
+    if (resource.equals("cpu")) {
+      return amount + "m";
+    }
+    // Device names have a domain prefix; all other resources are measured in bytes.
+    return resource.contains("/") ? Long.toString(amount) : (amount >> 20) + " MiB";
+  }
+}

@@ -1,0 +1,154 @@
+package kontiki.orchestrator.scheduler.model;
+
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The cluster state used for one scheduling attempt.
+ *
+ * @param namespaceLabels the labels of each namespace
+ * @param owners resolves the selector of a pod's Services and controller
+ * @param budgets the PodDisruptionBudgets
+ * @param nominations the pods nominated to nodes
+ * @param storage the PVCs, PVs and storage classes
+ * @param hypothetical whether pods were added or removed to simulate a change
+ */
+public record ClusterSnapshot(
+    List<NodeInfo> nodes,
+    Map<String, Map<String, String>> namespaceLabels,
+    OwnerSelectors owners,
+    List<PdbInfo> budgets,
+    List<Nomination> nominations,
+    StorageLister storage,
+    boolean hypothetical) {
+  public ClusterSnapshot {
+    nodes = List.copyOf(nodes);
+    budgets = List.copyOf(budgets);
+    nominations = List.copyOf(nominations);
+  }
+
+  /** Creates a snapshot of the actual cluster state. */
+  public ClusterSnapshot(
+      List<NodeInfo> nodes,
+      Map<String, Map<String, String>> namespaceLabels,
+      OwnerSelectors owners,
+      List<PdbInfo> budgets,
+      List<Nomination> nominations,
+      StorageLister storage) {
+    this(nodes, namespaceLabels, owners, budgets, nominations, storage, false);
+  }
+
+  /** Creates a snapshot without volumes, PodDisruptionBudgets or nominations. */
+  public ClusterSnapshot(
+      List<NodeInfo> nodes,
+      Map<String, Map<String, String>> namespaceLabels,
+      OwnerSelectors owners) {
+    this(nodes, namespaceLabels, owners, List.of(), List.of(), StorageLister.NONE);
+  }
+
+  /** Selects the other replicas of a pod. */
+  public interface OwnerSelectors {
+    /**
+     * Returns the combined selector of the pod's Services and controller, or empty if it has none.
+     */
+    Optional<LabelSelector> selectorOf(PodInfo pod);
+  }
+
+  /** Looks up PVCs, PVs and storage classes. */
+  public interface StorageLister {
+    StorageLister NONE =
+        new StorageLister() {
+          @Override
+          public Optional<PersistentVolumeClaim> claim(String namespace, String name) {
+            return Optional.empty();
+          }
+
+          @Override
+          public Optional<StorageClass> storageClass(String name) {
+            return Optional.empty();
+          }
+
+          @Override
+          public List<PersistentVolume> volumes() {
+            return List.of();
+          }
+        };
+
+    Optional<PersistentVolumeClaim> claim(String namespace, String name);
+
+    Optional<StorageClass> storageClass(String name);
+
+    List<PersistentVolume> volumes();
+
+    default Optional<PersistentVolume> volume(String name) {
+      return volumes().stream()
+          .filter(each -> each.getMetadata().getName().equals(name))
+          .findFirst();
+    }
+
+    /** Returns how many volumes a CSI driver can attach to a node, or empty if unknown. */
+    default Optional<Integer> volumeLimit(String driver, String node) {
+      return Optional.empty();
+    }
+
+    /**
+     * Returns whether the driver's reported capacity, if any, allows provisioning for this node.
+     */
+    default boolean hasCapacity(StorageClass storageClass, long bytes, Node node) {
+      return true;
+    }
+  }
+
+  /** A pod and its {@code nominatedNodeName}. */
+  public record Nomination(PodInfo pod, String node) {}
+
+  public Map<String, String> labelsOfNamespace(String name) {
+    return namespaceLabels.getOrDefault(name, Map.of());
+  }
+
+  /** Returns a copy with one node replaced. */
+  public ClusterSnapshot with(int index, NodeInfo node) {
+    List<NodeInfo> changed = new ArrayList<>(nodes);
+    changed.set(index, node);
+    return new ClusterSnapshot(
+        changed, namespaceLabels, owners, budgets, nominations, storage, true);
+  }
+
+  /** Returns a copy in which nominated pods of equal or higher priority are on their nodes. */
+  public ClusterSnapshot withNominatedPods(PodInfo incoming) {
+    List<Nomination> relevant =
+        nominations.stream()
+            .filter(nomination -> !nomination.pod().key().equals(incoming.key()))
+            .filter(nomination -> nomination.pod().priority() >= incoming.priority())
+            .toList();
+    if (relevant.isEmpty()) {
+      return this;
+    }
+    List<NodeInfo> changed = new ArrayList<>(nodes);
+    changed.replaceAll(node -> {
+      List<PodInfo> pods = new ArrayList<>(node.pods());
+      relevant.stream()
+          .filter(one -> one.node().equals(node.name()))
+          .forEach(p -> pods.add(p.pod()));
+      return pods.size() == node.pods().size() ? node : node.with(pods);
+    });
+    return new ClusterSnapshot(
+        changed, namespaceLabels, owners, budgets, nominations, storage, true);
+  }
+
+  /** Returns the pod's nominated node, or an empty string. */
+  public String nominatedNodeOf(PodInfo pod) {
+    return nominations.stream()
+        .filter(nomination -> nomination.pod().key().equals(pod.key()))
+        .map(Nomination::node)
+        .findFirst()
+        .orElse("");
+  }
+}

@@ -1,0 +1,19 @@
+package kontiki.orchestrator.scheduler.plugin;
+
+/** A cluster event that may make an unschedulable pod schedulable. */
+public enum ClusterEvent {
+  NODE_ADDED,
+  NODE_DELETED,
+  NODE_RESOURCES,
+  NODE_LABELS,
+  NODE_TAINTS,
+  POD_ASSIGNED,
+  /** Also sent when a nomination or an assumed pod is removed. */
+  POD_DELETED,
+  NAMESPACE,
+  STORAGE,
+  /** The requests of an assigned pod have decreased. */
+  POD_SCALED_DOWN,
+  /** An assigned pod has started terminating. */
+  POD_TERMINATING
+}

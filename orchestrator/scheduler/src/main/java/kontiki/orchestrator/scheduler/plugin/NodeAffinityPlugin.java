@@ -1,0 +1,88 @@
+package kontiki.orchestrator.scheduler.plugin;
+
+import io.fabric8.kubernetes.api.model.Affinity;
+import io.fabric8.kubernetes.api.model.NodeAffinity;
+import io.fabric8.kubernetes.api.model.PreferredSchedulingTerm;
+import java.util.List;
+import java.util.Set;
+import kontiki.orchestrator.client.NodeSelectors;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
+import kontiki.orchestrator.scheduler.model.NodeInfo;
+import kontiki.orchestrator.scheduler.model.PodInfo;
+import org.jspecify.annotations.Nullable;
+
+/** The NodeAffinity plugin, which applies the pod's node selector and node affinity. */
+public final class NodeAffinityPlugin implements FilterPlugin, ScorePlugin {
+  private final @Nullable NodeAffinity addedAffinity;
+
+  /**
+   * @param addedAffinity a node affinity applied to every pod in addition to its own, or null
+   */
+  public NodeAffinityPlugin(@Nullable NodeAffinity addedAffinity) {
+    this.addedAffinity = addedAffinity;
+  }
+
+  @Override
+  public String name() {
+    return "NodeAffinity";
+  }
+
+  @Override
+  public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
+    return node -> {
+      if (!matchesAddedAffinity(node)) {
+        return FilterStatus.unresolvable("node(s) didn't match scheduler-enforced node affinity");
+      }
+      return matches(pod, node)
+          ? FilterStatus.OK
+          : FilterStatus.unresolvable("node(s) didn't match Pod's node affinity/selector");
+    };
+  }
+
+  private boolean matchesAddedAffinity(NodeInfo node) {
+    var required =
+        addedAffinity == null
+            ? null
+            : addedAffinity.getRequiredDuringSchedulingIgnoredDuringExecution();
+    return required == null
+        || NodeSelectors.matchesAny(required.getNodeSelectorTerms(), node.node());
+  }
+
+  /** Returns whether the node matches the pod's node selector and required node affinity. */
+  static boolean matches(PodInfo pod, NodeInfo node) {
+    return NodeSelectors.matches(pod.pod().getSpec(), node.node());
+  }
+
+  private static @Nullable NodeAffinity affinity(PodInfo pod) {
+    Affinity affinity = pod.pod().getSpec().getAffinity();
+    return affinity == null ? null : affinity.getNodeAffinity();
+  }
+
+  @Override
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
+    long[] scores = new long[nodes.size()];
+    addPreferred(affinity(pod), nodes, scores);
+    addPreferred(addedAffinity, nodes, scores);
+    return ScorePlugin.normalize(scores, false);
+  }
+
+  private static void addPreferred(
+      @Nullable NodeAffinity affinity, List<NodeInfo> nodes, long[] scores) {
+    if (affinity == null) {
+      return;
+    }
+    for (PreferredSchedulingTerm term :
+        affinity.getPreferredDuringSchedulingIgnoredDuringExecution()) {
+      for (int i = 0; i < scores.length; i++) {
+        if (NodeSelectors.matches(term.getPreference(), nodes.get(i).node())) {
+          scores[i] += term.getWeight();
+        }
+      }
+    }
+  }
+
+  @Override
+  public Set<ClusterEvent> requeueEvents() {
+    return Set.of(ClusterEvent.NODE_ADDED, ClusterEvent.NODE_LABELS);
+  }
+}

@@ -1,0 +1,220 @@
+package kontiki.orchestrator.scheduler;
+
+import static kontiki.orchestrator.scheduler.SchedulerFixtures.TAINTED;
+import static kontiki.orchestrator.scheduler.SchedulerFixtures.node;
+import static kontiki.orchestrator.scheduler.SchedulerFixtures.pod;
+import static kontiki.orchestrator.scheduler.SchedulerFixtures.spread;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.DeleteOptions;
+import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.Informer;
+import kontiki.orchestrator.client.InformerSet;
+import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.memory.MemoryApi;
+import kontiki.orchestrator.client.memory.SteppingClock;
+import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
+import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which pods the scheduler queues, and which events make it retry them. */
+class RequeueTest {
+  private static final String ALL_CPU = "'cpu':'2'";
+  private static final String ON_A = "'nodeName':'a'";
+  private static final List<SchedulerProfile> PROFILES =
+      List.of(
+          SchedulerProfile.of(SchedulerProfile.DEFAULT_NAME),
+          new SchedulerProfile(
+              "careless", Set.of(), Map.of(), false, 0, SchedulerProfile.PluginArgs.DEFAULT));
+
+  private final SteppingClock clock = new SteppingClock();
+  private final Random random = new Random(1);
+  private final MemoryApi api = new MemoryApi(clock, random);
+  private final ApiClient client = new ApiClient(api);
+  private final Resource<Node> nodes = client.resource(Node.class);
+  private final Resource<Pod> pods = client.resource(Pod.class).inNamespace("default");
+  private final SchedulerInformers view =
+      new SchedulerInformers(
+          new InformerSet(client, clock, random),
+          clock,
+          new SchedulerConfiguration(
+              Optional.empty(),
+              Optional.empty(),
+              PROFILES,
+              Duration.ofSeconds(1),
+              Duration.ofSeconds(1)));
+  private final List<Runnable> bindings = new ArrayList<>();
+  private final Scheduler scheduler =
+      new Scheduler(client, view, PROFILES, new NoopEvents(), bindings::add, clock, random);
+
+  private static final class NoopEvents implements Events {
+    @Override
+    public void normal(HasMetadata about, String reason, String message) {}
+
+    @Override
+    public void warning(HasMetadata about, String reason, String message) {}
+  }
+
+  /**
+   * Advances past the backoff and returns the number of pods attempted. Bindings do not run yet.
+   */
+  private int decide() throws InterruptedException {
+    for (Informer<?> informer : view.informers().all()) {
+      while (informer.poll()) {}
+    }
+    clock.advance(Duration.ofSeconds(2));
+    int tries = 0;
+    while (scheduler.step()) {
+      tries++;
+    }
+    return tries;
+  }
+
+  /** Returns the pod's node a few seconds later. */
+  private String assignedNode(String pod) throws InterruptedException {
+    for (int i = 0; i < 3; i++) {
+      decide();
+      while (!bindings.isEmpty()) {
+        bindings.removeFirst().run();
+      }
+    }
+    return Pods.nodeName(pods.get(pod));
+  }
+
+  private static void patch(Resource<?> kind, String name, String fields) {
+    kind.mergePatch(name, Json.map(SchedulerFixtures.read("{" + fields + "}", Object.class)));
+  }
+
+  @Test
+  void podIsGatedUntilLastGateIsRemoved() throws InterruptedException {
+    nodes.create(node("a", "", ""));
+    pods.create(pod("p", "", "'schedulingGates':[{'name':'x'},{'name':'y'}]"));
+    assertThat(decide()).isZero();
+    patch(pods, "p", "'spec':{'schedulingGates':[{'name':'y'}]}");
+    assertThat(decide()).isZero();
+    patch(pods, "p", "'spec':{'schedulingGates':[]}");
+    assertThat(assignedNode("p")).isEqualTo("a");
+  }
+
+  @Test
+  void usesProfileOfSchedulerName() throws InterruptedException {
+    nodes.create(node("a", "", TAINTED));
+    pods.create(pod("usual", ""));
+    pods.create(pod("second", "", "'schedulerName':'careless'"));
+    pods.create(pod("foreign", "", "'schedulerName':'other'"));
+    assertThat(decide()).isEqualTo(2);
+    assertThat(List.of(assignedNode("usual"), assignedNode("second"), assignedNode("foreign")))
+        .containsExactly("", "a", "");
+  }
+
+  @Test
+  void podScaleDownRequeuesPendingPods() throws InterruptedException {
+    nodes.create(node("a", "", ""));
+    pods.create(pod("large", ALL_CPU, ON_A));
+    pods.create(pod("p", "'cpu':'1'"));
+    assertThat(assignedNode("p")).isEmpty();
+    patch(
+        pods, "large", "'spec':{'containers':[{'name':'c','resources':{'requests':{'cpu':'1'}}}]}");
+    assertThat(assignedNode("p")).isEqualTo("a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void nominationIsReleasedWhenPodIsDeletedOrBoundElsewhere(boolean deleted)
+      throws InterruptedException {
+    nodes.create(node("a", "'zone':'a'", ""));
+    pods.create(pod("slow", "'cpu':'1'", ON_A, "'terminationGracePeriodSeconds':600"));
+    pods.create(pod("vip", ALL_CPU, "'priority':7"));
+    pods.create(pod("p", "'cpu':'1'", "'nodeSelector':{'zone':'a'}"));
+    assertThat(assignedNode("p")).isEmpty();
+    assertThat(pods.get("vip").getStatus().getNominatedNodeName()).isEqualTo("a");
+    if (deleted) {
+      pods.delete("vip", DeleteOptions.force(null));
+    } else {
+      nodes.create(node("b", "", ""));
+    }
+    assertThat(assignedNode("p")).isEqualTo("a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void deletingAssumedPodFreesResources(boolean bindingFailsFirst) throws InterruptedException {
+    nodes.create(node("a", "", ""));
+    pods.create(pod("first", ALL_CPU));
+    pods.create(pod("p", ALL_CPU));
+    assertThat(decide()).isEqualTo(2);
+    pods.delete("first", DeleteOptions.force(null));
+    if (bindingFailsFirst) {
+      bindings.removeFirst().run();
+    }
+    assertThat(assignedNode("p")).isEqualTo("a");
+  }
+
+  /** Zone a has too many matching pods, and zone b is full. */
+  private void waitForSpreading() throws InterruptedException {
+    nodes.create(node("a", "'zone':'a'", ""));
+    nodes.create(node("b", "'zone':'b'", ""));
+    pods.create(pod("one", "", ON_A, "'terminationGracePeriodSeconds':600"));
+    pods.create(pod("two", "", ON_A));
+    pods.create(pod("large", ALL_CPU, "'nodeName':'b'"));
+    pods.create(
+        pod("p", "'cpu':'1'", spread("DoNotSchedule", ",'nodeTaintsPolicy':'Honor'", "zone")));
+    assertThat(assignedNode("p")).isEmpty();
+  }
+
+  @Test
+  void taintingOneNodeMakesAnotherFeasible() throws InterruptedException {
+    waitForSpreading();
+    patch(nodes, "b", "'spec':{" + TAINTED + "}");
+    assertThat(assignedNode("p")).isEqualTo("a");
+  }
+
+  @Test
+  void terminatingPodIsNotCountedForSpreading() throws InterruptedException {
+    waitForSpreading();
+    pods.delete("one", DeleteOptions.DEFAULT);
+    assertThat(assignedNode("p")).isEqualTo("a");
+  }
+
+  @Test
+  void irrelevantEventsDoNotRequeue() throws InterruptedException {
+    nodes.create(node("a", "", ""));
+    pods.create(pod("other", "", ON_A));
+    pods.create(pod("p", "", "'nodeSelector':{'zone':'b'}"));
+    assertThat(assignedNode("p")).isEmpty();
+    pods.delete("other", DeleteOptions.force(null));
+    assertThat(decide()).isZero();
+    patch(nodes, "a", "'metadata':{'labels':{'zone':'a'}}");
+    nodes.create(node("b", "'zone':'b'", TAINTED));
+    assertThat(decide()).isZero();
+    // The pod was not rejected because of a taint.
+    patch(nodes, "b", "'spec':{'taints':[]}");
+    assertThat(assignedNode("p")).isEqualTo("b");
+  }
+
+  @Test
+  void retriesPodUpdatedWhileInFlight() {
+    SchedulingQueue queue = view.queue();
+    queue.put(pod("p", ""), false);
+    assertThat(queue.poll()).isPresent();
+    queue.put(pod("p", "", "'tolerations':[{'operator':'Exists'}]"), true);
+    queue.markUnschedulable("default/p", Set.of());
+    clock.advance(Duration.ofSeconds(2));
+    assertThat(queue.poll()).isPresent();
+  }
+}
