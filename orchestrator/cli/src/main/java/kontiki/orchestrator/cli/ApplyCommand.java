@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ManifestReader;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -19,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "apply",
     mixinStandardHelpOptions = true,
-    preprocessor = VerbPreprocessor.class,
+    preprocessor = SubcommandPreprocessor.class,
     description = "Create or update objects from manifests (server-side apply).",
     footer = {
       "",
@@ -30,8 +33,8 @@ import picocli.CommandLine.Option;
     })
 final class ApplyCommand implements Callable<Integer> {
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
-  @Mixin private final FileOptions files = new FileOptions();
-  @Mixin private final WriteOptions write = new WriteOptions();
+  @Mixin private final FilenameOptions files = new FilenameOptions();
+  @Mixin private final MutationOptions write = new MutationOptions();
 
   @Option(
       names = "--force-conflicts",
@@ -47,7 +50,7 @@ final class ApplyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     List<JsonObject> documents = files.readRequired();
-    try (Session session = cluster.open()) {
+    try (CtlSession session = cluster.open()) {
       List<JsonObject> results = new ArrayList<>();
       for (JsonObject document : documents) {
         results.add(apply(session, document));
@@ -57,10 +60,11 @@ final class ApplyCommand implements Callable<Integer> {
     }
   }
 
-  private JsonObject apply(Session session, JsonObject document) {
-    Discovery.Resource resource = Documents.resource(session, document);
-    String namespace = Documents.namespace(session, document, resource, cluster.namesNamespace());
-    String name = Documents.name(document);
+  private JsonObject apply(CtlSession session, JsonObject document) {
+    ResourceDiscovery.Resource resource = ManifestReader.resource(session, document);
+    String namespace =
+        ManifestReader.namespace(session, document, resource, cluster.hasExplicitNamespace());
+    String name = ManifestReader.name(document);
     if (name.isEmpty()) {
       throw new IllegalArgumentException("metadata.name is required to apply an object");
     }
@@ -75,13 +79,14 @@ final class ApplyCommand implements Callable<Integer> {
     }
     if (!write.printsObjects()) {
       write.report(
-          after, before == null ? "created" : isSame(before, after) ? "unchanged" : "configured");
+          after,
+          before == null ? "created" : isUnchanged(before, after) ? "unchanged" : "configured");
     }
     return after;
   }
 
   /** A dry run does not change the resourceVersion, so it compares the content instead. */
-  private boolean isSame(JsonObject before, JsonObject after) {
+  private boolean isUnchanged(JsonObject before, JsonObject after) {
     return write.isDryRun()
         ? before.equals(after)
         : Objects.equals(
@@ -90,14 +95,14 @@ final class ApplyCommand implements Callable<Integer> {
   }
 
   /** Returns the live object, or null if it does not exist. */
-  private static @Nullable JsonObject existing(Session session, String path) {
+  private static @Nullable JsonObject existing(CtlSession session, String path) {
     try {
       return session.get(path);
-    } catch (ApiException refused) {
-      if (refused.isNotFound()) {
+    } catch (ApiException e) {
+      if (e.isNotFound()) {
         return null;
       }
-      throw refused;
+      throw e;
     }
   }
 }

@@ -5,6 +5,8 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.output.TableFormatter;
 import kontiki.orchestrator.client.ApiException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,11 +33,11 @@ final class ClaimsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (Session session = cluster.open()) {
+    try (CtlSession session = cluster.open()) {
       String root =
           allNamespaces
               ? "/api/v1/"
-              : "/api/v1/namespaces/" + Session.escaped(session.namespace()) + "/";
+              : "/api/v1/namespaces/" + CtlSession.urlEncode(session.namespace()) + "/";
       List<JsonObject> claims = list(session, root + "persistentvolumeclaims");
       PrintWriter err = spec.commandLine().getErr();
       if (claims.isEmpty()) {
@@ -43,38 +45,38 @@ final class ClaimsCommand implements Callable<Integer> {
             "No PVCs found" + (allNamespaces ? "" : " in " + session.namespace() + " namespace"));
         return 0;
       }
-      ClaimTable table = new ClaimTable(volumes(session, err), list(session, root + "pods"));
+      PvcTable table = new PvcTable(volumes(session, err), list(session, root + "pods"));
       for (String node : table.nodes()) {
         try {
-          String path = "/api/v1/nodes/" + Session.escaped(node) + "/proxy/stats/summary";
-          table.addFigures(session.get(path, JSON));
-        } catch (ApiException silent) {
-          err.println("cannot get the volume stats of node " + node + ": " + silent.getMessage());
+          String path = "/api/v1/nodes/" + CtlSession.urlEncode(node) + "/proxy/stats/summary";
+          table.addVolumeStats(session.get(path, JSON));
+        } catch (ApiException e) {
+          err.println("cannot get the volume stats of node " + node + ": " + e.getMessage());
         }
       }
       PrintWriter out = spec.commandLine().getOut();
       out.print(
-          TableText.of(
-              table.of(claims), new TableText.Style(false, allNamespaces, false, true, "")));
+          TableFormatter.format(
+              table.build(claims),
+              new TableFormatter.Style(false, allNamespaces, false, true, "")));
       out.flush();
       return 0;
     }
   }
 
-  private static List<JsonObject> list(Session session, String path) {
+  private static List<JsonObject> list(CtlSession session, String path) {
     return session.get(path, JSON).objects("items");
   }
 
   /** Lists the PVs. They are cluster-scoped, so the user may not be allowed to list them. */
-  private static List<JsonObject> volumes(Session session, PrintWriter err) {
+  private static List<JsonObject> volumes(CtlSession session, PrintWriter err) {
     try {
       return list(session, "/api/v1/persistentvolumes");
-    } catch (ApiException refused) {
-      if (!refused.isForbidden()) {
-        throw refused;
+    } catch (ApiException e) {
+      if (!e.isForbidden()) {
+        throw e;
       }
-      err.println(
-          "cannot list PVs, so the nodes of unused PVCs are unknown: " + refused.getMessage());
+      err.println("cannot list PVs, so the nodes of unused PVCs are unknown: " + e.getMessage());
       return List.of();
     }
   }

@@ -2,6 +2,7 @@ package kontiki.orchestrator.cli;
 
 import java.io.IOException;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.CtlSession;
 import kontiki.orchestrator.client.KubeConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -35,12 +36,12 @@ public final class ClusterOptions {
   }
 
   /** Returns whether the namespace was given by a flag rather than by the context. */
-  boolean namesNamespace() {
+  public boolean hasExplicitNamespace() {
     return namespace != null;
   }
 
   /** Sets the namespace of a new object if the flag was given, as kubectl does. */
-  void setNamespace(JsonObject object) {
+  public void setNamespace(JsonObject object) {
     if (namespace != null) {
       object.ensureObject("metadata").put("namespace", namespace);
     }
@@ -51,8 +52,8 @@ public final class ClusterOptions {
    *
    * @throws IOException if the kubeconfig is missing or invalid; the message names the file
    */
-  Session open() throws IOException {
+  public CtlSession open() throws IOException {
     KubeConfig config = load();
-    return Session.open(config, namespace(config));
+    return CtlSession.open(config, namespace(config));
   }
 }

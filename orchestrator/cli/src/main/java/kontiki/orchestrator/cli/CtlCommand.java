@@ -2,6 +2,15 @@ package kontiki.orchestrator.cli;
 
 import java.util.List;
 import kontiki.orchestrator.cli.bench.BenchCommand;
+import kontiki.orchestrator.cli.create.CreateCommand;
+import kontiki.orchestrator.cli.create.ExposeCommand;
+import kontiki.orchestrator.cli.history.HistoryCommand;
+import kontiki.orchestrator.cli.history.RolloutCommand;
+import kontiki.orchestrator.cli.history.UndoCommand;
+import kontiki.orchestrator.cli.stream.ExecCommand;
+import kontiki.orchestrator.cli.stream.LogsCommand;
+import kontiki.orchestrator.cli.stream.PortForwardCommand;
+import kontiki.orchestrator.cli.stream.RunCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -11,7 +20,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ctl",
     mixinStandardHelpOptions = true,
-    preprocessor = VerbPreprocessor.class,
+    preprocessor = SubcommandPreprocessor.class,
     description = "Work with the cluster's objects.",
     footer = {
       "",
@@ -37,31 +46,31 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl undo deployment/web --to=1234"
     })
 public final class CtlCommand implements Runnable {
-  private static final List<Verb> VERBS =
+  private static final List<Subcommand> SUBCOMMANDS =
       List.of(
-          new Verb("get", GetCommand.class),
-          new Verb("describe", DescribeCommand.class),
-          new Verb("create", CreateCommand.class),
-          new Verb("run", RunCommand.class),
-          new Verb("expose", ExposeCommand.class),
-          new Verb("apply", ApplyCommand.class),
-          new Verb("delete", DeleteCommand.class),
-          new Verb("scale", ScaleCommand.class),
-          new Verb("rollout", RolloutCommand.class),
-          new Verb("wait", WaitCommand.class),
-          new Verb("logs", LogsCommand.class),
-          new Verb("exec", ExecCommand.class),
-          new Verb("port-forward", PortForwardCommand.class),
-          new Verb("top", TopCommand.class),
-          new Verb("tree", TreeCommand.class),
-          new Verb("claims", ClaimsCommand.class),
-          new Verb("history", HistoryCommand.class),
-          new Verb("undo", UndoCommand.class),
-          new Verb("bench", BenchCommand.class));
+          new Subcommand("get", GetCommand.class),
+          new Subcommand("describe", DescribeCommand.class),
+          new Subcommand("create", CreateCommand.class),
+          new Subcommand("run", RunCommand.class),
+          new Subcommand("expose", ExposeCommand.class),
+          new Subcommand("apply", ApplyCommand.class),
+          new Subcommand("delete", DeleteCommand.class),
+          new Subcommand("scale", ScaleCommand.class),
+          new Subcommand("rollout", RolloutCommand.class),
+          new Subcommand("wait", WaitCommand.class),
+          new Subcommand("logs", LogsCommand.class),
+          new Subcommand("exec", ExecCommand.class),
+          new Subcommand("port-forward", PortForwardCommand.class),
+          new Subcommand("top", TopCommand.class),
+          new Subcommand("tree", TreeCommand.class),
+          new Subcommand("claims", ClaimsCommand.class),
+          new Subcommand("history", HistoryCommand.class),
+          new Subcommand("undo", UndoCommand.class),
+          new Subcommand("bench", BenchCommand.class));
 
-  private record Verb(String name, Class<?> type) {}
+  private record Subcommand(String name, Class<?> type) {}
 
-  private final List<Verb> verbs;
+  private final List<Subcommand> subcommands;
   private CommandSpec spec = CommandSpec.create();
 
   /** Creates the command with all subcommands. */
@@ -77,18 +86,19 @@ public final class CtlCommand implements Runnable {
    */
   public CtlCommand(List<String> arguments) {
     List<String> words = arguments.subList(arguments.indexOf("ctl") + 1, arguments.size());
-    int at = VerbPreprocessor.verbIndex(words);
-    List<Verb> named =
-        VERBS.stream()
+    int at = SubcommandPreprocessor.subcommandIndex(words);
+    List<Subcommand> selected =
+        SUBCOMMANDS.stream()
             .filter(one -> at < words.size() && one.name().equals(words.get(at)))
             .toList();
-    this.verbs = named.isEmpty() ? VERBS : named;
+    this.subcommands = selected.isEmpty() ? SUBCOMMANDS : selected;
   }
 
   @Spec
-  void addVerbs(CommandSpec own) {
-    spec = own;
-    verbs.forEach(verb -> own.addSubcommand(verb.name(), new CommandLine(verb.type())));
+  void addSubcommands(CommandSpec commandSpec) {
+    spec = commandSpec;
+    subcommands.forEach(subcommand ->
+        commandSpec.addSubcommand(subcommand.name(), new CommandLine(subcommand.type())));
   }
 
   @Override

@@ -7,6 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ManifestReader;
+import kontiki.orchestrator.cli.client.ResourceArgument;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiTransport;
 import org.jspecify.annotations.Nullable;
@@ -31,18 +36,18 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl delete pod web-0 --force --grace-period=0"
     })
 final class DeleteCommand implements Callable<Integer> {
-  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
-  @Mixin private final FileOptions files = new FileOptions();
-  @Mixin private final WriteOptions write = new WriteOptions();
+  @Mixin private final FilenameOptions files = new FilenameOptions();
+  @Mixin private final MutationOptions write = new MutationOptions();
 
   @Parameters(
       arity = "0..*",
       paramLabel = "TYPE NAME... | TYPE/NAME",
       description = "The objects to delete.")
-  private List<String> words = List.of();
+  private List<String> arguments = List.of();
 
   @Option(
       names = {"-l", "--selector"},
@@ -76,7 +81,7 @@ final class DeleteCommand implements Callable<Integer> {
   private boolean ignoreNotFound;
 
   /** One object to delete. */
-  private record Victim(Discovery.Resource resource, String namespace, String name) {
+  private record ObjectRef(ResourceDiscovery.Resource resource, String namespace, String name) {
     String path() {
       return resource.path(namespace, name);
     }
@@ -94,44 +99,44 @@ final class DeleteCommand implements Callable<Integer> {
           .println(
               "Warning: a forced deletion does not wait for containers; they may keep running.");
     }
-    try (Session session = cluster.open()) {
-      List<Victim> deleted = new ArrayList<>();
+    try (CtlSession session = cluster.open()) {
+      List<ObjectRef> deleted = new ArrayList<>();
       boolean missing = false;
-      for (Victim victim : victims(session)) {
+      for (ObjectRef ref : resolveObjects(session)) {
         try {
-          delete(session, victim);
-          deleted.add(victim);
-        } catch (ApiException refused) {
-          if (!refused.isNotFound()) {
-            throw refused;
+          delete(session, ref);
+          deleted.add(ref);
+        } catch (ApiException e) {
+          if (!e.isNotFound()) {
+            throw e;
           }
           missing = !ignoreNotFound;
           if (missing) {
-            spec.commandLine().getErr().println("error: " + refused.getMessage());
+            spec.commandLine().getErr().println("error: " + e.getMessage());
           }
         }
       }
       out().flush();
       if (wait && !write.isDryRun()) {
-        for (Victim victim : deleted) {
-          awaitGone(session, victim);
+        for (ObjectRef ref : deleted) {
+          awaitDeletion(session, ref);
         }
       }
       return missing ? 1 : 0;
     }
   }
 
-  private void delete(Session session, Victim victim) {
+  private void delete(CtlSession session, ObjectRef ref) {
     JsonObject object =
-        write.isClientDryRun() || write.printsObjects() ? session.get(victim.path()) : null;
+        write.isClientDryRun() || write.printsObjects() ? session.get(ref.path()) : null;
     if (!write.isClientDryRun()) {
-      session.send("DELETE", victim.path(), Session.JSON, options());
+      session.send("DELETE", ref.path(), CtlSession.JSON, options());
     }
     if (object != null && write.printsObjects()) {
       write.report(object, "deleted");
     } else {
-      String outcome = (force ? "force deleted" : "deleted") + write.suffix();
-      out().println(victim.resource().qualified() + " \"" + victim.name() + "\" " + outcome);
+      String outcome = (force ? "force deleted" : "deleted") + write.dryRunSuffix();
+      out().println(ref.resource().qualified() + " \"" + ref.name() + "\" " + outcome);
     }
   }
 
@@ -139,26 +144,26 @@ final class DeleteCommand implements Callable<Integer> {
     return spec.commandLine().getOut();
   }
 
-  private List<Victim> victims(Session session) throws IOException {
-    List<Victim> out = new ArrayList<>();
+  private List<ObjectRef> resolveObjects(CtlSession session) throws IOException {
+    List<ObjectRef> out = new ArrayList<>();
     for (JsonObject document : files.read()) {
-      Discovery.Resource resource = Documents.resource(session, document);
+      ResourceDiscovery.Resource resource = ManifestReader.resource(session, document);
       out.add(
-          new Victim(
+          new ObjectRef(
               resource,
-              Documents.namespace(session, document, resource, cluster.namesNamespace()),
-              Documents.name(document)));
+              ManifestReader.namespace(session, document, resource, cluster.hasExplicitNamespace()),
+              ManifestReader.name(document)));
     }
-    if (words.isEmpty()) {
+    if (arguments.isEmpty()) {
       if (out.isEmpty()) {
         throw new IllegalArgumentException(
             "specify what to delete: TYPE NAME, TYPE/NAME or -f FILE");
       }
       return out;
     }
-    for (Target target : Target.parse(session.discovery(), words)) {
+    for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
       if (target.name().isPresent()) {
-        out.add(new Victim(target.resource(), session.namespace(), target.name().get()));
+        out.add(new ObjectRef(target.resource(), session.namespace(), target.name().get()));
       } else if (selector != null || all) {
         out.addAll(selected(session, target.resource()));
       } else {
@@ -169,9 +174,9 @@ final class DeleteCommand implements Callable<Integer> {
     return out;
   }
 
-  private List<Victim> selected(Session session, Discovery.Resource resource) {
+  private List<ObjectRef> selected(CtlSession session, ResourceDiscovery.Resource resource) {
     return ApiObject.list(session, resource, session.namespace(), selector).stream()
-        .map(item -> new Victim(resource, session.namespace(), item.name()))
+        .map(item -> new ObjectRef(resource, session.namespace(), item.name()))
         .toList();
   }
 
@@ -189,19 +194,19 @@ final class DeleteCommand implements Callable<Integer> {
     return options;
   }
 
-  private static void awaitGone(Session session, Victim victim) throws InterruptedException {
+  private static void awaitDeletion(CtlSession session, ObjectRef ref) throws InterruptedException {
     while (true) {
-      try (ApiTransport.Answer answer = session.stream(victim.path(), "application/json")) {
-        if (answer.status() >= 300) {
+      try (ApiTransport.Answer response = session.stream(ref.path(), "application/json")) {
+        if (response.status() >= 300) {
           return;
         }
-      } catch (ApiException refused) {
-        if (refused.isNotFound()) {
+      } catch (ApiException e) {
+        if (e.isNotFound()) {
           return;
         }
-        throw refused;
+        throw e;
       }
-      Thread.sleep(POLL);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 }

@@ -7,6 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ManifestReader;
+import kontiki.orchestrator.cli.client.ResourceArgument;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.cli.output.ObjectDescriber;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,17 +34,17 @@ final class DescribeCommand implements Callable<Integer> {
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
   @Parameters(arity = "1..*", paramLabel = "TYPE [NAME...] | TYPE/NAME")
-  private List<String> words = List.of();
+  private List<String> arguments = List.of();
 
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    try (Session session = cluster.open()) {
+    try (CtlSession session = cluster.open()) {
       boolean first = true;
-      for (Target target : Target.parse(session.discovery(), words)) {
+      for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
         for (JsonObject object : objects(session, target)) {
           out.print(first ? "" : "\n\n");
-          out.print(Description.of(object, events(session, object), Instant.now()));
+          out.print(ObjectDescriber.describe(object, events(session, object), Instant.now()));
           first = false;
         }
       }
@@ -48,7 +53,7 @@ final class DescribeCommand implements Callable<Integer> {
     }
   }
 
-  private static List<JsonObject> objects(Session session, Target target) {
+  private static List<JsonObject> objects(CtlSession session, ResourceArgument target) {
     if (target.name().isPresent()) {
       return List.of(
           session.get(
@@ -65,19 +70,19 @@ final class DescribeCommand implements Callable<Integer> {
     return out;
   }
 
-  private static List<JsonObject> events(Session session, JsonObject object) {
+  private static List<JsonObject> events(CtlSession session, JsonObject object) {
     String namespace = object.stringAt("metadata", "namespace");
     String selector =
         "involvedObject.name="
-            + Documents.name(object)
+            + ManifestReader.name(object)
             + ",involvedObject.kind="
             + object.string("kind", "");
-    Discovery.Resource events = session.discovery().kind("v1", "Event");
+    ResourceDiscovery.Resource events = session.discovery().kind("v1", "Event");
     return session
         .get(
             events.path(namespace == null ? "default" : namespace)
                 + "?fieldSelector="
-                + Session.escaped(selector),
+                + CtlSession.urlEncode(selector),
             "application/json")
         .objects("items");
   }

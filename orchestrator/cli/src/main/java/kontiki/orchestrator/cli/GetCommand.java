@@ -13,6 +13,12 @@ import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ResourceArgument;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.cli.output.JsonPathSorter;
+import kontiki.orchestrator.cli.output.ObjectPrinter;
+import kontiki.orchestrator.cli.output.TableFormatter;
 import kontiki.orchestrator.client.ApiTransport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -50,7 +56,7 @@ final class GetCommand implements Callable<Integer> {
       arity = "0..*",
       paramLabel = "TYPE [NAME...] | TYPE/NAME",
       description = "Resource types by name, short name or category (all), and object names.")
-  private List<String> words = List.of();
+  private List<String> arguments = List.of();
 
   @Option(
       names = {"-o", "--output"},
@@ -93,32 +99,32 @@ final class GetCommand implements Callable<Integer> {
   private boolean watch;
 
   /** Keeps the column widths from the first rows to those of the watch. */
-  private TableText columnWidths = new TableText();
+  private TableFormatter columnWidths = new TableFormatter();
 
   @Override
   public Integer call() throws IOException {
-    if (words.isEmpty() == (raw == null)) {
+    if (arguments.isEmpty() == (raw == null)) {
       throw new ParameterException(
           spec.commandLine(), "specify either a resource type, such as pods, or --raw PATH");
     }
     boolean tables = output.equals("table") || output.equals("wide");
     ObjectPrinter printer = tables ? null : new ObjectPrinter(output, !noHeaders);
-    try (Session session = cluster.open()) {
+    try (CtlSession session = cluster.open()) {
       if (raw != null) {
         session.print(raw.startsWith("/") ? raw : "/" + raw);
         return 0;
       }
-      List<Target> targets = Target.parse(session.discovery(), words);
+      List<ResourceArgument> targets = ResourceArgument.parse(session.discovery(), arguments);
       if (watch && targets.size() != 1) {
         throw new IllegalArgumentException(
             "--watch supports only one resource type or object at a time");
       }
-      Shown shown =
-          printer == null ? tables(session, targets) : documents(session, targets, printer);
+      InitialResult initial =
+          printer == null ? printTables(session, targets) : printObjects(session, targets, printer);
       if (watch) {
-        follow(session, targets.getFirst(), shown, printer);
-      } else if (!shown.found() && tables) {
-        spec.commandLine().getErr().println(nothingFound(session));
+        watchChanges(session, targets.getFirst(), initial, printer);
+      } else if (!initial.found() && tables) {
+        spec.commandLine().getErr().println(noResourcesMessage(session));
       }
       return 0;
     }
@@ -130,25 +136,25 @@ final class GetCommand implements Callable<Integer> {
    * @param found whether any object was found
    * @param version the resourceVersion of the last response, from which a watch continues
    */
-  private record Shown(boolean found, String version) {}
+  private record InitialResult(boolean found, String version) {}
 
-  private String nothingFound(Session session) {
+  private String noResourcesMessage(CtlSession session) {
     return allNamespaces
         ? "No resources found"
         : "No resources found in " + session.namespace() + " namespace.";
   }
 
-  private Shown tables(Session session, List<Target> targets) {
+  private InitialResult printTables(CtlSession session, List<ResourceArgument> targets) {
     PrintWriter out = spec.commandLine().getOut();
     boolean found = false;
     String version = "";
-    boolean several = targets.stream().map(Target::resource).distinct().count() > 1;
-    Map<Discovery.Resource, List<Target>> byKind = new LinkedHashMap<>();
+    boolean multipleKinds = targets.stream().map(ResourceArgument::resource).distinct().count() > 1;
+    Map<ResourceDiscovery.Resource, List<ResourceArgument>> byKind = new LinkedHashMap<>();
     targets.forEach(one -> byKind.computeIfAbsent(one.resource(), _ -> new ArrayList<>()).add(one));
-    for (List<Target> ofKind : byKind.values()) {
+    for (List<ResourceArgument> ofKind : byKind.values()) {
       JsonObject table = new JsonObject();
       List<JsonObject> rows = new ArrayList<>();
-      for (Target target : ofKind) {
+      for (ResourceArgument target : ofKind) {
         table =
             session.get(
                 path(session, target, sortBy == null ? "" : "includeObject=Object&"), TABLE);
@@ -162,70 +168,76 @@ final class GetCommand implements Callable<Integer> {
         out.println();
       }
       table.put("rows", sorted(rows, row -> row.ensureObject("object")));
-      columnWidths = new TableText();
-      out.print(columnWidths.next(table, style(ofKind.getFirst(), several)));
+      columnWidths = new TableFormatter();
+      out.print(columnWidths.formatNext(table, style(ofKind.getFirst(), multipleKinds)));
       found = true;
     }
     out.flush();
-    return new Shown(found, version);
+    return new InitialResult(found, version);
   }
 
   private List<JsonObject> sorted(List<JsonObject> items, UnaryOperator<JsonObject> object) {
-    return sortBy == null ? items : SortOrder.sort(items, sortBy, object);
+    return sortBy == null ? items : JsonPathSorter.sort(items, sortBy, object);
   }
 
-  private static String version(JsonObject answer) {
-    String version = answer.stringAt("metadata", "resourceVersion");
+  private static String version(JsonObject response) {
+    String version = response.stringAt("metadata", "resourceVersion");
     return version == null ? "" : version;
   }
 
-  private TableText.Style style(Target target, boolean several) {
-    return new TableText.Style(
+  private TableFormatter.Style style(ResourceArgument target, boolean multipleKinds) {
+    return new TableFormatter.Style(
         output.equals("wide"),
         allNamespaces && target.resource().namespaced(),
         showLabels,
         !noHeaders,
-        several ? target.resource().qualified() + "/" : "");
+        multipleKinds ? target.resource().qualified() + "/" : "");
   }
 
-  private Shown documents(Session session, List<Target> targets, ObjectPrinter printer) {
+  private InitialResult printObjects(
+      CtlSession session, List<ResourceArgument> targets, ObjectPrinter printer) {
     List<JsonObject> items = new ArrayList<>();
     String version = "";
-    for (Target target : targets) {
-      JsonObject answer = session.get(path(session, target, ""));
-      version = version(answer);
+    for (ResourceArgument target : targets) {
+      JsonObject response = session.get(path(session, target, ""));
+      version = version(response);
       if (target.name().isPresent()) {
-        items.add(answer);
+        items.add(response);
         continue;
       }
-      for (JsonObject item : answer.objects("items")) {
-        items.add(target.resource().typed(item));
+      for (JsonObject item : response.objects("items")) {
+        items.add(target.resource().withTypeMeta(item));
       }
     }
     boolean single = items.size() == 1 && targets.getFirst().name().isPresent();
     PrintWriter out = spec.commandLine().getOut();
     List<JsonObject> ordered = sorted(items, item -> item);
     if (single || (watch && output.startsWith("jsonpath"))) {
-      ordered.forEach(item -> printer.destination(out).print(printer.text(item)));
+      ordered.forEach(item -> printer.destination(out).print(printer.format(item)));
     } else {
-      printer.destination(out).print(printer.text(ordered));
+      printer.destination(out).print(printer.format(ordered));
     }
     out.flush();
-    return new Shown(!items.isEmpty(), version);
+    return new InitialResult(!items.isEmpty(), version);
   }
 
-  private void follow(Session session, Target target, Shown shown, @Nullable ObjectPrinter printer)
+  private void watchChanges(
+      CtlSession session,
+      ResourceArgument target,
+      InitialResult initial,
+      @Nullable ObjectPrinter printer)
       throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    TableText.Style first = style(target, false);
-    TableText.Style style = shown.found() ? first.withoutHeadings() : first;
+    TableFormatter.Style first = style(target, false);
+    TableFormatter.Style style = initial.found() ? first.withoutHeaders() : first;
     List<JsonObject> columns = List.of();
-    String path = path(session, target, "watch=1&resourceVersion=" + shown.version() + "&");
-    try (ApiTransport.Answer answer = session.stream(path, printer == null ? TABLE : Session.JSON);
+    String path = path(session, target, "watch=1&resourceVersion=" + initial.version() + "&");
+    try (ApiTransport.Answer response =
+            session.stream(path, printer == null ? TABLE : CtlSession.JSON);
         BufferedReader lines =
-            new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8))) {
+            new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        JsonObject event = Session.event(line);
+        JsonObject event = CtlSession.parseWatchEvent(line);
         JsonObject object = event.object("object");
         if (object == null || "BOOKMARK".equals(event.string("type"))) {
           continue;
@@ -235,20 +247,20 @@ final class GetCommand implements Callable<Integer> {
         }
         if (printer == null) {
           // Kubernetes sends the column definitions only in the first event.
-          List<JsonObject> told = object.objects("columnDefinitions");
-          columns = told.isEmpty() ? columns : told;
+          List<JsonObject> definitions = object.objects("columnDefinitions");
+          columns = definitions.isEmpty() ? columns : definitions;
           object.put("columnDefinitions", JsonArray.copyOf(columns));
-          out.print(columnWidths.next(object, style));
-          style = style.withoutHeadings();
+          out.print(columnWidths.formatNext(object, style));
+          style = style.withoutHeaders();
         } else {
-          printer.destination(out).print(printer.text(object));
+          printer.destination(out).print(printer.format(object));
         }
         out.flush();
       }
     }
   }
 
-  private String path(Session session, Target target, String query) {
+  private String path(CtlSession session, ResourceArgument target, String query) {
     String namespace = allNamespaces ? "" : session.namespace();
     StringBuilder path = new StringBuilder();
     boolean watching = query.startsWith("watch");
@@ -258,12 +270,12 @@ final class GetCommand implements Callable<Integer> {
     }
     path.append(target.resource().path(namespace)).append('?').append(query);
     if (selector != null) {
-      path.append("labelSelector=").append(Session.escaped(selector)).append('&');
+      path.append("labelSelector=").append(CtlSession.urlEncode(selector)).append('&');
     }
     String fields =
         target.name().isPresent() ? "metadata.name=" + target.name().get() : fieldSelector;
     if (fields != null) {
-      path.append("fieldSelector=").append(Session.escaped(fields)).append('&');
+      path.append("fieldSelector=").append(CtlSession.urlEncode(fields)).append('&');
     }
     path.setLength(path.length() - 1);
     return path.toString();

@@ -6,7 +6,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses a duration flag as kubectl does: {@code 0}, {@code 1.5s}, {@code 5m}, {@code -1s}. */
-final class GoDurationConverter implements ITypeConverter<Duration> {
+public final class GoDurationConverter implements ITypeConverter<Duration> {
   @Override
   public Duration convert(String text) {
     Long nanos = GoDuration.parse(text);

@@ -43,9 +43,9 @@ public final class KubeconfigOptions {
     if (kubeconfig != null) {
       return kubeconfig;
     }
-    String listed = System.getenv("KUBECONFIG");
-    if (listed != null && !listed.isEmpty()) {
-      return Path.of(listed.split(":", 2)[0]);
+    String fromEnvironment = System.getenv("KUBECONFIG");
+    if (fromEnvironment != null && !fromEnvironment.isEmpty()) {
+      return Path.of(fromEnvironment.split(":", 2)[0]);
     }
     String home = System.getenv("HOME");
     return Path.of(home == null ? System.getProperty("user.home") : home, ".kube", "config");

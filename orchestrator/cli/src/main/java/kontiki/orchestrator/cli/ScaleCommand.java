@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.patch.MergePatch;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.client.PatchType;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,10 +28,10 @@ import picocli.CommandLine.Parameters;
     })
 final class ScaleCommand implements Callable<Integer> {
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
-  @Mixin private final WriteOptions write = new WriteOptions();
+  @Mixin private final MutationOptions write = new MutationOptions();
 
   @Parameters(arity = "1..*", paramLabel = "TYPE NAME... | TYPE/NAME")
-  private List<String> words = List.of();
+  private List<String> arguments = List.of();
 
   @Option(
       names = "--replicas",
@@ -48,8 +51,8 @@ final class ScaleCommand implements Callable<Integer> {
     if (replicas < 0) {
       throw new IllegalArgumentException("--replicas must not be negative: " + replicas);
     }
-    try (Session session = cluster.open()) {
-      for (Target target : Target.parse(session.discovery(), words)) {
+    try (CtlSession session = cluster.open()) {
+      for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
         String name =
             target
                 .name()
@@ -75,12 +78,12 @@ final class ScaleCommand implements Callable<Integer> {
     }
   }
 
-  private void checkCurrent(Session session, String path) {
-    Long now = session.get(path, "application/json").integerAt("spec", "replicas");
-    long have = now == null ? 0 : now;
-    if (currentReplicas != null && have != currentReplicas) {
+  private void checkCurrent(CtlSession session, String path) {
+    Long replicaCount = session.get(path, "application/json").integerAt("spec", "replicas");
+    long actual = replicaCount == null ? 0 : replicaCount;
+    if (currentReplicas != null && actual != currentReplicas) {
       throw new IllegalArgumentException(
-          "expected " + currentReplicas + " replicas, but there are " + have);
+          "expected " + currentReplicas + " replicas, but there are " + actual);
     }
   }
 }

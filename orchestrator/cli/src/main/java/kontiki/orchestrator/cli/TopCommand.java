@@ -11,6 +11,10 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ManifestReader;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.cli.output.TableFormatter;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "top",
     mixinStandardHelpOptions = true,
-    preprocessor = VerbPreprocessor.class,
+    preprocessor = SubcommandPreprocessor.class,
     description = "Show the CPU and memory usage of nodes or pods.",
     footer = {"", "Examples:", "  kontiki ctl top nodes", "  kontiki ctl top pods -A"},
     subcommands = {TopCommand.Nodes.class, TopCommand.Pods.class})
@@ -88,23 +92,23 @@ final class TopCommand {
     private boolean noHeaders;
 
     /** Returns the items of a collection that match NAME or the selector. */
-    List<JsonObject> read(Session session, String collection) {
+    List<JsonObject> read(CtlSession session, String collection) {
       if (name != null) {
-        return List.of(session.get(collection + "/" + Session.escaped(name)));
+        return List.of(session.get(collection + "/" + CtlSession.urlEncode(name)));
       }
-      String query = selector == null ? "" : "?labelSelector=" + Session.escaped(selector);
+      String query = selector == null ? "" : "?labelSelector=" + CtlSession.urlEncode(selector);
       try {
         return session.get(collection + query).objects("items");
-      } catch (ApiException refused) {
-        if (refused.isNotFound()) {
+      } catch (ApiException e) {
+        if (e.isNotFound()) {
           throw new IllegalStateException(
-              "Metrics API not available: install metrics-server in this cluster", refused);
+              "Metrics API not available: install metrics-server in this cluster", e);
         }
-        throw refused;
+        throw e;
       }
     }
 
-    void print(List<String> headings, List<Row> rows) {
+    void print(List<String> headers, List<Row> rows) {
       Comparator<Row> order =
           Comparator.comparingLong(row ->
               switch (sortBy) {
@@ -112,11 +116,11 @@ final class TopCommand {
                 case cpu -> -row.usage().milliCpu();
                 case memory -> -row.usage().bytes();
               });
-      List<List<String>> lines = new ArrayList<>(noHeaders ? List.of() : List.of(headings));
+      List<List<String>> lines = new ArrayList<>(noHeaders ? List.of() : List.of(headers));
       rows.stream()
           .sorted(order.thenComparing(row -> String.join(" ", row.cells())))
           .forEach(row -> lines.add(row.cells()));
-      spec.commandLine().getOut().print(new TableText().aligned(lines));
+      spec.commandLine().getOut().print(new TableFormatter().align(lines));
       spec.commandLine().getOut().flush();
     }
   }
@@ -130,24 +134,24 @@ final class TopCommand {
   static final class Nodes extends AbstractSubcommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
-      try (Session session = cluster.open()) {
-        List<JsonObject> nodes = read(session, Discovery.NODES.path(""));
+      try (CtlSession session = cluster.open()) {
+        List<JsonObject> nodes = read(session, ResourceDiscovery.NODES.path(""));
         Map<String, Usage> usage = new HashMap<>();
         for (JsonObject metrics : read(session, METRICS + "/nodes")) {
-          usage.put(Documents.name(metrics), Usage.of(metrics.ensureObject("usage")));
+          usage.put(ManifestReader.name(metrics), Usage.of(metrics.ensureObject("usage")));
         }
         if (usage.isEmpty()) {
           throw new IllegalStateException("metrics not available yet");
         }
         print(
             List.of("NAME", CPU, "CPU(%)", MEMORY, "MEMORY(%)"),
-            nodes.stream().map(node -> row(node, usage.get(Documents.name(node)))).toList());
+            nodes.stream().map(node -> row(node, usage.get(ManifestReader.name(node)))).toList());
         return 0;
       }
     }
 
     private static Row row(JsonObject node, @Nullable Usage used) {
-      List<String> cells = new ArrayList<>(List.of(Documents.name(node)));
+      List<String> cells = new ArrayList<>(List.of(ManifestReader.name(node)));
       if (used == null) {
         cells.addAll(Collections.nCopies(4, "<unknown>"));
         return new Row(cells, new Usage(0, 0));
@@ -180,8 +184,9 @@ final class TopCommand {
 
     @Override
     public Integer call() throws IOException {
-      try (Session session = cluster.open()) {
-        String scope = allNamespaces ? "" : "/namespaces/" + Session.escaped(session.namespace());
+      try (CtlSession session = cluster.open()) {
+        String scope =
+            allNamespaces ? "" : "/namespaces/" + CtlSession.urlEncode(session.namespace());
         List<Row> rows = new ArrayList<>();
         read(session, METRICS + scope + "/pods").forEach(pod -> addRows(pod, rows));
         if (!rows.isEmpty()) {
@@ -206,7 +211,7 @@ final class TopCommand {
       usage.forEach((container, used) ->
           rows.add(
               new Row(
-                  cells(namespace, Documents.name(pod), container, used.cpu(), used.memory()),
+                  cells(namespace, ManifestReader.name(pod), container, used.cpu(), used.memory()),
                   used)));
     }
 

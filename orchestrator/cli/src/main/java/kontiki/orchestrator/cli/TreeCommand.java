@@ -7,6 +7,8 @@ import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ResourceArgument;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +33,7 @@ final class TreeCommand implements Callable<Integer> {
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
   @Parameters(arity = "1..2", paramLabel = "TYPE/NAME")
-  private List<String> words = List.of();
+  private List<String> arguments = List.of();
 
   @Option(
       names = {"-o", "--output"},
@@ -44,8 +46,8 @@ final class TreeCommand implements Callable<Integer> {
     if (output != null && !output.equals("json")) {
       throw new IllegalArgumentException("--output must be json: " + output);
     }
-    try (Session session = cluster.open()) {
-      Target target = Target.parse(session.discovery(), words).getFirst();
+    try (CtlSession session = cluster.open()) {
+      ResourceArgument target = ResourceArgument.parse(session.discovery(), arguments).getFirst();
       String name =
           target
               .name()
@@ -54,13 +56,13 @@ final class TreeCommand implements Callable<Integer> {
       JsonObject object =
           session.get(target.resource().path(session.namespace(), name), "application/json");
       String namespace = object.stringAt("metadata", "namespace");
-      Family family = Family.read(session, namespace == null ? "" : namespace);
-      Family.Member top = family.eldest(String.valueOf(object.stringAt("metadata", "uid")));
+      OwnershipTree graph = OwnershipTree.read(session, namespace == null ? "" : namespace);
+      OwnershipTree.Node root = graph.rootOwner(String.valueOf(object.stringAt("metadata", "uid")));
       PrintWriter out = spec.commandLine().getOut();
       if (output == null) {
-        print(out, family, top, "", "");
+        print(out, graph, root, "", "");
       } else {
-        out.println(Json.writeText(json(family, top)));
+        out.println(Json.writeText(json(graph, root)));
       }
       out.flush();
       return 0;
@@ -68,23 +70,31 @@ final class TreeCommand implements Callable<Integer> {
   }
 
   /**
-   * @param first the prefix of this object's line
-   * @param next the prefix of its dependents' lines
+   * @param prefix the prefix of this object's line
+   * @param childPrefix the prefix of its dependents' lines
    */
   private static void print(
-      PrintWriter out, Family family, Family.Member member, String first, String next) {
-    out.println((first + member.title() + "  " + member.state()).stripTrailing());
-    List<Family.Member> owned = family.ownedBy(member);
+      PrintWriter out,
+      OwnershipTree graph,
+      OwnershipTree.Node node,
+      String prefix,
+      String childPrefix) {
+    out.println((prefix + node.title() + "  " + node.state()).stripTrailing());
+    List<OwnershipTree.Node> owned = graph.ownedBy(node);
     for (int i = 0; i < owned.size(); i++) {
       boolean last = i == owned.size() - 1;
       print(
-          out, family, owned.get(i), next + (last ? "└─ " : "├─ "), next + (last ? "   " : "│  "));
+          out,
+          graph,
+          owned.get(i),
+          childPrefix + (last ? "└─ " : "├─ "),
+          childPrefix + (last ? "   " : "│  "));
     }
   }
 
-  private static JsonObject json(Family family, Family.Member member) {
+  private static JsonObject json(OwnershipTree graph, OwnershipTree.Node node) {
     JsonArray owned = new JsonArray();
-    family.ownedBy(member).forEach(one -> owned.add(json(family, one)));
-    return JsonObject.of("object", member.title(), "state", member.state(), "owns", owned);
+    graph.ownedBy(node).forEach(one -> owned.add(json(graph, one)));
+    return JsonObject.of("object", node.title(), "state", node.state(), "owns", owned);
   }
 }

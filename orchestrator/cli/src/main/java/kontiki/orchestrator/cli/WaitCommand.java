@@ -7,6 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ObjectWaiter;
+import kontiki.orchestrator.cli.client.ResourceArgument;
+import kontiki.orchestrator.cli.output.ObjectPrinter;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,7 +42,7 @@ final class WaitCommand implements Callable<Integer> {
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
   @Parameters(arity = "1..*", paramLabel = "TYPE [NAME...] | TYPE/NAME", hideParamSyntax = true)
-  private List<String> words = List.of();
+  private List<String> arguments = List.of();
 
   @Option(
       names = "--for",
@@ -74,11 +79,11 @@ final class WaitCommand implements Callable<Integer> {
     boolean create = condition.equalsIgnoreCase("create");
     boolean delete = condition.equalsIgnoreCase("delete");
     Predicate<ApiObject> test = create || delete ? _ -> create : WaitCondition.parse(condition);
-    try (Session session = cluster.open()) {
-      List<Target> targets = Target.parse(session.discovery(), words);
+    try (CtlSession session = cluster.open()) {
+      List<ResourceArgument> targets = ResourceArgument.parse(session.discovery(), arguments);
       startNanos = System.nanoTime();
       List<ApiObject> objects = new ArrayList<>();
-      for (Target target : targets) {
+      for (ResourceArgument target : targets) {
         objects.addAll(create ? awaitCreation(session, target) : find(session, target, delete));
       }
       if (objects.isEmpty() && !delete) {
@@ -90,7 +95,7 @@ final class WaitCommand implements Callable<Integer> {
             delete
                 ? now -> now.filter(object::hasSameUid).isEmpty()
                 : now -> now.filter(test).isPresent();
-        if (create || ObjectWatch.of(session, object).until(remaining(), done)) {
+        if (create || ObjectWaiter.of(session, object).until(remaining(), done)) {
           spec.commandLine().getOut().println(ObjectPrinter.name(object.json()) + " condition met");
         } else {
           String name = object.resource().plural() + "/" + object.name();
@@ -104,11 +109,11 @@ final class WaitCommand implements Callable<Integer> {
 
   private Duration remaining() {
     return timeout.isNegative()
-        ? ObjectWatch.FOREVER
+        ? ObjectWaiter.FOREVER
         : timeout.minusNanos(System.nanoTime() - startNanos);
   }
 
-  private List<ApiObject> awaitCreation(Session session, Target target)
+  private List<ApiObject> awaitCreation(CtlSession session, ResourceArgument target)
       throws InterruptedException {
     List<ApiObject> found = find(session, target, true);
     while (found.isEmpty()) {
@@ -121,7 +126,7 @@ final class WaitCommand implements Callable<Integer> {
     return found;
   }
 
-  private List<ApiObject> find(Session session, Target target, boolean mayBeAbsent) {
+  private List<ApiObject> find(CtlSession session, ResourceArgument target, boolean mayBeAbsent) {
     if (target.name().isPresent() == (all || selector != null)) {
       throw new IllegalArgumentException("specify either names, or -l LABELS or --all");
     }
@@ -131,11 +136,11 @@ final class WaitCommand implements Callable<Integer> {
     }
     try {
       return List.of(ApiObject.get(session, target.resource(), target.name().get()));
-    } catch (ApiException refused) {
-      if (mayBeAbsent && refused.isNotFound()) {
+    } catch (ApiException e) {
+      if (mayBeAbsent && e.isNotFound()) {
         return List.of();
       }
-      throw refused;
+      throw e;
     }
   }
 }

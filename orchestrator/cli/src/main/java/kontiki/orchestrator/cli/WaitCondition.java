@@ -3,6 +3,9 @@ package kontiki.orchestrator.cli;
 import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.output.JsonPathExpression;
+import kontiki.orchestrator.cli.output.JsonPathTemplate;
 
 /** Parses the {@code wait --for} conditions that apply to an existing object. */
 final class WaitCondition {

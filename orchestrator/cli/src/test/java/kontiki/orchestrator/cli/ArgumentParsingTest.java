@@ -9,13 +9,18 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.cli.output.JsonPathExpression;
+import kontiki.orchestrator.cli.output.JsonPathTemplate;
+import kontiki.orchestrator.cli.stream.PortMapping;
 import org.junit.jupiter.api.Test;
 
 /** The parsers of JSONPath templates, wait conditions and ports. */
 class ArgumentParsingTest {
   private static final ApiObject POD =
       new ApiObject(
-          Discovery.PODS,
+          ResourceDiscovery.PODS,
           Json.parseObject(
               """
               {"metadata": {"name": "p", "generation": 2}, "a": [1, null, {"a": [2.5, "x"]}],
@@ -26,7 +31,7 @@ class ArgumentParsingTest {
               """));
   private static final ApiObject SERVICE =
       new ApiObject(
-          Discovery.SERVICES,
+          ResourceDiscovery.SERVICES,
           Json.parseObject(
               """
               {"spec": {"ports": [{"name": "web", "port": 80, "targetPort": "http"},
@@ -34,7 +39,7 @@ class ArgumentParsingTest {
               """));
 
   @Test
-  void randomTextGivesAResultOrAnIllegalArgument() {
+  void randomInputParsesOrThrowsIllegalArgument() {
     String[] pieces =
         "{ } {.a .a .. . [ ] [?(@ )] [*] [0] [-1 : , ' \" \\ == < = 1 99999999999 {range {end} $ * http"
             .split(" ");
@@ -64,7 +69,7 @@ class ArgumentParsingTest {
   }
 
   @Test
-  void deepNestingIsAnErrorAndNoStackOverflow() {
+  void deepNestingFailsWithoutStackOverflow() {
     assertThatThrownBy(() -> new JsonPathTemplate("{range .a}".repeat(5000)))
         .hasMessageEndingWith("nested too deeply");
     assertThatThrownBy(() -> JsonPathExpression.parse("[?(@".repeat(5000) + ")]".repeat(5000)))
@@ -72,14 +77,14 @@ class ArgumentParsingTest {
   }
 
   @Test
-  void aConditionOfAnOlderGenerationIsNotMet() {
+  void conditionOfOlderGenerationIsNotMet() {
     assertThat(WaitCondition.parse("condition=ready").test(POD)).isTrue();
     assertThat(WaitCondition.parse("condition=Ready=False").test(POD)).isFalse();
     assertThat(WaitCondition.parse("condition=Stale").test(POD)).isFalse();
   }
 
   @Test
-  void portsAreResolvedThroughServiceAndPod() {
+  void resolvesPortsThroughServiceAndPod() {
     assertThat(PortMapping.parse("80", SERVICE, POD)).isEqualTo(new PortMapping(80, 8080));
     assertThat(PortMapping.parse("9000:web", SERVICE, POD)).isEqualTo(new PortMapping(9000, 8080));
     assertThat(PortMapping.parse(":80", POD, POD)).isEqualTo(new PortMapping(0, 80));

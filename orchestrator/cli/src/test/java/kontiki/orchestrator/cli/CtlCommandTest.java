@@ -10,13 +10,14 @@ import picocli.CommandLine;
 /** Only the subcommand named on the command line is loaded. */
 class CtlCommandTest {
   @Test
-  void aNamedVerbIsTheOnlySubcommand() {
-    assertThat(verbs("ctl", "-n", "get", "--context=a", "logs", "run")).containsExactly("logs");
-    assertThat(verbs("ctl", "--help")).contains("get", "port-forward", "bench");
-    assertThat(verbs("ctl", "-n")).contains("get", "port-forward", "bench");
+  void loadsOnlyNamedSubcommand() {
+    assertThat(subcommands("ctl", "-n", "get", "--context=a", "logs", "run"))
+        .containsExactly("logs");
+    assertThat(subcommands("ctl", "--help")).contains("get", "port-forward", "bench");
+    assertThat(subcommands("ctl", "-n")).contains("get", "port-forward", "bench");
   }
 
-  private static Set<String> verbs(String... arguments) {
+  private static Set<String> subcommands(String... arguments) {
     return new CommandLine(new CtlCommand(List.of(arguments))).getSubcommands().keySet();
   }
 }

@@ -5,9 +5,9 @@ import java.util.SequencedMap;
 import picocli.CommandLine.Option;
 
 /** Base class of the benchmarks in which concurrent clients send requests. */
-abstract class AbstractRequestBench extends AbstractBench {
-  static final int MOST_OBJECTS = 1_000_000;
-  private static final int MOST_CLIENTS = 10_000;
+abstract class AbstractRequestBench extends AbstractApiBench {
+  static final int MAX_OBJECTS = 1_000_000;
+  private static final int MAX_CLIENTS = 10_000;
 
   @Option(
       names = "--clients",
@@ -19,13 +19,16 @@ abstract class AbstractRequestBench extends AbstractBench {
   private int clients;
 
   /** Creates a workload from this command's flags. */
-  final Workload workload(
-      String name, long loaded, SequencedMap<String, String> more, RequestWorkload.Choice choice) {
-    BenchOptions.check("--clients", clients, 1, MOST_CLIENTS);
+  final ApiWorkload workload(
+      String name,
+      long loaded,
+      SequencedMap<String, String> extraSettings,
+      ApiRequestWorkload.Operation operation) {
+    ApiBenchOptions.check("--clients", clients, 1, MAX_CLIENTS);
     var settings = new LinkedHashMap<String, String>();
     settings.put("clients", Integer.toString(clients));
-    settings(settings);
-    settings.putAll(more);
-    return new RequestWorkload(name, settings, objects.objects(), clients, loaded, choice);
+    addCommonSettings(settings);
+    settings.putAll(extraSettings);
+    return new ApiRequestWorkload(name, settings, objects.objects(), clients, loaded, operation);
   }
 }

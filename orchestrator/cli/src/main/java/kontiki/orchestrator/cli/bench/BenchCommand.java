@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
       MixedBench.class,
       ConnectBench.class,
       OutageBench.class,
-      RunBench.class,
+      PodStartupBench.class,
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExample:%n",
     footer =
         "  kontiki ctl bench connect --connections 9000 --time 120 --rounds 1 --warm-up 0 --yes")
-final class ConnectBench extends AbstractBench {
-  private static final int MOST_CONNECTIONS = 20_000;
+final class ConnectBench extends AbstractApiBench {
+  private static final int MAX_CONNECTIONS = 20_000;
 
   @Option(
       names = "--connections",
@@ -24,8 +24,8 @@ final class ConnectBench extends AbstractBench {
   private int connections;
 
   @Override
-  Workload workload() {
-    BenchOptions.check("--connections", connections, 1, MOST_CONNECTIONS);
+  ApiWorkload workload() {
+    ApiBenchOptions.check("--connections", connections, 1, MAX_CONNECTIONS);
     var settings = new LinkedHashMap<String, String>();
     settings.put("connections", Integer.toString(connections));
     return new ConnectWorkload(settings, connections);

@@ -8,8 +8,9 @@ import java.util.SequencedMap;
 import kontiki.pki.transport.UpgradedConnection;
 
 /** A workload that opens connections and keeps them idle. */
-record ConnectWorkload(SequencedMap<String, String> settings, int connections) implements Workload {
-  private static final int OPENERS = 32;
+record ConnectWorkload(SequencedMap<String, String> settings, int connections)
+    implements ApiWorkload {
+  private static final int CONCURRENT_HANDSHAKES = 32;
 
   @Override
   public String name() {
@@ -22,18 +23,18 @@ record ConnectWorkload(SequencedMap<String, String> settings, int connections) i
   }
 
   @Override
-  public void prepare(Server server, Progress progress) {
+  public void prepare(BenchTarget server, ProgressReporter progress) {
     // This workload needs no objects.
   }
 
   @Override
-  public Round run(Server server, Limits limits, Progress progress)
+  public ApiRoundResult run(BenchTarget server, Limits limits, ProgressReporter progress)
       throws IOException, InterruptedException {
     List<UpgradedConnection> open = Collections.synchronizedList(new ArrayList<>());
     try {
-      return Clients.run(
+      return ClosedLoopClients.run(
           server,
-          OPENERS,
+          CONCURRENT_HANDSHAKES,
           new Limits(limits.seconds(), Math.min(connections, limits.total())),
           (_, _) -> {
             open.add(server.connect());

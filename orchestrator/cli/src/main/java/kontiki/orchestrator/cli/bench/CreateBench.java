@@ -14,13 +14,13 @@ import picocli.CommandLine.Command;
     })
 final class CreateBench extends AbstractRequestBench {
   @Override
-  Workload workload() {
-    AtomicLong made = new AtomicLong();
+  ApiWorkload workload() {
+    AtomicLong created = new AtomicLong();
     return workload(
         "create",
         0,
         new LinkedHashMap<>(),
         (requests, client, number) ->
-            requests.create(client, "made-" + made.getAndIncrement(), number));
+            requests.create(client, "made-" + created.getAndIncrement(), number));
   }
 }

@@ -9,10 +9,10 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nExample:%n",
     footer = "  kontiki ctl bench get --clients 64 --protobuf --yes")
 final class GetBench extends AbstractRequestBench {
-  @Mixin private LoadedOption loaded = new LoadedOption();
+  @Mixin private PreloadOption loaded = new PreloadOption();
 
   @Override
-  Workload workload() {
+  ApiWorkload workload() {
     int count = loaded.count();
     return workload(
         "get",

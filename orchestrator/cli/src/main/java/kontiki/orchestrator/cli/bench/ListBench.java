@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
       "  kontiki ctl bench list --objects 10000 --gzip --cached --yes",
     })
 final class ListBench extends AbstractRequestBench {
-  @Mixin private LoadedOption loaded = new LoadedOption();
+  @Mixin private PreloadOption loaded = new PreloadOption();
 
   @Option(
       names = "--limit",
@@ -31,8 +31,8 @@ final class ListBench extends AbstractRequestBench {
   private boolean cached;
 
   @Override
-  Workload workload() {
-    BenchOptions.check("--limit", limit, 0, MOST_OBJECTS);
+  ApiWorkload workload() {
+    ApiBenchOptions.check("--limit", limit, 0, MAX_OBJECTS);
     int count = loaded.count();
     var settings = loaded.settings();
     settings.put("limit", Integer.toString(limit));

@@ -18,27 +18,27 @@ final class MixedBench extends AbstractRequestBench {
   private static final int UPDATES = 5;
   private static final int CREATES = 2;
 
-  @Mixin private LoadedOption loaded = new LoadedOption();
+  @Mixin private PreloadOption loaded = new PreloadOption();
 
   @Override
-  Workload workload() {
+  ApiWorkload workload() {
     int count = loaded.count();
-    AtomicLong made = new AtomicLong();
+    AtomicLong created = new AtomicLong();
     return workload(
         "mixed",
         count,
         loaded.settings(),
         (requests, client, number) -> {
-          long turn = number % CYCLE;
+          long slot = number % CYCLE;
           long object = number / CYCLE % count;
-          if (turn < GETS) {
+          if (slot < GETS) {
             return requests.get(client, object);
           }
-          if (turn < GETS + UPDATES) {
+          if (slot < GETS + UPDATES) {
             return requests.update(client, object, Long.toString(System.nanoTime()));
           }
-          return turn < GETS + UPDATES + CREATES
-              ? requests.create(client, "made-" + made.getAndIncrement(), number)
+          return slot < GETS + UPDATES + CREATES
+              ? requests.create(client, "made-" + created.getAndIncrement(), number)
               : requests.list(client, "limit=500", false);
         });
   }

@@ -26,12 +26,12 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExample, with the informers' warnings suppressed:%n",
     footer = "  KONTIKI_LOG=error kontiki ctl bench outage --watchers 1000 --time 60 --yes")
 final class OutageBench implements Callable<Integer> {
-  private static final int REFUSED = 2;
-  private static final int MOST_WATCHERS = 10_000;
-  private static final int MOST_RATE = 100;
+  private static final int EXIT_NOT_CONFIRMED = 2;
+  private static final int MAX_WATCHERS = 10_000;
+  private static final int MAX_RATE = 100;
 
   /** Servers allow at least 100 concurrent streams per connection. */
-  private static final int MOST_ON_A_CONNECTION = 100;
+  private static final int MAX_STREAMS_PER_CONNECTION = 100;
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
@@ -71,14 +71,14 @@ final class OutageBench implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    BenchOptions.check("--watchers", watchers, 1, MOST_WATCHERS);
-    BenchOptions.check(
+    ApiBenchOptions.check("--watchers", watchers, 1, MAX_WATCHERS);
+    ApiBenchOptions.check(
         "--conns",
         connections,
-        Math.ceilDiv(watchers, MOST_ON_A_CONNECTION),
-        BenchOptions.MOST_CONNECTIONS);
-    BenchOptions.check("--rate", rate, 1, MOST_RATE);
-    BenchOptions.check("--time", seconds, 1, BenchOptions.MOST_SECONDS);
+        Math.ceilDiv(watchers, MAX_STREAMS_PER_CONNECTION),
+        ApiBenchOptions.MAX_CONNECTIONS);
+    ApiBenchOptions.check("--rate", rate, 1, MAX_RATE);
+    ApiBenchOptions.check("--time", seconds, 1, ApiBenchOptions.MAX_SECONDS);
     KubeConfig config = kubeconfig.load();
     if (!yes) {
       spec.commandLine()
@@ -87,28 +87,28 @@ final class OutageBench implements Callable<Integer> {
               "error: this writes to "
                   + config.connection().server()
                   + ", in a temporary namespace that is deleted afterwards: confirm with --yes");
-      return REFUSED;
+      return EXIT_NOT_CONFIRMED;
     }
-    try (Progress progress = new Progress(System.err, System.console() != null);
-        Outage outage = new Outage(config, connections, progress)) {
-      outage.follow(watchers);
-      say("%,d informers synced", watchers);
-      double silence = outage.write(rate, seconds);
-      say("longest time without a successful write: %.1f s", silence);
-      long behind = outage.behind();
-      tell(outage.silences());
-      say("%,d informers missed the last write", behind);
+    try (ProgressReporter progress = new ProgressReporter(System.err, System.console() != null);
+        OutageRun outage = new OutageRun(config, connections, progress)) {
+      outage.startInformers(watchers);
+      printLine("%,d informers synced", watchers);
+      double longestOutage = outage.write(rate, seconds);
+      printLine("longest time without a successful write: %.1f s", longestOutage);
+      long behind = outage.awaitLastWrite();
+      printGaps(outage.maxGaps());
+      printLine("%,d informers missed the last write", behind);
       return behind == 0 ? 0 : 1;
     }
   }
 
-  private void tell(Histogram millis) {
-    say(
+  private void printGaps(Histogram millis) {
+    printLine(
         "longest event gap per informer, in ms: p50 %,d, p99 %,d, max %,d",
         millis.getValueAtPercentile(50), millis.getValueAtPercentile(99), millis.getMaxValue());
   }
 
-  private void say(String format, Object... arguments) {
+  private void printLine(String format, Object... arguments) {
     PrintWriter out = spec.commandLine().getOut();
     out.println(String.format(Locale.ROOT, format, arguments));
     out.flush();

@@ -9,10 +9,10 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nExample:%n",
     footer = "  kontiki ctl bench update --clients 64 --objects 10000 --yes")
 final class UpdateBench extends AbstractRequestBench {
-  @Mixin private LoadedOption loaded = new LoadedOption();
+  @Mixin private PreloadOption loaded = new PreloadOption();
 
   @Override
-  Workload workload() {
+  ApiWorkload workload() {
     int count = loaded.count();
     return workload(
         "update",

@@ -12,9 +12,9 @@ import picocli.CommandLine.Option;
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki ctl bench watch --watchers 1000 --rate 100 --conns 4 --yes")
-final class WatchBench extends AbstractBench {
-  private static final int MOST_WATCHERS = 100_000;
-  private static final int MOST_RATE = 100_000;
+final class WatchBench extends AbstractApiBench {
+  private static final int MAX_WATCHERS = 100_000;
+  private static final int MAX_RATE = 100_000;
 
   @Option(
       names = "--watchers",
@@ -40,15 +40,15 @@ final class WatchBench extends AbstractBench {
   private int writers;
 
   @Override
-  Workload workload() {
-    BenchOptions.check("--watchers", watchers, 1, MOST_WATCHERS);
-    BenchOptions.check("--rate", rate, 1, MOST_RATE);
-    BenchOptions.check("--writers", writers, 1, Stamp.MOST_WRITERS);
+  ApiWorkload workload() {
+    ApiBenchOptions.check("--watchers", watchers, 1, MAX_WATCHERS);
+    ApiBenchOptions.check("--rate", rate, 1, MAX_RATE);
+    ApiBenchOptions.check("--writers", writers, 1, WriteMarker.MAX_WRITERS);
     var settings = new LinkedHashMap<String, String>();
     settings.put("watchers", Integer.toString(watchers));
     settings.put("rate", Integer.toString(rate));
     settings.put("writers", Integer.toString(writers));
-    settings(settings);
-    return new WatchWorkload(settings, objects.objects(), watchers, writers, rate);
+    addCommonSettings(settings);
+    return new ApiWatchWorkload(settings, objects.objects(), watchers, writers, rate);
   }
 }

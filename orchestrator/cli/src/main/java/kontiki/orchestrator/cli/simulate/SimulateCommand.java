@@ -3,7 +3,7 @@ package kontiki.orchestrator.cli.simulate;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.cli.KubeconfigOptions;
-import kontiki.orchestrator.cli.bench.Progress;
+import kontiki.orchestrator.cli.bench.ProgressReporter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
 import picocli.CommandLine.Command;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
       "  kontiki simulate --nodes 5000 --pods 20000 --lose 1000 --yes"
     })
 public final class SimulateCommand implements Callable<Integer> {
-  private static final int REFUSED = 2;
+  private static final int EXIT_NOT_CONFIRMED = 2;
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
@@ -55,11 +55,11 @@ public final class SimulateCommand implements Callable<Integer> {
               "error: this creates simulated nodes and pods on "
                   + config.connection().server()
                   + " and deletes them afterwards: confirm with --yes");
-      return REFUSED;
+      return EXIT_NOT_CONFIRMED;
     }
-    try (Progress progress = new Progress(System.err, System.console() != null);
-        Simulation simulation =
-            new Simulation(
+    try (ProgressReporter progress = new ProgressReporter(System.err, System.console() != null);
+        ClusterSimulation simulation =
+            new ClusterSimulation(
                 options,
                 ApiClient.unlimited(config, "kontiki-simulate"),
                 progress,

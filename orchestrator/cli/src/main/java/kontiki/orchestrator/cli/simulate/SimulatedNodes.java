@@ -22,10 +22,10 @@ final class SimulatedNodes {
   static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
 
   /** The maximum number of nodes, limited by the available pod CIDRs. */
-  static final int MOST = 64 * 256;
+  static final int MAX_NODES = 64 * 256;
 
   /** The kubelet's lease renewal interval. */
-  private static final Duration RENEWAL = Duration.ofSeconds(10);
+  private static final Duration RENEW_INTERVAL = Duration.ofSeconds(10);
 
   private static final String NODE =
       """
@@ -56,7 +56,7 @@ final class SimulatedNodes {
        "spec": {"holderIdentity": "%1$s", "leaseDurationSeconds": 40, "renewTime": "%2$s"}}
       """;
 
-  private final Calls calls;
+  private final TimedApiClient api;
   private final InstantSource clock;
   private final int count;
   private final int zones;
@@ -67,8 +67,8 @@ final class SimulatedNodes {
   /** The nodes with a renewal in flight. A second renewal would conflict with it. */
   private final Set<Integer> renewing = ConcurrentHashMap.newKeySet();
 
-  SimulatedNodes(Calls calls, InstantSource clock, int count, int zones) {
-    this.calls = calls;
+  SimulatedNodes(TimedApiClient api, InstantSource clock, int count, int zones) {
+    this.api = api;
     this.clock = clock;
     this.count = count;
     this.zones = zones;
@@ -83,28 +83,28 @@ final class SimulatedNodes {
   void register(int number) {
     String name = name(number);
     String zone = "zone-" + (long) number * zones / count;
-    String range = "100." + (64 + number / 256) + "." + number % 256 + ".0/24";
+    String podCidr = "100." + (64 + number / 256) + "." + number % 256 + ".0/24";
     String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
-    calls.send(
-        "create node", "POST", NODES, Json.parseObject(NODE.formatted(name, zone, range, now)));
+    api.send(
+        "create node", "POST", NODES, Json.parseObject(NODE.formatted(name, zone, podCidr, now)));
     leases.set(
         number,
-        calls.send(
+        api.send(
             "create lease",
             "POST",
             LEASES,
-            Json.parseObject(LEASE.formatted(name, micros(clock.instant())))));
+            Json.parseObject(LEASE.formatted(name, formatMicroTime(clock.instant())))));
   }
 
   /** Renews the leases round-robin until the thread is interrupted. */
-  void beat(Executor executor) throws InterruptedException {
+  void runHeartbeats(Executor executor) throws InterruptedException {
     long start = System.nanoTime();
-    for (long turn = 0; ; turn++) {
-      long wait = start + turn * RENEWAL.toNanos() / count - System.nanoTime();
+    for (long tick = 0; ; tick++) {
+      long wait = start + tick * RENEW_INTERVAL.toNanos() / count - System.nanoTime();
       if (wait > 0) {
         Thread.sleep(Duration.ofNanos(wait));
       }
-      int number = (int) (turn % count);
+      int number = (int) (tick % count);
       if (renewing.add(number)) {
         executor.execute(() -> renew(number));
       }
@@ -118,14 +118,13 @@ final class SimulatedNodes {
         return;
       }
       String path = LEASES + "/" + name(number);
-      String now = micros(clock.instant());
+      String now = formatMicroTime(clock.instant());
       JsonObject next = lease.deepCopy();
       next.ensureObject("spec").put("renewTime", now);
       JsonObject change = JsonObject.of("spec", JsonObject.of("renewTime", now));
-      calls
-          .attempt("renew lease", "PUT", path, next)
+      api.trySend("renew lease", "PUT", path, next)
           // After a lost response the cached resourceVersion is stale; a patch does not need it.
-          .or(() -> calls.attempt("retry lease renewal", "PATCH", path, change))
+          .or(() -> api.trySend("retry lease renewal", "PATCH", path, change))
           .ifPresent(renewed -> leases.updateAndGet(number, old -> old == null ? null : renewed));
     } finally {
       renewing.remove(number);
@@ -133,14 +132,14 @@ final class SimulatedNodes {
   }
 
   /** Stops the heartbeats of the first nodes. */
-  void silence(int howMany) {
-    for (int number = 0; number < howMany; number++) {
+  void stopHeartbeats(int nodeCount) {
+    for (int number = 0; number < nodeCount; number++) {
       leases.set(number, null);
     }
   }
 
   /** Formats a Kubernetes MicroTime, which always has six fractional digits. */
-  private static String micros(Instant time) {
+  private static String formatMicroTime(Instant time) {
     return String.format(
         Locale.ROOT,
         "%s.%06dZ",

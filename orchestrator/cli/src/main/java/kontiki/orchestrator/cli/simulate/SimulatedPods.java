@@ -24,18 +24,18 @@ import kontiki.orchestrator.client.ApiTransport;
 /**
  * Acts as the kubelet for pods on simulated nodes: reports a pod as running as soon as it is bound,
  * and removes it when it is terminating. A single watch runs on the thread that calls {@link
- * #follow}; any thread may read the counters.
+ * #runWatch}; any thread may read the counters.
  */
 final class SimulatedPods {
   private static final String WATCH =
       "/api/v1/pods?watch=true&allowWatchBookmarks=true&labelSelector=kontiki.simulated";
 
   /** Requests the existing pods first, then a bookmark, then the changes. */
-  private static final String FROM_NOTHING =
+  private static final String INITIAL_EVENTS =
       "&sendInitialEvents=true&resourceVersionMatch=NotOlderThan";
 
-  private static final Duration AGAIN = Duration.ofMillis(500);
-  private static final Duration RETRY = Duration.ofSeconds(10);
+  private static final Duration REWATCH_DELAY = Duration.ofMillis(500);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
   private static final String RUNNING =
       """
       {"metadata": {"uid": "%1$s"},
@@ -59,23 +59,23 @@ final class SimulatedPods {
     WAITING,
     BOUND,
     RUNNING,
-    ENDING
+    TERMINATING
   }
 
   private final ApiClient client;
-  private final Calls calls;
+  private final TimedApiClient api;
   private final Executor executor;
   private final InstantSource clock;
   private final Map<String, Stage> stages = new ConcurrentHashMap<>();
   private final AtomicInteger bound = new AtomicInteger();
   private final AtomicInteger running = new AtomicInteger();
-  private final AtomicInteger ended = new AtomicInteger();
+  private final AtomicInteger terminated = new AtomicInteger();
   private final AtomicInteger addresses = new AtomicInteger();
   private String version = "";
 
-  SimulatedPods(ApiClient client, Calls calls, Executor executor, InstantSource clock) {
+  SimulatedPods(ApiClient client, TimedApiClient api, Executor executor, InstantSource clock) {
     this.client = client;
-    this.calls = calls;
+    this.api = api;
     this.executor = executor;
     this.clock = clock;
   }
@@ -91,8 +91,8 @@ final class SimulatedPods {
   }
 
   /** Returns the total number of pods whose deletion has started. */
-  int ended() {
-    return ended.get();
+  int terminated() {
+    return terminated.get();
   }
 
   /** Returns the number of pods that currently exist. */
@@ -101,28 +101,28 @@ final class SimulatedPods {
   }
 
   /** Watches the pods until the thread is interrupted. */
-  void follow() throws InterruptedException {
+  void runWatch() throws InterruptedException {
     while (!Thread.interrupted()) {
       try {
         watch();
       } catch (ApiException e) {
         version = e.isGone() ? "" : version;
-        Thread.sleep(AGAIN);
+        Thread.sleep(REWATCH_DELAY);
       } catch (IOException e) {
-        Thread.sleep(AGAIN);
+        Thread.sleep(REWATCH_DELAY);
       }
     }
     throw new InterruptedException();
   }
 
   private void watch() throws IOException {
-    String from = version.isEmpty() ? FROM_NOTHING : "&resourceVersion=" + version;
-    try (ApiTransport.Answer answer = client.raw(ApiRequest.get(WATCH + from))) {
-      if (answer.status() >= 300) {
-        throw ApiClient.refusal(answer.status(), answer.body().readAllBytes());
+    String from = version.isEmpty() ? INITIAL_EVENTS : "&resourceVersion=" + version;
+    try (ApiTransport.Answer response = client.raw(ApiRequest.get(WATCH + from))) {
+      if (response.status() >= 300) {
+        throw ApiClient.refusal(response.status(), response.body().readAllBytes());
       }
       BufferedReader lines =
-          new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8));
+          new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         JsonObject event =
             Json.parseObject(line.getBytes(StandardCharsets.UTF_8), JsonLimits.TRUSTED);
@@ -132,20 +132,20 @@ final class SimulatedPods {
           throw ApiClient.refusal(Math.toIntExact(object.integer("code", 500)), Json.write(object));
         }
         if (!type.equals("BOOKMARK")) {
-          take(type.equals("DELETED"), object);
+          onPodEvent(type.equals("DELETED"), object);
         }
         version = object.ensureObject("metadata").string("resourceVersion", version);
       }
     }
   }
 
-  private void take(boolean deleted, JsonObject pod) {
+  private void onPodEvent(boolean deleted, JsonObject pod) {
     JsonObject metadata = pod.ensureObject("metadata");
     String uid = metadata.string("uid", "");
     Stage before = stages.getOrDefault(uid, Stage.WAITING);
-    boolean ending = deleted || metadata.has("deletionTimestamp");
-    if (ending && before != Stage.ENDING) {
-      ended.incrementAndGet();
+    boolean terminating = deleted || metadata.has("deletionTimestamp");
+    if (terminating && before != Stage.TERMINATING) {
+      terminated.incrementAndGet();
     }
     if (deleted) {
       stages.remove(uid);
@@ -160,29 +160,29 @@ final class SimulatedPods {
             + metadata.string("namespace", "")
             + "/pods/"
             + metadata.string("name", "");
-    if (ending && isBound && before != Stage.ENDING) {
-      stages.put(uid, Stage.ENDING);
+    if (terminating && isBound && before != Stage.TERMINATING) {
+      stages.put(uid, Stage.TERMINATING);
       executor.execute(() -> remove(uid, path));
-    } else if (isBound && !ending && before == Stage.WAITING) {
+    } else if (isBound && !terminating && before == Stage.WAITING) {
       stages.put(uid, Stage.BOUND);
-      executor.execute(() -> run(uid, path));
+      executor.execute(() -> reportRunning(uid, path));
     } else {
       stages.putIfAbsent(uid, before);
     }
   }
 
-  private void run(String uid, String path) {
+  private void reportRunning(String uid, String path) {
     String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
     int number = addresses.incrementAndGet();
     String address =
         "100." + (64 + (number >> 16 & 63)) + "." + (number >> 8 & 255) + "." + (number & 255);
     JsonObject status = Json.parseObject(RUNNING.formatted(uid, now, address));
-    boolean told =
-        insist(
+    boolean reported =
+        retryWhileInStage(
             uid,
             Stage.BOUND,
-            () -> calls.attempt("update pod status", "PATCH", path + "/status", status));
-    if (told && stages.replace(uid, Stage.BOUND, Stage.RUNNING)) {
+            () -> api.trySend("update pod status", "PATCH", path + "/status", status));
+    if (reported && stages.replace(uid, Stage.BOUND, Stage.RUNNING)) {
       running.incrementAndGet();
     }
   }
@@ -190,22 +190,25 @@ final class SimulatedPods {
   private void remove(String uid, String path) {
     JsonObject options =
         JsonObject.of("gracePeriodSeconds", 0L, "preconditions", JsonObject.of("uid", uid));
-    var _ = insist(uid, Stage.ENDING, () -> calls.attempt("delete pod", "DELETE", path, options));
+    var _ =
+        retryWhileInStage(
+            uid, Stage.TERMINATING, () -> api.trySend("delete pod", "DELETE", path, options));
   }
 
   /**
    * Retries a request while the pod stays in the stage, as a kubelet would. Returns whether it
    * succeeded.
    */
-  private boolean insist(String uid, Stage stage, Supplier<Optional<JsonObject>> request) {
+  private boolean retryWhileInStage(
+      String uid, Stage stage, Supplier<Optional<JsonObject>> request) {
     try {
       while (stages.get(uid) == stage) {
         if (request.get().isPresent()) {
           return true;
         }
-        Thread.sleep(RETRY);
+        Thread.sleep(RETRY_DELAY);
       }
-    } catch (InterruptedException ended) {
+    } catch (InterruptedException terminated) {
       Thread.currentThread().interrupt();
     }
     return false;

@@ -4,9 +4,9 @@ import picocli.CommandLine.Option;
 
 /** The flags of {@code kontiki simulate}. */
 final class SimulationOptions {
-  private static final int MOST_PODS = 1_000_000;
-  private static final int MOST_ZONES = 100;
-  private static final int MOST_SECONDS = 3_600;
+  private static final int MAX_PODS = 1_000_000;
+  private static final int MAX_ZONES = 100;
+  private static final int MAX_SECONDS = 3_600;
 
   @Option(
       names = "--nodes",
@@ -33,13 +33,13 @@ final class SimulationOptions {
       names = "--kind",
       paramLabel = "KIND",
       defaultValue = "plain",
-      converter = KindFlag.class,
+      converter = PodKindConverter.class,
       description = {
         "Pod constraints: plain (CPU and memory requests),",
         "node-affinity (one of two zones) or pod-anti-affinity",
         "(one pod per node) (default: ${DEFAULT-VALUE})."
       })
-  PodKind kind = PodKind.PLAIN;
+  SimulatedPodKind kind = SimulatedPodKind.PLAIN;
 
   @Option(
       names = "--deployment",
@@ -51,32 +51,32 @@ final class SimulationOptions {
       paramLabel = "N",
       defaultValue = "0",
       description = "Stop the heartbeats of N nodes once all pods are running.")
-  int lost;
+  int lostNodes;
 
   @Option(
       names = "--silence",
       paramLabel = "SECONDS",
       defaultValue = "120",
       description = "How long to observe after --lose (default: ${DEFAULT-VALUE}).")
-  int silence;
+  int outageSeconds;
 
   /** Validates the flags. */
   void check() {
-    check("--nodes", nodes, 1, SimulatedNodes.MOST);
-    check("--zones", zones, 1, MOST_ZONES);
-    check("--pods", pods, 0, MOST_PODS);
-    check("--lose", lost, 0, nodes);
-    check("--silence", silence, 1, MOST_SECONDS);
-    if (kind == PodKind.POD_ANTI_AFFINITY && pods > nodes) {
+    check("--nodes", nodes, 1, SimulatedNodes.MAX_NODES);
+    check("--zones", zones, 1, MAX_ZONES);
+    check("--pods", pods, 0, MAX_PODS);
+    check("--lose", lostNodes, 0, nodes);
+    check("--silence", outageSeconds, 1, MAX_SECONDS);
+    if (kind == SimulatedPodKind.POD_ANTI_AFFINITY && pods > nodes) {
       throw new IllegalArgumentException(
           "--kind pod-anti-affinity needs one node per pod: there are %d pods and %d nodes"
               .formatted(pods, nodes));
     }
   }
 
-  private static void check(String flag, int value, int least, int most) {
-    if (value < least || value > most) {
-      throw new IllegalArgumentException("%s must be %d to %d".formatted(flag, least, most));
+  private static void check(String flag, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException("%s must be %d to %d".formatted(flag, min, max));
     }
   }
 }

@@ -13,12 +13,12 @@ import picocli.CommandLine.Command;
 
 class SimulationOptionsTest {
   @Command
-  private static final class Line {
+  private static final class TestCommand {
     @CommandLine.Mixin private SimulationOptions options = new SimulationOptions();
   }
 
   private static SimulationOptions options(String... words) {
-    Line line = new Line();
+    TestCommand line = new TestCommand();
     new CommandLine(line).parseArgs(words);
     return line.options;
   }
@@ -31,21 +31,21 @@ class SimulationOptionsTest {
     "--zones=0, --zones must be 1 to 100",
     "--kind=pod-anti-affinity, there are 1000 pods and 100 nodes"
   })
-  void whatMakesNoSenseIsRefused(String flag, String message) {
+  void rejectsInvalidFlags(String flag, String message) {
     assertThatThrownBy(options(flag)::check).hasMessageContaining(message);
   }
 
   @ParameterizedTest
-  @EnumSource(PodKind.class)
-  void eachKindIsReadAsItIsWritten(PodKind kind) {
+  @EnumSource(SimulatedPodKind.class)
+  void parsesEveryPodKind(SimulatedPodKind kind) {
     SimulationOptions options = options("--kind=" + kind, "--pods=100");
     assertThat(options.kind).isEqualTo(kind);
     assertThatCode(options::check).doesNotThrowAnyException();
-    assertThat(kind.template().stringAt("metadata", "labels", "app")).isEqualTo(kind.word);
+    assertThat(kind.template().stringAt("metadata", "labels", "app")).isEqualTo(kind.flagValue);
   }
 
   @Test
-  void anUnknownKindIsAnsweredWithAll() {
+  void unknownKindErrorListsValidKinds() {
     assertThatThrownBy(() -> options("--kind=odd"))
         .hasMessageContaining("'odd' is not one of plain, node-affinity, pod-anti-affinity");
   }

@@ -1,0 +1,73 @@
+package kontiki.orchestrator.cli.bench;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.concurrent.Callable;
+import kontiki.orchestrator.cli.KubeconfigOptions;
+import kontiki.orchestrator.client.KubeConfig;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/**
+ * Base class of the benchmark commands: runs a workload, prints the report and sets the exit code.
+ */
+@Command(mixinStandardHelpOptions = true)
+abstract class AbstractApiBench implements Callable<Integer> {
+  private static final int EXIT_NOT_CONFIRMED = 2;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
+  @Mixin private ApiBenchOptions bench = new ApiBenchOptions();
+  @Mixin BenchObjectOptions objects = new BenchObjectOptions();
+
+  /** Creates the workload from the flags. */
+  abstract ApiWorkload workload();
+
+  /** Adds the settings that all workloads share. */
+  final void addCommonSettings(SequencedMap<String, String> settings) {
+    settings.put("kind", objects.kind.name());
+    settings.put("size", Integer.toString(objects.size));
+    settings.put("encoding", objects.protobuf ? "protobuf" : "json");
+  }
+
+  @Override
+  public final Integer call() throws IOException, InterruptedException {
+    bench.check();
+    ApiWorkload workload = workload();
+    KubeConfig config = kubeconfig.load();
+    PrintWriter out = spec.commandLine().getOut();
+    if (!bench.yes) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "error: this writes to "
+                  + config.connection().server()
+                  + ", in a temporary namespace that is deleted afterwards: confirm with --yes");
+      return EXIT_NOT_CONFIRMED;
+    }
+    List<BenchTarget> servers = new ArrayList<>();
+    try (ProgressReporter progress = new ProgressReporter(System.err, System.console() != null)) {
+      servers.add(new BenchTarget(bench.names.getFirst(), config.connection(), bench.connections));
+      if (bench.against != null) {
+        KubeConfig other = KubeConfig.load(bench.against);
+        servers.add(new BenchTarget(bench.names.getLast(), other.connection(), bench.connections));
+      }
+      ApiBenchReport report = new ApiBenchmarkRunner(workload, bench, progress).run(servers);
+      progress.begin("");
+      out.print(report.text());
+      out.flush();
+      String problem = report.problem();
+      if (!problem.isEmpty()) {
+        spec.commandLine().getErr().println("error: " + problem);
+      }
+      return problem.isEmpty() ? 0 : 1;
+    } finally {
+      servers.forEach(BenchTarget::close);
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package kontiki.orchestrator.cli.bench;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Runs a workload against one or two servers: creates a namespace on each, prepares and warms it
+ * up, runs interleaved rounds, and deletes the namespace, even after an interrupt or a failure.
+ */
+final class ApiBenchmarkRunner {
+  private final ApiWorkload workload;
+  private final ApiBenchOptions options;
+  private final ProgressReporter progress;
+
+  ApiBenchmarkRunner(ApiWorkload workload, ApiBenchOptions options, ProgressReporter progress) {
+    this.workload = workload;
+    this.options = options;
+    this.progress = progress;
+  }
+
+  ApiBenchReport run(List<BenchTarget> servers) throws IOException, InterruptedException {
+    List<List<ApiRoundResult>> rounds = new ArrayList<>();
+    List<BenchTarget> prepared = new ArrayList<>();
+    try {
+      for (BenchTarget server : servers) {
+        rounds.add(new ArrayList<>());
+        progress.begin("preparing " + server.name());
+        server.prepare();
+        prepared.add(server);
+        workload.prepare(server, progress);
+        if (options.warmUp > 0 && !progress.isInterrupted()) {
+          progress.begin("warming up " + server.name());
+          var _ = workload.run(server, limits(options.warmUp), progress);
+        }
+      }
+      measure(servers, rounds);
+    } finally {
+      for (BenchTarget server : prepared) {
+        progress.begin("deleting " + server.namespace() + " on " + server.name());
+        cleanUp(server);
+      }
+    }
+    List<ApiBenchReport.ServerResult> measured = new ArrayList<>();
+    for (int i = 0; i < servers.size(); i++) {
+      measured.add(
+          new ApiBenchReport.ServerResult(servers.get(i).name(), List.copyOf(rounds.get(i))));
+    }
+    return new ApiBenchReport(workload.name(), workload.unit(), workload.settings(), measured);
+  }
+
+  private ApiWorkload.Limits limits(int seconds) {
+    return new ApiWorkload.Limits(seconds, options.total);
+  }
+
+  /** Alternates the order (A B B A A B), so that drift affects both servers equally. */
+  private void measure(List<BenchTarget> servers, List<List<ApiRoundResult>> rounds)
+      throws IOException, InterruptedException {
+    for (int round = 0; round < options.rounds; round++) {
+      for (int i = 0; i < servers.size(); i++) {
+        int serverIndex = round % 2 == 0 ? i : servers.size() - 1 - i;
+        BenchTarget server = servers.get(serverIndex);
+        progress.begin(
+            "%s %s, round %d of %d"
+                .formatted(workload.name(), server.name(), round + 1, options.rounds));
+        ApiRoundResult result = workload.run(server, limits(options.seconds), progress);
+        if (progress.isInterrupted()) {
+          return;
+        }
+        rounds.get(serverIndex).add(result);
+      }
+    }
+  }
+
+  private static void cleanUp(BenchTarget server) throws IOException, InterruptedException {
+    for (BenchObjectFactory.Kind kind : BenchObjectFactory.Kind.values()) {
+      BenchObjectFactory objects = new BenchObjectFactory(kind, 0, false);
+      List<Thread> threads = new ArrayList<>();
+      List<IOException> failures = Collections.synchronizedList(new ArrayList<>());
+      for (int i = 0; i < BenchObjectFactory.PARTS; i++) {
+        int part = i;
+        threads.add(
+            Thread.ofVirtual()
+                .start(() -> {
+                  try {
+                    server.deletePart(objects, part);
+                  } catch (IOException e) {
+                    failures.add(e);
+                  } catch (InterruptedException e) {
+                    failures.add(new IOException("interrupted", e));
+                  }
+                }));
+      }
+      for (Thread thread : threads) {
+        thread.join();
+      }
+      if (!failures.isEmpty()) {
+        throw failures.getFirst();
+      }
+    }
+    server.deleteNamespace();
+  }
+}

@@ -1,0 +1,153 @@
+package kontiki.orchestrator.cli.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.TreeSyntaxException;
+import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.pki.ca.TextFiles;
+
+/** Reads objects from YAML or JSON manifests, including multi-document files and Lists. */
+public final class ManifestReader {
+  private static final JsonLimits LIMITS = new JsonLimits(500, 64L << 20, 10_000_000);
+
+  private ManifestReader() {}
+
+  /**
+   * Reads files, directories (their .yaml, .yml and .json files, sorted by name) and {@code -} for
+   * standard input.
+   *
+   * @throws IOException if a file cannot be read or parsed; the message names it
+   */
+  public static List<JsonObject> read(List<String> names, boolean recursive) throws IOException {
+    List<JsonObject> out = new ArrayList<>();
+    for (String name : names) {
+      if (name.equals("-")) {
+        try (InputStream input = System.in) {
+          addAll(out, "standard input", input.readAllBytes());
+        }
+        continue;
+      }
+      for (Path file : filesOf(Path.of(name), recursive)) {
+        addAll(out, file.toString(), bytesOf(file));
+      }
+    }
+    return out;
+  }
+
+  /** Reads a text file. */
+  public static String text(String file) throws IOException {
+    return TextFiles.decode(bytesOf(Path.of(file)), file);
+  }
+
+  static byte[] bytesOf(Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException("\"" + file + "\" is a directory; specify a file");
+    }
+    try {
+      return Files.readAllBytes(file);
+    } catch (NoSuchFileException absent) {
+      throw new IOException("the path \"" + file + "\" does not exist", absent);
+    }
+  }
+
+  private static List<Path> filesOf(Path path, boolean recursive) throws IOException {
+    if (!Files.isDirectory(path)) {
+      return List.of(path);
+    }
+    try (Stream<Path> files =
+        Files.walk(path, recursive ? Integer.MAX_VALUE : 1, FileVisitOption.FOLLOW_LINKS)) {
+      return files
+          .filter(file -> file.toString().matches(".*\\.(yaml|yml|json)"))
+          .filter(file -> !Files.isDirectory(file))
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static void addAll(List<JsonObject> out, String source, byte[] text) throws IOException {
+    List<Object> documents = new ArrayList<>();
+    try {
+      documents.addAll(Yaml.parseManifests(text, LIMITS));
+    } catch (TreeSyntaxException malformed) {
+      throw new IOException("error parsing " + source + ": " + malformed.getMessage(), malformed);
+    }
+    for (Object document : documents) {
+      if (!(document instanceof JsonObject object)) {
+        throw new IOException("error parsing " + source + ": an object is expected");
+      }
+      if (object.string("kind", "").endsWith("List") && object.list("items") != null) {
+        out.addAll(object.objects("items"));
+      } else {
+        out.add(object);
+      }
+    }
+  }
+
+  /** Returns {@code metadata.name}, or an empty string. */
+  public static String name(JsonObject document) {
+    String name = document.stringAt("metadata", "name");
+    return name == null ? "" : name;
+  }
+
+  /**
+   * Returns the resource of an object.
+   *
+   * @throws IllegalArgumentException if apiVersion or kind is missing, or the server does not serve
+   *     it
+   */
+  public static ResourceDiscovery.Resource resource(CtlSession session, JsonObject document) {
+    String apiVersion = document.string("apiVersion", "");
+    String kind = document.string("kind", "");
+    if (apiVersion.isEmpty() || kind.isEmpty()) {
+      throw new IllegalArgumentException(
+          "apiVersion and kind are required, but object \""
+              + name(document)
+              + "\" does not set both");
+    }
+    return session.discovery().kind(apiVersion, kind);
+  }
+
+  /**
+   * Returns the object's namespace, or the session's if it has none.
+   *
+   * @throws IllegalArgumentException if it conflicts with the {@code --namespace} flag
+   */
+  public static String namespace(
+      CtlSession session,
+      JsonObject document,
+      ResourceDiscovery.Resource resource,
+      boolean explicit) {
+    if (!resource.namespaced()) {
+      return "";
+    }
+    String own = document.stringAt("metadata", "namespace");
+    if (own == null || own.isEmpty()) {
+      return session.namespace();
+    }
+    if (explicit && !own.equals(session.namespace())) {
+      throw new IllegalArgumentException(
+          "the namespace from the provided object \""
+              + own
+              + "\" does not match the namespace \""
+              + session.namespace()
+              + "\". You must pass '--namespace="
+              + own
+              + "' to perform this operation.");
+    }
+    return own;
+  }
+
+  /** Formats an object as YAML. */
+  public static String yaml(JsonObject document) {
+    return Yaml.write(document);
+  }
+}

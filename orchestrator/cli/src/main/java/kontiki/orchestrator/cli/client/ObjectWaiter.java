@@ -1,0 +1,119 @@
+package kontiki.orchestrator.cli.client;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiTransport;
+
+/** Waits for an object to reach a state, using list and watch. Survives API server restarts. */
+public record ObjectWaiter(
+    CtlSession session, ResourceDiscovery.Resource resource, String namespace, String name) {
+  /** A timeout that is never reached. */
+  public static final Duration FOREVER = Duration.ofDays(36_500);
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+  public static ObjectWaiter of(CtlSession session, ApiObject object) {
+    return new ObjectWaiter(session, object.resource(), object.namespace(), object.name());
+  }
+
+  /**
+   * Tests the current state, even with a zero timeout, and then each change.
+   *
+   * @param done receives the object, or empty while it does not exist; its exceptions are
+   *     propagated
+   * @return false on timeout
+   */
+  public boolean until(Duration timeout, Predicate<Optional<ApiObject>> done)
+      throws InterruptedException {
+    JsonObject list = session.get(path());
+    if (done.test(current(list))) {
+      return true;
+    }
+    if (!timeout.isPositive()) {
+      return false;
+    }
+    FutureTask<Boolean> watching = new FutureTask<>(() -> watchWithRetry(list, done));
+    Thread.startVirtualThread(watching);
+    try {
+      return watching.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException failed) {
+      throw failed.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException(failed);
+    } finally {
+      watching.cancel(true);
+    }
+  }
+
+  private boolean watchWithRetry(JsonObject firstList, Predicate<Optional<ApiObject>> done)
+      throws InterruptedException {
+    JsonObject list = firstList;
+    while (true) {
+      try {
+        if (list == null) {
+          list = session.get(path());
+          if (done.test(current(list))) {
+            return true;
+          }
+        }
+        if (watch(list, done)) {
+          return true;
+        }
+      } catch (ApiException e) {
+        if (!e.isRetriable() && !e.isGone()) {
+          throw e;
+        }
+      }
+      list = null;
+      Thread.sleep(RETRY_DELAY);
+    }
+  }
+
+  /** Returns false if the watch closed and the object must be listed again. */
+  private boolean watch(JsonObject list, Predicate<Optional<ApiObject>> done) {
+    String from = "&watch=1&resourceVersion=" + list.stringAt("metadata", "resourceVersion");
+    try (ApiTransport.Answer response = session.stream(path() + from, CtlSession.JSON);
+        BufferedReader lines =
+            new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        JsonObject event = CtlSession.parseWatchEvent(line);
+        String type = event.string("type", "");
+        if (type.equals("ERROR")) {
+          return false;
+        }
+        ApiObject object = new ApiObject(resource, event.ensureObject("object"));
+        if (done.test(type.equals("DELETED") ? Optional.empty() : Optional.of(object))) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException interrupted) {
+      return false;
+    }
+  }
+
+  private Optional<ApiObject> current(JsonObject list) {
+    return list.objects("items").stream()
+        .findFirst()
+        .map(item -> new ApiObject(resource, resource.withTypeMeta(item)));
+  }
+
+  private String path() {
+    return resource.path(namespace)
+        + "?fieldSelector="
+        + CtlSession.urlEncode("metadata.name=" + name);
+  }
+}

@@ -1,0 +1,176 @@
+package kontiki.orchestrator.cli.client;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import kontiki.orchestrator.api.tree.JsonObject;
+
+/**
+ * The resources that the API server serves, read from aggregated discovery (KEP-3352). They are
+ * kept in the server's order, with the preferred version of each group first.
+ */
+public final class ResourceDiscovery {
+  private static final String AGGREGATED =
+      "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
+
+  public static final Resource PODS = builtIn("", "Pod");
+  public static final Resource SERVICES = builtIn("", "Service");
+  public static final Resource CONFIG_MAPS = builtIn("", "ConfigMap");
+  public static final Resource SECRETS = builtIn("", "Secret");
+  public static final Resource NAMESPACES = builtIn("", "Namespace");
+  public static final Resource NODES = builtIn("", "Node");
+  public static final Resource DEPLOYMENTS = builtIn("apps", "Deployment");
+
+  /**
+   * An API resource.
+   *
+   * @param group empty for the core group
+   */
+  public record Resource(
+      String group,
+      String version,
+      String kind,
+      String plural,
+      String singular,
+      List<String> shortNames,
+      boolean namespaced,
+      List<String> categories,
+      List<String> verbs) {
+
+    public String apiVersion() {
+      return group.isEmpty() ? version : group + "/" + version;
+    }
+
+    /** Returns the type as printed before a name, such as {@code deployment.apps}. */
+    public String qualified() {
+      String name = singular.isEmpty() ? kind.toLowerCase(Locale.ROOT) : singular;
+      return group.isEmpty() ? name : name + "." + group;
+    }
+
+    /** Returns the collection path. An empty namespace means all namespaces. */
+    public String path(String namespace) {
+      String root = group.isEmpty() ? "/api/" + version : "/apis/" + group + "/" + version;
+      return namespaced && !namespace.isEmpty()
+          ? root + "/namespaces/" + CtlSession.urlEncode(namespace) + "/" + plural
+          : root + "/" + plural;
+    }
+
+    public String path(String namespace, String name) {
+      return path(namespace) + "/" + CtlSession.urlEncode(name);
+    }
+
+    /** Returns a new object of this kind with only a name. */
+    public JsonObject newObject(String name) {
+      return withTypeMeta(JsonObject.of("metadata", JsonObject.of("name", name)));
+    }
+
+    /** Adds apiVersion and kind, which the items of a list do not have. */
+    public JsonObject withTypeMeta(JsonObject item) {
+      JsonObject out = JsonObject.of("apiVersion", apiVersion(), "kind", kind);
+      item.forEach(out::put);
+      return out;
+    }
+
+    private boolean matchesName(String word) {
+      return word.equals(plural)
+          || word.equals(singular)
+          || word.equals(kind.toLowerCase(Locale.ROOT))
+          || shortNames.contains(word);
+    }
+  }
+
+  private final List<Resource> resources;
+
+  private ResourceDiscovery(List<Resource> resources) {
+    this.resources = resources;
+  }
+
+  /** A resource that every server has, so that using it needs no discovery request. */
+  private static Resource builtIn(String group, String kind) {
+    String singular = kind.toLowerCase(Locale.ROOT);
+    boolean namespaced = !kind.equals("Namespace") && !kind.equals("Node");
+    return new Resource(
+        group, "v1", kind, singular + "s", singular, List.of(), namespaced, List.of(), List.of());
+  }
+
+  static ResourceDiscovery of(CtlSession session) {
+    List<Resource> found = new ArrayList<>();
+    for (String root : List.of("/api", "/apis")) {
+      for (JsonObject group : session.get(root, AGGREGATED).objects("items")) {
+        String name = Optional.ofNullable(group.stringAt("metadata", "name")).orElse("");
+        for (JsonObject version : group.objects("versions")) {
+          for (JsonObject one : version.objects("resources")) {
+            found.add(resource(name, version.string("version", ""), one));
+          }
+        }
+      }
+    }
+    return new ResourceDiscovery(List.copyOf(found));
+  }
+
+  private static Resource resource(String group, String version, JsonObject one) {
+    JsonObject kind = one.object("responseKind");
+    return new Resource(
+        group,
+        version,
+        kind == null ? "" : kind.string("kind", ""),
+        one.string("resource", ""),
+        one.string("singularResource", ""),
+        one.strings("shortNames"),
+        "Namespaced".equals(one.string("scope")),
+        one.strings("categories"),
+        one.strings("verbs"));
+  }
+
+  /**
+   * Resolves a plural, singular, kind or short name with an optional {@code .group} suffix, or a
+   * category such as {@code all}.
+   *
+   * @throws IllegalArgumentException if the server has no such resource type
+   */
+  public List<Resource> resolve(String word) {
+    String lower = word.toLowerCase(Locale.ROOT);
+    int dot = lower.indexOf('.');
+    String name = dot < 0 ? lower : lower.substring(0, dot);
+    String group = dot < 0 ? "" : lower.substring(dot + 1);
+    for (Resource one : resources) {
+      if (one.matchesName(name) && (dot < 0 || one.group().equals(group))) {
+        return List.of(one);
+      }
+    }
+    List<Resource> category =
+        resources.stream().filter(one -> one.categories().contains(lower)).toList();
+    if (category.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the server doesn't have a resource type \"" + word + "\"");
+    }
+    return category;
+  }
+
+  /** Returns every resource that supports list, in its preferred version. */
+  public List<Resource> listableResources() {
+    Set<String> seen = new HashSet<>();
+    return resources.stream()
+        .filter(one -> one.verbs().contains("list"))
+        .filter(one -> seen.add(one.plural() + "." + one.group()))
+        .toList();
+  }
+
+  /**
+   * Returns the resource for an apiVersion and kind.
+   *
+   * @throws IllegalArgumentException if the server does not serve it
+   */
+  public Resource kind(String apiVersion, String kind) {
+    for (Resource one : resources) {
+      if (one.kind().equals(kind) && one.apiVersion().equals(apiVersion)) {
+        return one;
+      }
+    }
+    throw new IllegalArgumentException(
+        "the server has no kind \"" + kind + "\" in version \"" + apiVersion + "\"");
+  }
+}

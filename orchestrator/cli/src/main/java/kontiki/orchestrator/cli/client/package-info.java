@@ -1,0 +1,5 @@
+/** The API session, discovery, manifests, and waiting for objects. */
+@NullMarked
+package kontiki.orchestrator.cli.client;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,56 @@
+package kontiki.orchestrator.cli.create;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.ClusterOptions;
+import kontiki.orchestrator.cli.FilenameOptions;
+import kontiki.orchestrator.cli.MutationOptions;
+import kontiki.orchestrator.cli.SubcommandPreprocessor;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ManifestReader;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code kontiki ctl create}: creates objects from manifests, or one object from flags. */
+@Command(
+    name = "create",
+    mixinStandardHelpOptions = true,
+    preprocessor = SubcommandPreprocessor.class,
+    description = "Create objects from files or flags; an existing object is an error.",
+    footer = {
+      "",
+      "Examples:",
+      "  kontiki ctl create -f pod.yaml",
+      "  kontiki ctl create deployment web --image nginx"
+    },
+    subcommands = {
+      CreateDeploymentCommand.class,
+      CreateNamespaceCommand.class,
+      CreateConfigMapCommand.class,
+      CreateSecretCommand.class
+    })
+public final class CreateCommand implements Callable<Integer> {
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final FilenameOptions files = new FilenameOptions();
+  @Mixin private final MutationOptions write = new MutationOptions();
+
+  @Override
+  public Integer call() throws IOException {
+    List<JsonObject> documents = files.readRequired();
+    try (CtlSession session = cluster.open()) {
+      for (JsonObject document : documents) {
+        ResourceDiscovery.Resource resource = ManifestReader.resource(session, document);
+        String namespace =
+            ManifestReader.namespace(session, document, resource, cluster.hasExplicitNamespace());
+        if (resource.namespaced()) {
+          document.ensureObject("metadata").put("namespace", namespace);
+        }
+        write.report(write.create(session, resource.path(namespace), document), "created");
+      }
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package kontiki.orchestrator.cli.create;
+
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.ClusterOptions;
+import kontiki.orchestrator.cli.MutationOptions;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code kontiki ctl create namespace}. */
+@Command(
+    name = "namespace",
+    aliases = "ns",
+    mixinStandardHelpOptions = true,
+    description = "Create a namespace.",
+    footer = {"", "Examples:", "  kontiki ctl create namespace shop"})
+final class CreateNamespaceCommand implements Callable<Integer> {
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final MutationOptions write = new MutationOptions();
+
+  @Parameters(paramLabel = "NAME")
+  private String name = "";
+
+  @Override
+  public Integer call() throws IOException {
+    JsonObject namespace = ResourceDiscovery.NAMESPACES.newObject(name);
+    namespace.put("spec", new JsonObject()).put("status", new JsonObject());
+    write.create(cluster, ResourceDiscovery.NAMESPACES, namespace);
+    return 0;
+  }
+}

@@ -1,0 +1,275 @@
+package kontiki.orchestrator.cli.history;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.ClusterOptions;
+import kontiki.orchestrator.cli.GoDurationConverter;
+import kontiki.orchestrator.cli.MutationOptions;
+import kontiki.orchestrator.cli.SubcommandPreprocessor;
+import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ManifestReader;
+import kontiki.orchestrator.cli.client.ObjectWaiter;
+import kontiki.orchestrator.cli.output.ObjectPrinter;
+import kontiki.orchestrator.cli.output.TableFormatter;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki ctl rollout} and its subcommands. */
+@Command(
+    name = "rollout",
+    mixinStandardHelpOptions = true,
+    preprocessor = SubcommandPreprocessor.class,
+    description = "Manage the rollout of a Deployment, StatefulSet or DaemonSet.",
+    footer = {
+      "",
+      "Examples:",
+      "  kontiki ctl rollout status deployment/web",
+      "  kontiki ctl rollout undo deployment/web"
+    },
+    subcommands = {
+      RolloutCommand.Status.class,
+      RolloutCommand.History.class,
+      RolloutCommand.Restart.class,
+      RolloutCommand.Undo.class,
+      RolloutCommand.Pause.class,
+      RolloutCommand.Resume.class
+    })
+public final class RolloutCommand {
+  private static final List<String> KINDS = List.of("Deployment", "StatefulSet", "DaemonSet");
+
+  private RolloutCommand() {}
+
+  /** Base class of the subcommands, which run once for each selected workload. */
+  abstract static class AbstractSubcommand implements Callable<Integer> {
+    @Spec CommandSpec spec = CommandSpec.create();
+    @Mixin private final ClusterOptions cluster = new ClusterOptions();
+
+    @Parameters(arity = "1..*", paramLabel = "TYPE [NAME...] | TYPE/NAME", hideParamSyntax = true)
+    private List<String> arguments = List.of();
+
+    @Option(
+        names = {"-l", "--selector"},
+        paramLabel = "LABELS",
+        description = "Filter by label.")
+    private @Nullable String selector;
+
+    abstract void run(CtlSession session, ApiObject workload) throws InterruptedException;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+      try (CtlSession session = cluster.open()) {
+        List<ApiObject> workloads = ApiObject.find(session, arguments, selector);
+        if (workloads.isEmpty()) {
+          spec.commandLine()
+              .getErr()
+              .println("No resources found in " + session.namespace() + " namespace.");
+        }
+        for (ApiObject workload : workloads) {
+          if (!KINDS.contains(workload.kind())) {
+            throw new IllegalArgumentException(
+                "rollout is not supported for kind "
+                    + workload.kind()
+                    + "; supported kinds: "
+                    + String.join(", ", KINDS));
+          }
+          run(session, workload);
+        }
+        return 0;
+      }
+    }
+
+    void println(String line) {
+      spec.commandLine().getOut().println(line);
+      spec.commandLine().getOut().flush();
+    }
+  }
+
+  @Command(
+      name = "status",
+      mixinStandardHelpOptions = true,
+      description = "Wait until the rollout is complete.",
+      footer = {"", "Examples:", "  kontiki ctl rollout status deployment/web --timeout 2m"})
+  static final class Status extends AbstractSubcommand {
+    @Option(
+        names = {"-w", "--watch"},
+        defaultValue = "true",
+        fallbackValue = "true",
+        description = "With --watch=false, print the status once.")
+    private boolean watch;
+
+    @Option(
+        names = "--timeout",
+        paramLabel = "DURATION",
+        converter = GoDurationConverter.class,
+        description = "Fail after this time (default: never).")
+    private Duration timeout = Duration.ZERO;
+
+    private String lastMessage = "";
+
+    @Override
+    void run(CtlSession session, ApiObject workload) throws InterruptedException {
+      lastMessage = "";
+      Duration limit = timeout.isPositive() ? timeout : ObjectWaiter.FOREVER;
+      if (!ObjectWaiter.of(session, workload).until(limit, this::report)) {
+        throw new IllegalStateException("timed out waiting for the condition");
+      }
+    }
+
+    private boolean report(Optional<ApiObject> workload) {
+      RolloutProgress progress =
+          RolloutProgress.of(
+              workload.orElseThrow(() -> new IllegalStateException("object has been deleted")));
+      if (!progress.message().equals(lastMessage)) {
+        lastMessage = progress.message();
+        println(lastMessage);
+      }
+      return progress.done() || !watch;
+    }
+  }
+
+  @Command(
+      name = "history",
+      mixinStandardHelpOptions = true,
+      description = "List the revisions.",
+      footer = {"", "Examples:", "  kontiki ctl rollout history deployment/web --revision 2"})
+  static final class History extends AbstractSubcommand {
+    @Option(
+        names = "--revision",
+        paramLabel = "N",
+        description = "Print the pod template of this revision.")
+    private long number;
+
+    @Override
+    void run(CtlSession session, ApiObject workload) {
+      List<RolloutRevision> revisions = RolloutRevision.of(session, workload);
+      String title = ObjectPrinter.name(workload.json());
+      if (number != 0) {
+        String template = ManifestReader.yaml(RolloutRevision.find(revisions, number).template());
+        println(title + " with revision #" + number + "\nPod Template:\n" + template.indent(2));
+        return;
+      }
+      println(title + " \nREVISION  CHANGE-CAUSE");
+      for (RolloutRevision one : revisions) {
+        String cause = one.annotations().string(RolloutRevision.CHANGE_CAUSE, "<none>");
+        println("%-9s %s".formatted(one.number(), TableFormatter.printable(cause)));
+      }
+      println("");
+    }
+  }
+
+  @Command(
+      name = "restart",
+      mixinStandardHelpOptions = true,
+      description = "Replace the pods with a rolling update.",
+      footer = {"", "Examples:", "  kontiki ctl rollout restart deployment/web"})
+  static final class Restart extends AbstractSubcommand {
+    @Mixin private final MutationOptions write = new MutationOptions();
+
+    @Override
+    void run(CtlSession session, ApiObject workload) {
+      requireResumed(workload, "restart");
+      JsonObject patch = new JsonObject();
+      patch
+          .ensureObject("spec")
+          .ensureObject("template")
+          .ensureObject("metadata")
+          .ensureObject("annotations")
+          .put(
+              "kubectl.kubernetes.io/restartedAt",
+              Instant.now().truncatedTo(ChronoUnit.MILLIS).toString());
+      write.report(write.patch(session, workload, patch), "restarted");
+    }
+  }
+
+  @Command(
+      name = "undo",
+      mixinStandardHelpOptions = true,
+      description = "Roll back to an earlier revision.",
+      footer = {"", "Examples:", "  kontiki ctl rollout undo deployment/web --to-revision 2"})
+  static final class Undo extends AbstractSubcommand {
+    @Mixin private final MutationOptions write = new MutationOptions();
+
+    @Option(names = "--to-revision", paramLabel = "N", description = "Default: the previous one.")
+    private long number;
+
+    @Override
+    void run(CtlSession session, ApiObject workload) {
+      requireResumed(workload, "roll back");
+      List<RolloutRevision> revisions = RolloutRevision.of(session, workload);
+      if (number == 0 && revisions.size() < 2) {
+        throw new IllegalStateException(
+            "no rollout history found for " + ObjectPrinter.name(workload.json()));
+      }
+      RolloutRevision target =
+          number == 0
+              ? revisions.get(revisions.size() - 2)
+              : RolloutRevision.find(revisions, number);
+      JsonObject patch = target.rollbackPatch(workload);
+      if (patch.isEmpty()) {
+        write.report(
+            workload.json(),
+            "skipped rollback (current template already matches revision " + target.number() + ")");
+      } else {
+        write.report(write.patch(session, workload, patch), "rolled back");
+      }
+    }
+  }
+
+  @Command(
+      name = "pause",
+      mixinStandardHelpOptions = true,
+      description = "Stop rolling out changes to a Deployment.",
+      footer = {"", "Examples:", "  kontiki ctl rollout pause deployment/web"})
+  static final class Pause extends AbstractSubcommand {
+    @Mixin private final MutationOptions write = new MutationOptions();
+
+    @Override
+    void run(CtlSession session, ApiObject workload) {
+      write.report(write.patch(session, workload, pausePatch(workload, true)), "paused");
+    }
+  }
+
+  @Command(
+      name = "resume",
+      mixinStandardHelpOptions = true,
+      description = "Resume a paused Deployment.",
+      footer = {"", "Examples:", "  kontiki ctl rollout resume deployment/web"})
+  static final class Resume extends AbstractSubcommand {
+    @Mixin private final MutationOptions write = new MutationOptions();
+
+    @Override
+    void run(CtlSession session, ApiObject workload) {
+      write.report(write.patch(session, workload, pausePatch(workload, false)), "resumed");
+    }
+  }
+
+  private static JsonObject pausePatch(ApiObject workload, boolean paused) {
+    String title = ObjectPrinter.name(workload.json());
+    if (!workload.kind().equals("Deployment")) {
+      throw new IllegalArgumentException(title + ": only a Deployment can be paused and resumed");
+    }
+    if (workload.object("spec").bool("paused") == paused) {
+      throw new IllegalStateException(title + (paused ? " is already paused" : " is not paused"));
+    }
+    return JsonObject.of("spec", JsonObject.of("paused", paused ? true : null));
+  }
+
+  private static void requireResumed(ApiObject workload, String action) {
+    if (workload.object("spec").bool("paused")) {
+      throw new IllegalStateException(
+          "cannot " + action + " a paused Deployment; run 'kontiki ctl rollout resume' first");
+    }
+  }
+}

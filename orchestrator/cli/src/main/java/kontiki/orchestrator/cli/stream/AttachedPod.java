@@ -1,0 +1,129 @@
+package kontiki.orchestrator.cli.stream;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ObjectWaiter;
+import kontiki.orchestrator.client.ApiException;
+
+/** Attaches to the first container of a new pod and waits for it to exit, for {@code run}. */
+final class AttachedPod {
+  /** How long the kubelet may take to report that a container has exited. */
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);
+
+  private final CtlSession session;
+  private final Consumer<String> notices;
+  private final JsonObject container;
+  private final ObjectWaiter watch;
+  private volatile ApiObject pod;
+  private boolean deleted;
+
+  AttachedPod(CtlSession session, ApiObject pod, Consumer<String> notices) {
+    this.session = session;
+    this.pod = pod;
+    this.notices = notices;
+    this.container = pod.object("spec").objects("containers").getFirst();
+    this.watch = ObjectWaiter.of(session, pod);
+  }
+
+  /** Returns the container's exit code if its restart policy is Never, and otherwise 0. */
+  int run(Duration startTimeout) throws IOException, InterruptedException {
+    if (!await(startTimeout, () -> state().has("running") || hasExited())) {
+      JsonObject waiting = state().ensureObject("waiting");
+      throw new IllegalStateException(
+          "timed out waiting for pod %s to start: %s %s"
+              .formatted(
+                  pod.name(), waiting.string("reason", "Pending"), waiting.string("message", "")));
+    }
+    String query = "?container=" + CtlSession.urlEncode(container.string("name", ""));
+    // The log has the output of a container that exits before the attach request reaches it.
+    if (!container.bool("stdin") || hasExited() || !attach(query)) {
+      session.print(pod.path() + "/log" + query + "&follow=true");
+    }
+    if (!pod.string("spec", "restartPolicy").equals("Never")) {
+      return 0;
+    }
+    if (!await(STATUS_TIMEOUT, this::hasExited)) {
+      throw new IOException(
+          "lost the connection to pod " + pod.name() + ", which is still running");
+    }
+    JsonObject terminated = state().ensureObject("terminated");
+    int code = (int) terminated.integer("exitCode", 1);
+    if (code != 0) {
+      notices.accept(
+          "pod %s/%s terminated (%s)"
+              .formatted(pod.namespace(), pod.name(), terminated.string("reason", "Error")));
+    }
+    return code;
+  }
+
+  /** Returns whether any output arrived. */
+  private boolean attach(String query) throws IOException, InterruptedException {
+    RemoteCommand remote = new RemoteCommand(true, container.bool("tty"), notices);
+    if (container.bool("tty")) {
+      notices.accept("If you don't see a command prompt, try pressing enter.");
+    }
+    try {
+      remote.run(session, pod.path() + "/attach" + query);
+    } catch (IOException | ApiException failed) {
+      boolean forbidden = failed instanceof ApiException apiError && apiError.isForbidden();
+      if (forbidden || remote.hasPrinted() || !await(STATUS_TIMEOUT, this::hasExited)) {
+        throw failed;
+      }
+    }
+    return remote.hasPrinted();
+  }
+
+  private boolean await(Duration timeout, BooleanSupplier condition) throws InterruptedException {
+    return watch.until(
+        timeout,
+        current -> {
+          pod = current.orElseThrow(() -> new IllegalStateException("the pod has been deleted"));
+          return condition.getAsBoolean();
+        });
+  }
+
+  private boolean hasExited() {
+    return state().has("terminated")
+        || status().integer("restartCount", 0) > 0
+        || status().objectAt("lastState", "terminated") != null
+        || PodFinder.isCompleted(pod);
+  }
+
+  private JsonObject state() {
+    return status().ensureObject("state");
+  }
+
+  private JsonObject status() {
+    return pod.object("status").objects("containerStatuses").stream()
+        .filter(one -> container.string("name", "").equals(one.string("name")))
+        .findFirst()
+        .orElseGet(JsonObject::new);
+  }
+
+  /** Deletes the pod once; a shutdown hook may call this too. */
+  synchronized void delete() {
+    if (deleted) {
+      return;
+    }
+    deleted = true;
+    JsonObject options = JsonObject.of("apiVersion", "v1", "kind", "DeleteOptions");
+    options.put("preconditions", JsonObject.of("uid", pod.string("metadata", "uid")));
+    try {
+      session.send("DELETE", pod.path(), CtlSession.JSON, options);
+    } catch (ApiException apiError) {
+      if (!apiError.isNotFound()) {
+        throw apiError;
+      }
+    }
+  }
+
+  /** Waits until the pod is gone, so that its name can be used again. */
+  void awaitDeletion() throws InterruptedException {
+    watch.until(ObjectWaiter.FOREVER, current -> current.filter(pod::hasSameUid).isEmpty());
+  }
+}

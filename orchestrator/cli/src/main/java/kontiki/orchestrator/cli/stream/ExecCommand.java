@@ -1,0 +1,92 @@
+package kontiki.orchestrator.cli.stream;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import kontiki.orchestrator.cli.ArgumentParser;
+import kontiki.orchestrator.cli.ClusterOptions;
+import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki ctl exec}: runs a command in a container and exits with its exit code. */
+@Command(
+    name = "exec",
+    mixinStandardHelpOptions = true,
+    description = "Run a command in a container.",
+    footer = {
+      "",
+      "Examples:",
+      "  kontiki ctl exec web-0 -- ls /",
+      "  kontiki ctl exec -it deployment/web -- sh",
+      "  kontiki ctl exec -i db-0 -c postgres -- psql < dump.sql"
+    })
+public final class ExecCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "(POD | TYPE/NAME) -- COMMAND...",
+      hideParamSyntax = true)
+  private List<String> arguments = List.of();
+
+  @Option(
+      names = {"-c", "--container"},
+      paramLabel = "NAME",
+      description = "The container (default: the first).")
+  private @Nullable String container;
+
+  @Option(
+      names = {"-i", "--stdin"},
+      description = "Pass standard input to the command.")
+  private boolean stdin;
+
+  @Option(
+      names = {"-t", "--tty"},
+      description = "With -i: allocate a terminal.")
+  private boolean tty;
+
+  @Option(
+      names = {"-q", "--quiet"},
+      description = "Print only the command's output.")
+  private boolean quiet;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    List<String> command = ArgumentParser.command(spec, arguments, 1);
+    if (command.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "specify a command after '--'");
+    }
+    try (CtlSession session = cluster.open()) {
+      ApiObject pod = PodFinder.pod(session, PodFinder.object(session, arguments.getFirst()));
+      if (PodFinder.isCompleted(pod)) {
+        throw new IllegalStateException(
+            "cannot exec into a container in a completed pod; current phase is "
+                + PodFinder.phase(pod));
+      }
+      String name = container == null ? PodFinder.defaultContainer(pod, this::notice) : container;
+      StringBuilder path = new StringBuilder(pod.path());
+      path.append("/exec?container=").append(CtlSession.urlEncode(name));
+      command.forEach(word -> path.append("&command=").append(CtlSession.urlEncode(word)));
+      int code = new RemoteCommand(stdin, tty, this::notice).run(session, path.toString());
+      if (code != 0) {
+        notice("command terminated with exit code " + code);
+      }
+      return code;
+    }
+  }
+
+  private void notice(String line) {
+    if (!quiet) {
+      spec.commandLine().getErr().println(line);
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package kontiki.orchestrator.cli.stream;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.cli.output.ObjectPrinter;
+
+/** Chooses the pod and container that {@code POD} or {@code TYPE/NAME} refers to. */
+final class PodFinder {
+  /** How long to wait for a workload's first pod. */
+  private static final Duration POD_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  private PodFinder() {}
+
+  /** Gets the named object. A name without a type refers to a pod. */
+  static ApiObject object(CtlSession session, String target) {
+    String[] parts = target.split("/", 2);
+    return parts.length == 1
+        ? ApiObject.get(session, ResourceDiscovery.PODS, target)
+        : ApiObject.get(session, session.discovery().resolve(parts[0]).getFirst(), parts[1]);
+  }
+
+  /**
+   * Returns the object if it is a pod, or else one of its pods, preferring ready and newer ones.
+   */
+  static ApiObject pod(CtlSession session, ApiObject object) throws InterruptedException {
+    if (object.kind().equals("Pod")) {
+      return object;
+    }
+    Comparator<ApiObject> preference =
+        Comparator.comparing((ApiObject pod) -> !pod.object("metadata").has("deletionTimestamp"))
+            .thenComparing(pod -> phase(pod).equals("Running"))
+            .thenComparing(pod -> "True".equals(pod.condition("Ready").string("status")))
+            .thenComparing(pod -> pod.string("metadata", "creationTimestamp"));
+    long deadline = System.nanoTime() + POD_TIMEOUT.toNanos();
+    while (System.nanoTime() - deadline < 0) {
+      Optional<ApiObject> best =
+          ApiObject.list(session, ResourceDiscovery.PODS, object.namespace(), object.selector())
+              .stream()
+              .max(preference);
+      if (best.isPresent()) {
+        return best.get();
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+    throw new IllegalStateException(ObjectPrinter.name(object.json()) + " has no pods");
+  }
+
+  static String phase(ApiObject pod) {
+    return pod.string("status", "phase");
+  }
+
+  static boolean isCompleted(ApiObject pod) {
+    return phase(pod).equals("Succeeded") || phase(pod).equals("Failed");
+  }
+
+  /** Returns the names in one of a pod's container lists, such as {@code initContainers}. */
+  static List<String> containers(ApiObject pod, String list) {
+    return pod.object("spec").objects(list).stream().map(one -> one.string("name", "")).toList();
+  }
+
+  /**
+   * Returns the annotated default container, or else the first, with a notice if there are several.
+   */
+  static String defaultContainer(ApiObject pod, Consumer<String> notices) {
+    List<String> names = containers(pod, "containers");
+    String annotated =
+        pod.string("metadata", "annotations", "kubectl.kubernetes.io/default-container");
+    if (names.contains(annotated)) {
+      return annotated;
+    }
+    List<String> all = new ArrayList<>(names);
+    containers(pod, "initContainers").forEach(name -> all.add(name + " (init)"));
+    if (all.size() > 1) {
+      notices.accept(
+          "Defaulted container \"" + names.getFirst() + "\" out of: " + String.join(", ", all));
+    }
+    return names.getFirst();
+  }
+}

@@ -1,0 +1,127 @@
+package kontiki.orchestrator.cli.stream;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import kontiki.orchestrator.cli.ClusterOptions;
+import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.client.ApiException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki ctl port-forward}: forwards local ports until interrupted or the pod is gone. */
+@Command(
+    name = "port-forward",
+    mixinStandardHelpOptions = true,
+    description = "Forward local TCP ports to a pod.",
+    footer = {
+      "",
+      "Examples:",
+      "  kontiki ctl port-forward service/web 8080:80",
+      "  kontiki ctl port-forward db-0 5432 9187",
+      "  kontiki ctl port-forward deployment/web :80"
+    })
+public final class PortForwardCommand implements Callable<Integer> {
+  private static final Logger LOG = LoggerFactory.getLogger(PortForwardCommand.class);
+  private static final String LOCALHOST = "localhost";
+
+  /** The pod is polled because a watch would need more permissions than kubectl does. */
+  private static final Duration POD_POLL = Duration.ofSeconds(2);
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(index = "0", paramLabel = "POD | TYPE/NAME")
+  private String targetName = "";
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "[LOCAL:]PORT",
+      description = "A port number or name; :PORT uses any free local port.")
+  private List<String> ports = List.of();
+
+  @Option(
+      names = "--address",
+      split = ",",
+      defaultValue = LOCALHOST,
+      paramLabel = "IP",
+      description = "The addresses to listen on (default: localhost).")
+  private List<String> addresses = List.of();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (CtlSession session = cluster.open()) {
+      ApiObject target = PodFinder.object(session, targetName);
+      ApiObject pod = PodFinder.pod(session, target);
+      List<PortMapping> mappings =
+          ports.stream().map(port -> PortMapping.parse(port, target, pod)).toList();
+      if (!PodFinder.phase(pod).equals("Running")) {
+        throw new IllegalStateException(
+            "unable to forward port because pod is not running. Current status="
+                + PodFinder.phase(pod));
+      }
+      CommandLine line = spec.commandLine();
+      try (PortForwarder forwarder =
+          new PortForwarder(session, pod, line.getOut(), line.getErr())) {
+        forwarder.check();
+        for (PortMapping mapping : mappings) {
+          listen(forwarder, mapping);
+        }
+        while (isRunning(session, pod)) {
+          Thread.sleep(POD_POLL);
+        }
+      }
+      throw new IOException("lost connection to pod " + pod.name() + ": it has stopped");
+    }
+  }
+
+  private void listen(PortForwarder forwarder, PortMapping mapping) throws IOException {
+    int port = mapping.local();
+    for (String address : addresses) {
+      try {
+        InetAddress ip = InetAddress.ofLiteral(address.equals(LOCALHOST) ? "127.0.0.1" : address);
+        port = forwarder.listen(ip, port, mapping.pod());
+      } catch (IllegalArgumentException malformed) {
+        throw new IllegalArgumentException(
+            "--address must be an IP address or localhost: " + address, malformed);
+      } catch (IOException failed) {
+        throw new IOException(
+            "cannot listen on %s port %s: %s; choose another local port, or :PORT for any free one"
+                .formatted(address, port, failed.getMessage()),
+            failed);
+      }
+      if (address.equals(LOCALHOST)) {
+        try {
+          forwarder.listen(InetAddress.ofLiteral("::1"), port, mapping.pod());
+        } catch (IOException unavailable) {
+          LOG.debug("listening on IPv4 only cause={}", unavailable.getMessage());
+        }
+      }
+    }
+  }
+
+  /** Also true while the API server is unreachable: forwarding resumes when it is back. */
+  private static boolean isRunning(CtlSession session, ApiObject pod) {
+    try {
+      ApiObject now = ApiObject.get(session, ResourceDiscovery.PODS, pod.name());
+      return !PodFinder.isCompleted(now) && now.hasSameUid(pod);
+    } catch (ApiException e) {
+      if (e.isNotFound() || e.isRetriable()) {
+        return !e.isNotFound();
+      }
+      throw e;
+    }
+  }
+}

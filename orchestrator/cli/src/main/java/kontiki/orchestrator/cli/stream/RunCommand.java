@@ -1,0 +1,216 @@
+package kontiki.orchestrator.cli.stream;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.ArgumentParser;
+import kontiki.orchestrator.cli.ClusterOptions;
+import kontiki.orchestrator.cli.GoDurationConverter;
+import kontiki.orchestrator.cli.MutationOptions;
+import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.ManifestReader;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki ctl run}: creates a pod from flags, and optionally attaches to it. */
+@Command(
+    name = "run",
+    mixinStandardHelpOptions = true,
+    description = "Run an image in a pod.",
+    footer = {
+      "",
+      "Examples:",
+      "  kontiki ctl run web --image nginx --port 80",
+      "  kontiki ctl run shell --image busybox --rm -it --restart Never -- sh",
+      "  kontiki ctl run idle --image busybox --env MODE=test --command -- sleep 3600"
+    })
+public final class RunCommand implements Callable<Integer> {
+  /** The restart policies of a pod. */
+  enum Restart {
+    Always,
+    OnFailure,
+    Never
+  }
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final MutationOptions write = new MutationOptions();
+
+  @Parameters(arity = "1..*", paramLabel = "NAME [-- ARGUMENT...]", hideParamSyntax = true)
+  private List<String> words = List.of();
+
+  @Option(names = "--image", required = true, paramLabel = "IMAGE", description = "The image.")
+  private String image = "";
+
+  @Option(
+      names = "--image-pull-policy",
+      paramLabel = "POLICY",
+      description = "Always, IfNotPresent or Never.")
+  private @Nullable String pullPolicy;
+
+  @Option(names = "--port", paramLabel = "PORT", description = "The container's port.")
+  private @Nullable Integer port;
+
+  @Option(names = "--env", paramLabel = "KEY=VALUE", description = "An environment variable.")
+  private List<String> env = List.of();
+
+  @Option(
+      names = {"-l", "--labels"},
+      split = ",",
+      paramLabel = "KEY=VALUE",
+      description = "The pod's labels (default: run=NAME).")
+  private List<String> labels = List.of();
+
+  @Option(names = "--annotations", paramLabel = "KEY=VALUE", description = "An annotation.")
+  private List<String> annotations = List.of();
+
+  @Option(
+      names = "--restart",
+      paramLabel = "POLICY",
+      description = "Always (default), OnFailure or Never.")
+  private Restart restart = Restart.Always;
+
+  @Option(
+      names = "--command",
+      description = "Use the arguments after -- as the command, replacing the entrypoint.")
+  private boolean command;
+
+  @Option(names = "--privileged", description = "Run a privileged container.")
+  private boolean privileged;
+
+  @Option(names = "--overrides", paramLabel = "JSON", description = "A merge patch to apply.")
+  private @Nullable String overrides;
+
+  @Option(
+      names = {"-i", "--stdin"},
+      description = "Attach, and pass standard input to the container.")
+  private boolean stdin;
+
+  @Option(
+      names = {"-t", "--tty"},
+      description = "With -i: allocate a terminal.")
+  private boolean tty;
+
+  @Option(names = "--attach", description = "Print the container's output (default: with -i).")
+  private @Nullable Boolean attach;
+
+  @Option(names = "--rm", description = "Delete the pod afterwards; needs -i or --attach.")
+  private boolean remove;
+
+  @Option(
+      names = {"-q", "--quiet"},
+      description = "Print only the container's output.")
+  private boolean quiet;
+
+  @Option(
+      names = "--pod-running-timeout",
+      paramLabel = "DURATION",
+      converter = GoDurationConverter.class,
+      description = "How long to wait for the pod to start before attaching (default: 1m).")
+  private Duration startTimeout = Duration.ofMinutes(1);
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    boolean attaching = attach == null ? stdin : attach;
+    if (tty && !stdin) {
+      throw new IllegalArgumentException("-i/--stdin is required for containers with -t/--tty");
+    }
+    if (remove && !attaching) {
+      throw new IllegalArgumentException("--rm needs an attached container: add -i or --attach");
+    }
+    if (attaching && write.isDryRun()) {
+      throw new IllegalArgumentException("--dry-run cannot be used with -i or --attach");
+    }
+    JsonObject pod = ArgumentParser.override(pod(), overrides);
+    if (!attaching) {
+      write.create(cluster, ResourceDiscovery.PODS, pod);
+      return 0;
+    }
+    try (CtlSession session = cluster.open()) {
+      JsonObject created =
+          write.create(session, ResourceDiscovery.PODS.path(session.namespace()), pod);
+      AttachedPod attached =
+          new AttachedPod(session, new ApiObject(ResourceDiscovery.PODS, created), this::notice);
+      if (!remove) {
+        return attached.run(startTimeout);
+      }
+      Thread onSignal = new Thread(attached::delete);
+      Runtime.getRuntime().addShutdownHook(onSignal);
+      try {
+        return attached.run(startTimeout);
+      } finally {
+        attached.delete();
+        if (!quiet) {
+          spec.commandLine()
+              .getOut()
+              .println("pod \"" + ManifestReader.name(created) + "\" deleted");
+        }
+        attached.awaitDeletion();
+      }
+    }
+  }
+
+  private JsonObject pod() {
+    String name = words.getFirst();
+    JsonObject pod = ResourceDiscovery.PODS.newObject(name);
+    JsonObject metadata = pod.ensureObject("metadata");
+    metadata.put(
+        "labels",
+        labels.isEmpty() ? JsonObject.of("run", name) : ArgumentParser.pairs("--labels", labels));
+    if (!annotations.isEmpty()) {
+      metadata.put("annotations", ArgumentParser.pairs("--annotations", annotations));
+    }
+    pod.ensureObject("spec")
+        .put("containers", List.of(container(name)))
+        .put("dnsPolicy", "ClusterFirst")
+        .put("restartPolicy", restart.name());
+    return pod.put("status", new JsonObject());
+  }
+
+  private JsonObject container(String name) {
+    JsonObject container = JsonObject.of("name", name, "image", image);
+    List<String> arguments = ArgumentParser.command(spec, words, 1);
+    if (!arguments.isEmpty()) {
+      container.put(command ? "command" : "args", arguments);
+    }
+    for (String text : env) {
+      Map.Entry<String, String> pair = ArgumentParser.pair("--env", text);
+      JsonObject variable = JsonObject.of("name", pair.getKey());
+      container
+          .ensureList("env")
+          .append(pair.getValue().isEmpty() ? variable : variable.put("value", pair.getValue()));
+    }
+    if (pullPolicy != null) {
+      container.put("imagePullPolicy", pullPolicy);
+    }
+    if (port != null) {
+      container.put("ports", List.of(JsonObject.of("containerPort", port)));
+    }
+    if (privileged) {
+      container.put("securityContext", JsonObject.of("privileged", true));
+    }
+    if (stdin) {
+      container.put("stdin", true).put("stdinOnce", true);
+    }
+    if (tty) {
+      container.put("tty", true);
+    }
+    return container.put("resources", new JsonObject());
+  }
+
+  private void notice(String line) {
+    if (!quiet) {
+      spec.commandLine().getErr().println(line);
+    }
+  }
+}
