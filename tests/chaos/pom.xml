@@ -43,7 +43,7 @@
           <!-- The same variables that the launcher sets. -->
           <environmentVariables>
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-            <TESTCONTAINERS_DOCKER_CLIENT_STRATEGY>kontiki.chaos.container.EngineStrategy</TESTCONTAINERS_DOCKER_CLIENT_STRATEGY>
+            <TESTCONTAINERS_DOCKER_CLIENT_STRATEGY>kontiki.chaos.container.PrivateDockerClientStrategy</TESTCONTAINERS_DOCKER_CLIENT_STRATEGY>
           </environmentVariables>
           <excludedEnvironmentVariables><excludedEnvironmentVariable>DOCKER_HOST</excludedEnvironmentVariable></excludedEnvironmentVariables>
         </configuration>

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
-import kontiki.chaos.checker.Verdict;
+import kontiki.chaos.checker.CheckerVerdict;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.workload.WorkloadKind;
@@ -22,9 +22,9 @@ import picocli.CommandLine.Spec;
     description = "Inject faults into a cluster and check its guarantees.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
-      RunCommand.class,
-      ChaosCommand.ListParts.class,
-      ChaosCommand.Check.class,
+      ChaosRunCommand.class,
+      ChaosCommand.ListCommand.class,
+      ChaosCommand.CheckCommand.class,
       ReportCommand.class
     },
     footerHeading = "%nExamples:%n",
@@ -58,7 +58,7 @@ public final class ChaosCommand implements Runnable {
   }
 
   @Command(name = "list", description = "List the faults and the workloads.")
-  static final class ListParts implements Runnable {
+  static final class ListCommand implements Runnable {
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Override
@@ -90,7 +90,7 @@ public final class ChaosCommand implements Runnable {
         "Check a recorded history again.",
         "Exits with 0 if every checker finds the history valid."
       })
-  static final class Check implements Callable<Integer> {
+  static final class CheckCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Parameters(paramLabel = "HISTORY", description = "The JSON Lines history file of a run.")
@@ -98,31 +98,31 @@ public final class ChaosCommand implements Runnable {
 
     @Override
     public Integer call() throws IOException {
-      var verdicts = Judgement.of(HistoryFile.read(history), InstantSource.system());
-      return judge(verdicts, spec.commandLine());
+      var verdicts = HistoryCheckers.check(HistoryFile.read(history), InstantSource.system());
+      return printVerdicts(verdicts, spec.commandLine());
     }
   }
 
   /** Prints the verdicts and returns the exit code. */
-  static int judge(List<Verdict> verdicts, CommandLine command) {
+  static int printVerdicts(List<CheckerVerdict> verdicts, CommandLine command) {
     var out = command.getOut();
     for (var verdict : verdicts) {
       switch (verdict) {
-        case Verdict.Valid valid ->
+        case CheckerVerdict.Valid valid ->
             out.printf("valid      %-13s %s%n", valid.checker(), valid.summary());
-        case Verdict.Undecided undecided ->
+        case CheckerVerdict.Undecided undecided ->
             out.printf("undecided  %-13s %s%n", undecided.checker(), undecided.summary());
-        case Verdict.Invalid invalid -> {
+        case CheckerVerdict.Invalid invalid -> {
           out.printf("INVALID    %-13s %s%n", invalid.checker(), invalid.summary());
           invalid.evidence().stream().limit(20).forEach(line -> out.println("           " + line));
         }
       }
     }
     out.flush();
-    if (Judgement.isValid(verdicts)) {
+    if (HistoryCheckers.isValid(verdicts)) {
       return VALID;
     }
-    command.getErr().println("error: " + Judgement.problems(verdicts));
+    command.getErr().println("error: " + HistoryCheckers.problems(verdicts));
     return NOT_VALID;
   }
 }

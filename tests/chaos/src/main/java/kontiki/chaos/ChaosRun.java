@@ -7,15 +7,15 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.random.RandomGeneratorFactory;
-import kontiki.chaos.checker.Verdict;
-import kontiki.chaos.cluster.Cluster;
-import kontiki.chaos.fault.FaultDriver;
+import kontiki.chaos.checker.CheckerVerdict;
+import kontiki.chaos.cluster.StoreCluster;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.fault.FaultPhase;
 import kontiki.chaos.fault.FaultSchedule;
-import kontiki.chaos.history.Event;
+import kontiki.chaos.fault.StoreFaultDriver;
+import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
-import kontiki.chaos.workload.Workload;
+import kontiki.chaos.workload.ChaosWorkload;
 
 /**
  * One chaos run: injects faults while clients send requests, heals the cluster, reads the final
@@ -29,11 +29,12 @@ public final class ChaosRun {
    * The parameters of a run.
    *
    * @param faults the faults to inject; may be empty
-   * @param calm the delay before each fault, so that the cluster can recover from the previous one
+   * @param quietPeriod the delay before each fault, so that the cluster can recover from the
+   *     previous one
    * @param history the history file to create; must not exist
    */
   public record Plan(
-      long seed, Duration time, List<FaultKind> faults, Duration calm, Path history) {}
+      long seed, Duration time, List<FaultKind> faults, Duration quietPeriod, Path history) {}
 
   private final Plan plan;
   private final PrintWriter out;
@@ -49,60 +50,60 @@ public final class ChaosRun {
    * @throws IOException if the cluster does not become ready, initially or after the faults, or the
    *     history cannot be written
    */
-  public List<Verdict> run(Cluster cluster, Workload workload)
+  public List<CheckerVerdict> run(StoreCluster cluster, ChaosWorkload workload)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     cluster.awaitReady(READY_TIMEOUT);
-    say("%d members ready after %.1f s", cluster.members().size(), secondsSince(start));
+    log("%d members ready after %.1f s", cluster.members().size(), secondsSince(start));
     try (var history = HistoryFile.create(plan.history())) {
       history.append(
-          new Event.Started(
+          new HistoryEvent.Started(
               history.nanos(),
               plan.seed(),
               String.join(",", cluster.members()),
               InstantSource.system().millis()));
       workload.start(cluster, history);
       try {
-        struck(cluster, workload, history);
+        injectFaults(cluster, workload, history);
       } finally {
         workload.stop();
         cluster.recover();
       }
       long healed = System.nanoTime();
       cluster.awaitReady(READY_TIMEOUT);
-      say("healed: all members ready after %.1f s", secondsSince(healed));
+      log("healed: all members ready after %.1f s", secondsSince(healed));
       workload.finish(cluster, history);
     }
     var recorded = HistoryFile.read(plan.history());
-    Availability.lines(recorded).forEach(out::println);
+    AvailabilitySummary.lines(recorded).forEach(out::println);
     out.flush();
-    return Judgement.of(recorded, InstantSource.system());
+    return HistoryCheckers.check(recorded, InstantSource.system());
   }
 
-  private void struck(Cluster cluster, Workload workload, HistoryFile history)
+  private void injectFaults(StoreCluster cluster, ChaosWorkload workload, HistoryFile history)
       throws IOException, InterruptedException {
     var random = RandomGeneratorFactory.of("L64X128MixRandom").create(plan.seed());
-    new FaultPhase(history, () -> fares(workload), out)
+    new FaultPhase(history, () -> formatProgress(workload), out)
         .run(
             plan.time(),
             (note, stopped) ->
                 plan.faults().isEmpty()
                     ? () -> {}
-                    : new FaultDriver(
+                    : new StoreFaultDriver(
                             cluster,
-                            new FaultSchedule(random, plan.faults(), plan.calm()),
+                            new FaultSchedule(random, plan.faults(), plan.quietPeriod()),
                             note,
                             stopped)
                         ::run);
   }
 
-  private static String fares(Workload workload) {
+  private static String formatProgress(ChaosWorkload workload) {
     var progress = workload.progress();
     return "%d acknowledged, %d failed, %d unknown"
         .formatted(progress.ok(), progress.failed(), progress.unknown());
   }
 
-  private void say(String format, Object... arguments) {
+  private void log(String format, Object... arguments) {
     out.printf(format + "%n", arguments);
     out.flush();
   }

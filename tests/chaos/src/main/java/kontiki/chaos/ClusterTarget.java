@@ -6,11 +6,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import kontiki.chaos.checker.Verdict;
-import kontiki.chaos.cluster.ForgetfulDisk;
+import kontiki.chaos.checker.CheckerVerdict;
+import kontiki.chaos.cluster.FaultyDisk;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.history.HistoryFile;
-import kontiki.chaos.kubernetes.KubernetesRun;
+import kontiki.chaos.kubernetes.KubernetesChaosRun;
 import picocli.CommandLine.ParseResult;
 
 /**
@@ -18,7 +18,7 @@ import picocli.CommandLine.ParseResult;
  * store.
  */
 final class ClusterTarget {
-  private static final List<String> OF_STORES = List.of("--workload", "--executable");
+  private static final List<String> STORE_ONLY_OPTIONS = List.of("--workload", "--executable");
 
   private ClusterTarget() {}
 
@@ -35,7 +35,7 @@ final class ClusterTarget {
     if (!target.equals("cluster")) {
       throw new IllegalArgumentException("--target must be store or cluster, not " + target);
     }
-    for (String option : OF_STORES) {
+    for (String option : STORE_ONLY_OPTIONS) {
       if (options.hasMatchedOption(option)) {
         throw new IllegalArgumentException(option + " requires --target store");
       }
@@ -52,25 +52,27 @@ final class ClusterTarget {
     if (members > 3) {
       throw new IllegalArgumentException("--members must be 1 or 3 with --target cluster");
     }
-    var kinds = KubernetesRun.faults(flags);
-    var refusal = kinds.contains(FaultKind.FULL_DISK) ? ForgetfulDisk.refusal() : Optional.empty();
-    if (refusal.isEmpty()) {
+    var kinds = KubernetesChaosRun.faults(flags);
+    var unsupportedReason =
+        kinds.contains(FaultKind.FULL_DISK) ? FaultyDisk.unsupportedReason() : Optional.empty();
+    if (unsupportedReason.isEmpty()) {
       return kinds;
     }
     if (!flags.equals(List.of("all"))) {
       throw new IllegalArgumentException(
-          "full-disk is not supported on this host: " + refusal.get());
+          "full-disk is not supported on this host: " + unsupportedReason.get());
     }
     return kinds.stream().filter(kind -> kind != FaultKind.FULL_DISK).toList();
   }
 
-  List<Verdict> run(ChaosRun.Plan plan, int clients, int members, String launcher, PrintWriter out)
+  List<CheckerVerdict> run(
+      ChaosRun.Plan plan, int clients, int members, String launcher, PrintWriter out)
       throws IOException, InterruptedException {
-    var parts =
-        new KubernetesRun.Plan(
-            plan.seed(), plan.time(), plan.faults(), plan.calm(), clients, plan.history());
-    var folder = Objects.requireNonNull(plan.history().toAbsolutePath().getParent());
-    new KubernetesRun(parts, folder, launcher, members, out).run();
-    return Judgement.of(HistoryFile.read(plan.history()), InstantSource.system());
+    var clusterPlan =
+        new KubernetesChaosRun.Plan(
+            plan.seed(), plan.time(), plan.faults(), plan.quietPeriod(), clients, plan.history());
+    var directory = Objects.requireNonNull(plan.history().toAbsolutePath().getParent());
+    new KubernetesChaosRun(clusterPlan, directory, launcher, members, out).run();
+    return HistoryCheckers.check(HistoryFile.read(plan.history()), InstantSource.system());
   }
 }

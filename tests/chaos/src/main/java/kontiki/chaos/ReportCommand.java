@@ -22,7 +22,7 @@ final class ReportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(paramLabel = "FOLDER", description = "The directory that the run printed.")
-  private Path folder = Path.of("");
+  private Path directory = Path.of("");
 
   @Option(
       names = "--output",
@@ -33,9 +33,9 @@ final class ReportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    var run = new RunFolder(folder);
+    var run = new RunDirectory(directory);
     Path page = output != null ? output : run.report();
-    run.reportTo(page);
+    run.writeReport(page);
     spec.commandLine().getOut().println("report written to " + page);
     spec.commandLine().getOut().flush();
     return 0;

@@ -7,10 +7,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import kontiki.chaos.history.Change;
-import kontiki.chaos.history.Event;
+import kontiki.chaos.history.ClientOperation;
+import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
-import kontiki.chaos.history.Operation;
-import kontiki.chaos.history.Outcome;
+import kontiki.chaos.history.OperationOutcome;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -23,14 +23,14 @@ class ChaosCommandTest {
   private final StringWriter err = new StringWriter();
 
   @Test
-  void aRunInWhichTheStoreAnsweredIsGood() throws IOException {
+  void passesRunWithEnoughAcknowledgedCalls() throws IOException {
     assertThat(check(60, 0)).as("%s", out).isZero();
     assertThat(err.toString()).isEmpty();
     assertThat(out.toString()).contains("60 of 60 calls acknowledged");
   }
 
   @Test
-  void aRunInWhichItHardlyAnsweredIsNot() throws IOException {
+  void failsRunWithTooFewAcknowledgedCalls() throws IOException {
     assertThat(check(2, 60)).isEqualTo(1);
     assertThat(err.toString().lines())
         .singleElement()
@@ -43,22 +43,26 @@ class ChaosCommandTest {
   private int check(int acknowledged, int unanswered) throws IOException {
     Path path = directory.resolve("history.jsonl");
     try (HistoryFile file = HistoryFile.create(path)) {
-      file.append(new Event.WatchOpened(0, 1, 2, "here"));
+      file.append(new HistoryEvent.WatchOpened(0, 1, 2, "here"));
       for (int n = 0; n < acknowledged + unanswered; n++) {
         Change change = new Change(2 + n, Change.Kind.PUT, "k" + n, "v");
-        file.append(new Event.Invoked(0, n, new Operation.Put("k" + n, "v")));
-        boolean answered = n < acknowledged;
+        file.append(new HistoryEvent.Invoked(0, n, new ClientOperation.Put("k" + n, "v")));
+        boolean responded = n < acknowledged;
         file.append(
-            new Event.Returned(
-                0, n, answered ? new Outcome.Written(2 + n) : new Outcome.Failed("no leader")));
-        if (answered) {
-          file.append(new Event.WatchSaw(0, 1, change));
-          file.append(new Event.Logged(0, change));
+            new HistoryEvent.Returned(
+                0,
+                n,
+                responded
+                    ? new OperationOutcome.Written(2 + n)
+                    : new OperationOutcome.Failed("no leader")));
+        if (responded) {
+          file.append(new HistoryEvent.WatchSaw(0, 1, change));
+          file.append(new HistoryEvent.Logged(0, change));
         }
       }
       long end = 1 + acknowledged;
-      file.append(new Event.WatchProgressed(0, 1, end));
-      file.append(new Event.LogEnded(0, end));
+      file.append(new HistoryEvent.WatchProgressed(0, 1, end));
+      file.append(new HistoryEvent.LogEnded(0, end));
     }
     return new CommandLine(new ChaosCommand())
         .setOut(new PrintWriter(out))

@@ -10,14 +10,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import kontiki.chaos.checker.Verdict;
+import kontiki.chaos.checker.CheckerVerdict;
 import kontiki.chaos.cluster.ProcessCluster;
 import kontiki.chaos.fault.FaultKind;
-import kontiki.chaos.history.Event;
+import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
-import kontiki.chaos.workload.Load;
+import kontiki.chaos.workload.CompositeWorkload;
+import kontiki.chaos.workload.LoadSettings;
 import kontiki.chaos.workload.WorkloadKind;
-import kontiki.chaos.workload.Workloads;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import org.junit.jupiter.api.Tag;
@@ -34,13 +34,13 @@ import picocli.CommandLine;
 class ChaosRunTest {
   private static final Path ETCD = Path.of("/usr/bin/etcd");
 
-  private static final Set<String> UNDONE = Set.of("promoted", "rotated", "start", "heal");
+  private static final Set<String> REVERT_STEPS = Set.of("promoted", "rotated", "start", "heal");
 
   @TempDir Path directory;
 
   @Test
-  void findsARealEtcdValidUnderFaults() throws Exception {
-    isValidUnder(8, FaultKind.KILL_LEADER, FaultKind.PAUSE, FaultKind.PARTITION_LEADER);
+  void etcdIsValidUnderFaults() throws Exception {
+    assertValidUnder(8, FaultKind.KILL_LEADER, FaultKind.PAUSE, FaultKind.PARTITION_LEADER);
   }
 
   /**
@@ -48,20 +48,20 @@ class ChaosRunTest {
    */
   @ParameterizedTest
   @EnumSource(names = {"REPLACE", "ROTATE_CERTIFICATES", "TORN_LOG", "PARTITION_ONE_WAY"})
-  void findsARealEtcdValidUnder(FaultKind fault) throws Exception {
-    assertThat(isValidUnder(5, fault))
+  void etcdIsValidUnderSingleFault(FaultKind fault) throws Exception {
+    assertThat(assertValidUnder(5, fault))
         .anyMatch(step -> step.startsWith(fault.flag()))
-        .anyMatch(UNDONE::contains);
+        .anyMatch(REVERT_STEPS::contains);
   }
 
   @Test
-  void findsARealEtcdFitForApiServers() throws Exception {
+  void etcdIsValidUnderKubernetesWorkload() throws Exception {
     var workloads = List.of(WorkloadKind.KUBERNETES);
-    isValidUnder(8, workloads, 4, FaultKind.KILL, FaultKind.PAUSE_LEADER);
+    assertValidUnder(8, workloads, 4, FaultKind.KILL, FaultKind.PAUSE_LEADER);
   }
 
   @Test
-  void checksAStoreThatRunsAndLeavesNothingThere() throws Exception {
+  void checksExternalStoreAndDeletesItsKeys() throws Exception {
     assumeTrue(Files.isExecutable(ETCD), "etcd is not installed");
     var output = new StringWriter();
     try (var cluster = ProcessCluster.start(directory, List.of(ETCD.toString()), 1)) {
@@ -88,12 +88,13 @@ class ChaosRunTest {
     }
   }
 
-  private List<String> isValidUnder(int seconds, FaultKind... kinds) throws Exception {
-    return isValidUnder(seconds, List.of(WorkloadKind.REGISTERS, WorkloadKind.APPEND), 6, kinds);
+  private List<String> assertValidUnder(int seconds, FaultKind... kinds) throws Exception {
+    return assertValidUnder(
+        seconds, List.of(WorkloadKind.REGISTERS, WorkloadKind.APPEND), 6, kinds);
   }
 
   /** Returns the first word of each recorded fault step. */
-  private List<String> isValidUnder(
+  private List<String> assertValidUnder(
       int seconds, List<WorkloadKind> workloads, int checkers, FaultKind... kinds)
       throws Exception {
     assumeTrue(Files.isExecutable(ETCD), "etcd is not installed");
@@ -106,21 +107,23 @@ class ChaosRunTest {
             faults,
             Duration.ZERO,
             directory.resolve("history.jsonl"));
-    List<Verdict> verdicts;
+    List<CheckerVerdict> verdicts;
     try (var cluster = ProcessCluster.start(directory, List.of(ETCD.toString()), 3)) {
       var workload =
-          new Workloads(
-              workloads.stream().map(kind -> kind.create(Load.DEFAULT, plan.seed())).toList());
+          new CompositeWorkload(
+              workloads.stream()
+                  .map(kind -> kind.create(LoadSettings.DEFAULT, plan.seed()))
+                  .toList());
       verdicts = new ChaosRun(plan, new PrintWriter(output)).run(cluster, workload);
     }
     assertThat(verdicts)
         .as("%s", output)
         .hasSize(checkers)
-        .allMatch(Verdict.Valid.class::isInstance);
+        .allMatch(CheckerVerdict.Valid.class::isInstance);
     var steps =
         HistoryFile.read(plan.history()).events().stream()
-            .filter(Event.Faulted.class::isInstance)
-            .map(event -> ((Event.Faulted) event).fault().split(" ", 2)[0])
+            .filter(HistoryEvent.Faulted.class::isInstance)
+            .map(event -> ((HistoryEvent.Faulted) event).fault().split(" ", 2)[0])
             .toList();
     assertThat(steps).as("a fault struck, and its end was recorded").hasSizeGreaterThan(1);
     return steps;

@@ -11,14 +11,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import kontiki.chaos.checker.Verdict;
-import kontiki.chaos.cluster.ForgetfulDisk;
+import kontiki.chaos.checker.CheckerVerdict;
+import kontiki.chaos.cluster.FaultyDisk;
 import kontiki.chaos.cluster.ProcessCluster;
 import kontiki.chaos.fault.FaultKind;
-import kontiki.chaos.fault.MisconductException;
-import kontiki.chaos.history.Event;
+import kontiki.chaos.fault.InvariantViolationException;
+import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
-import kontiki.chaos.workload.Load;
+import kontiki.chaos.workload.LoadSettings;
 import kontiki.chaos.workload.RegisterWorkload;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,15 +37,15 @@ class DurabilityTest {
   @TempDir Path directory;
 
   @Test
-  void nothingAcknowledgedIsLostWhenDisksFailAndEverybodyLosesPower() throws Exception {
-    String refusal = ForgetfulDisk.refusal().orElse("");
+  void keepsAcknowledgedWritesAcrossDiskFaultsAndPowerCuts() throws Exception {
+    String refusal = FaultyDisk.unsupportedReason().orElse("");
     assumeTrue(refusal.isEmpty(), () -> "no power can be cut here: " + refusal);
-    survives(TIME, FaultKind.POWER_CUT, FaultKind.DISK_ERROR);
+    assertSurvives(TIME, FaultKind.POWER_CUT, FaultKind.DISK_ERROR);
   }
 
   @Test
-  void aMemberMayDieAtAnyStepAndRefusesADamagedLog() throws Exception {
-    survives(
+  void survivesFailpointKillsAndRejectsCorruptLog() throws Exception {
+    assertSurvives(
         TIME,
         FaultKind.FAILPOINT,
         FaultKind.FLIPPED_BIT,
@@ -55,30 +55,30 @@ class DurabilityTest {
   }
 
   @Test
-  void aMemberThatWasOutrunCatchesUp() throws Exception {
-    survives(SHORT, FaultKind.OUTRUN);
+  void laggingMemberCatchesUpFromSnapshot() throws Exception {
+    assertSurvives(SHORT, FaultKind.OUTRUN);
   }
 
   @Test
-  void membersAndAuthoritiesAreReplacedUnderLoad() throws Exception {
-    survives(SHORT, FaultKind.REPLACE, FaultKind.ROTATE_AUTHORITIES);
+  void replacesMembersAndRotatesCasUnderLoad() throws Exception {
+    assertSurvives(SHORT, FaultKind.REPLACE, FaultKind.ROTATE_AUTHORITIES);
   }
 
-  private void survives(Duration time, FaultKind... faults)
+  private void assertSurvives(Duration time, FaultKind... faults)
       throws IOException, InterruptedException {
     StringWriter output = new StringWriter();
     ChaosRun.Plan plan =
         new ChaosRun.Plan(
             SEED, time, List.of(faults), Duration.ZERO, directory.resolve("history.jsonl"));
-    List<Verdict> verdicts;
+    List<CheckerVerdict> verdicts;
     long acknowledged;
     try (ProcessCluster cluster =
-        ProcessCluster.start(directory, StoreMain.command(), MEMBERS, Set.of(faults))) {
-      RegisterWorkload workload = new RegisterWorkload(Load.DEFAULT, plan.seed());
+        ProcessCluster.start(directory, StoreMemberMain.command(), MEMBERS, Set.of(faults))) {
+      RegisterWorkload workload = new RegisterWorkload(LoadSettings.DEFAULT, plan.seed());
       verdicts = new ChaosRun(plan, new PrintWriter(output)).run(cluster, workload);
       acknowledged = workload.progress().ok();
-    } catch (MisconductException failure) {
-      throw new AssertionError(output + lastWords(), failure);
+    } catch (InvariantViolationException failure) {
+      throw new AssertionError(output + logTails(), failure);
     }
     System.out.println("seed " + SEED + "\n" + output);
     verdicts.forEach(System.out::println);
@@ -87,16 +87,16 @@ class DurabilityTest {
         .as("%s", output)
         .filteredOn(verdict -> !verdict.checker().equals("work"))
         .hasSize(4)
-        .allMatch(Verdict.Valid.class::isInstance);
+        .allMatch(CheckerVerdict.Valid.class::isInstance);
     assertThat(acknowledged).as("%s", output).isGreaterThan(ENOUGH);
     assertThat(HistoryFile.read(plan.history()).events())
         .as("a fault struck, and its end was recorded")
-        .filteredOn(Event.Faulted.class::isInstance)
+        .filteredOn(HistoryEvent.Faulted.class::isInstance)
         .hasSizeGreaterThan(1);
   }
 
   /** Returns the end of the member logs, which are deleted with the test directory. */
-  private String lastWords() throws IOException {
+  private String logTails() throws IOException {
     StringBuilder words = new StringBuilder();
     for (int member = 1; member <= MEMBERS; member++) {
       List<String> lines =

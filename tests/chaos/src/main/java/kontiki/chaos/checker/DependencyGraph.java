@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import kontiki.chaos.history.Call;
+import kontiki.chaos.history.HistoryCall;
 
 /**
  * The ordering constraints between transactions. A cycle means that no serial order exists. It is
@@ -53,22 +53,26 @@ final class DependencyGraph {
    * Creates the graph with its real-time edges. Each return is followed by a time node, and these
    * nodes form a chain, so a linear number of edges encodes the whole real-time order.
    */
-  DependencyGraph(List<Call> calls) {
+  DependencyGraph(List<HistoryCall> calls) {
     this.transactions = calls.size();
     for (int i = 0; i < calls.size(); i++) {
       after.add(new ArrayList<>());
     }
     long[] returns =
-        calls.stream().mapToLong(Call::returned).filter(at -> at != Call.NEVER).sorted().toArray();
-    for (int moment = 0; moment < returns.length; moment++) {
+        calls.stream()
+            .mapToLong(HistoryCall::returned)
+            .filter(at -> at != HistoryCall.NEVER)
+            .sorted()
+            .toArray();
+    for (int timeNode = 0; timeNode < returns.length; timeNode++) {
       after.add(new ArrayList<>());
-      if (moment > 0) {
-        add(transactions + moment - 1, transactions + moment, Reason.TIME, "");
+      if (timeNode > 0) {
+        add(transactions + timeNode - 1, transactions + timeNode, Reason.TIME, "");
       }
     }
     for (int i = 0; i < calls.size(); i++) {
       var call = calls.get(i);
-      if (call.returned() != Call.NEVER) {
+      if (call.returned() != HistoryCall.NEVER) {
         add(i, transactions + Arrays.binarySearch(returns, call.returned()), Reason.TIME, "");
       }
       int before = -Arrays.binarySearch(returns, call.invoked()) - 2;
@@ -95,13 +99,16 @@ final class DependencyGraph {
         reasons.add(Reason.TIME);
       }
       String suffix = time ? "-realtime" : "";
-      var found = smallest(reasons).map(edges -> new Cycle("G0" + suffix, edges));
+      var found = smallestCycle(reasons).map(edges -> new Cycle("G0" + suffix, edges));
       reasons.add(Reason.WRITE_READ);
-      found = found.or(() -> smallest(reasons).map(edges -> new Cycle("G1c" + suffix, edges)));
-      found = found.or(() -> single(reasons).map(edges -> new Cycle("G-single" + suffix, edges)));
+      found = found.or(() -> smallestCycle(reasons).map(edges -> new Cycle("G1c" + suffix, edges)));
+      found =
+          found.or(() ->
+              singleAntiDependencyCycle(reasons)
+                  .map(edges -> new Cycle("G-single" + suffix, edges)));
       if (found.isEmpty()) {
         reasons.add(Reason.READ_WRITE);
-        found = smallest(reasons).map(edges -> new Cycle("G2" + suffix, edges));
+        found = smallestCycle(reasons).map(edges -> new Cycle("G2" + suffix, edges));
       }
       if (found.isPresent()) {
         return found;
@@ -110,31 +117,31 @@ final class DependencyGraph {
     return Optional.empty();
   }
 
-  private Optional<List<Edge>> smallest(Set<Reason> reasons) {
-    var core = core(reasons);
+  private Optional<List<Edge>> smallestCycle(Set<Reason> reasons) {
+    var candidates = cycleCandidates(reasons);
     List<Edge> best = List.of();
     int tries = 0;
-    for (int node = core.nextSetBit(0);
+    for (int node = candidates.nextSetBit(0);
         node >= 0 && node < transactions && (best.isEmpty() || tries < MAX_TRIES);
-        node = core.nextSetBit(node + 1)) {
-      best = shorter(best, path(node, node, reasons, core));
+        node = candidates.nextSetBit(node + 1)) {
+      best = shorter(best, path(node, node, reasons, candidates));
       tries++;
     }
     return best.isEmpty() ? Optional.empty() : Optional.of(best);
   }
 
   /** Finds a cycle with exactly one anti-dependency edge. */
-  private Optional<List<Edge>> single(Set<Reason> others) {
+  private Optional<List<Edge>> singleAntiDependencyCycle(Set<Reason> others) {
     var all = EnumSet.copyOf(others);
     all.add(Reason.READ_WRITE);
-    var core = core(all);
+    var candidates = cycleCandidates(all);
     List<Edge> best = List.of();
     int tries = 0;
-    for (int node = core.nextSetBit(0); node >= 0; node = core.nextSetBit(node + 1)) {
+    for (int node = candidates.nextSetBit(0); node >= 0; node = candidates.nextSetBit(node + 1)) {
       for (var edge : after.get(node)) {
-        boolean isCandidate = edge.reason == Reason.READ_WRITE && core.get(edge.to);
+        boolean isCandidate = edge.reason == Reason.READ_WRITE && candidates.get(edge.to);
         if (isCandidate && tries < (best.isEmpty() ? MAX_TRIES_SINGLE : MAX_TRIES)) {
-          var back = path(edge.to, node, others, core);
+          var back = path(edge.to, node, others, candidates);
           if (!back.isEmpty()) {
             back.addFirst(edge);
             best = shorter(best, back);
@@ -154,7 +161,7 @@ final class DependencyGraph {
    * Returns the nodes that both reach a cycle and are reachable from one; empty if there is no
    * cycle.
    */
-  private BitSet core(Set<Reason> reasons) {
+  private BitSet cycleCandidates(Set<Reason> reasons) {
     var before = new ArrayList<List<Integer>>();
     after.forEach(_ -> before.add(new ArrayList<>()));
     var next = new ArrayList<List<Integer>>();
@@ -168,28 +175,29 @@ final class DependencyGraph {
       }
       next.add(targets);
     }
-    var core = new BitSet();
-    core.set(0, after.size());
-    peel(core, before, next);
-    peel(core, next, before);
-    return core;
+    var candidates = new BitSet();
+    candidates.set(0, after.size());
+    removeSources(candidates, before, next);
+    removeSources(candidates, next, before);
+    return candidates;
   }
 
   /** Repeatedly removes the nodes that have no remaining incoming edge. */
-  private static void peel(BitSet core, List<List<Integer>> before, List<List<Integer>> next) {
-    int[] leading = new int[before.size()];
+  private static void removeSources(
+      BitSet candidates, List<List<Integer>> before, List<List<Integer>> next) {
+    int[] inDegree = new int[before.size()];
     var free = new ArrayDeque<Integer>();
-    for (int node = core.nextSetBit(0); node >= 0; node = core.nextSetBit(node + 1)) {
-      leading[node] = (int) before.get(node).stream().filter(core::get).count();
-      if (leading[node] == 0) {
+    for (int node = candidates.nextSetBit(0); node >= 0; node = candidates.nextSetBit(node + 1)) {
+      inDegree[node] = (int) before.get(node).stream().filter(candidates::get).count();
+      if (inDegree[node] == 0) {
         free.add(node);
       }
     }
     while (!free.isEmpty()) {
       int node = free.remove();
-      core.clear(node);
+      candidates.clear(node);
       for (int target : next.get(node)) {
-        if (core.get(target) && --leading[target] == 0) {
+        if (candidates.get(target) && --inDegree[target] == 0) {
           free.add(target);
         }
       }
@@ -200,22 +208,22 @@ final class DependencyGraph {
    * Returns the path with the fewest transactions, or an empty list. Time nodes have zero cost and
    * are omitted from the result.
    */
-  private List<Edge> path(int from, int to, Set<Reason> reasons, BitSet core) {
+  private List<Edge> path(int from, int to, Set<Reason> reasons, BitSet candidates) {
     var reachedBy = new HashMap<Integer, Edge>();
     var open = new ArrayDeque<Edge>();
-    expand(from, reasons, core, open);
+    expand(from, reasons, candidates, open);
     while (!open.isEmpty() && !reachedBy.containsKey(to)) {
       var edge = open.removeFirst();
       if (reachedBy.putIfAbsent(edge.to, edge) == null) {
-        expand(edge.to, reasons, core, open);
+        expand(edge.to, reasons, candidates, open);
       }
     }
-    return reachedBy.containsKey(to) ? withoutMoments(from, to, reachedBy) : List.of();
+    return reachedBy.containsKey(to) ? withoutTimeNodes(from, to, reachedBy) : List.of();
   }
 
-  private void expand(int node, Set<Reason> reasons, BitSet core, ArrayDeque<Edge> open) {
+  private void expand(int node, Set<Reason> reasons, BitSet candidates, ArrayDeque<Edge> open) {
     for (var edge : after.get(node)) {
-      if (reasons.contains(edge.reason) && core.get(edge.to)) {
+      if (reasons.contains(edge.reason) && candidates.get(edge.to)) {
         if (node < transactions) {
           open.addLast(edge);
         } else {
@@ -225,7 +233,7 @@ final class DependencyGraph {
     }
   }
 
-  private List<Edge> withoutMoments(int from, int to, HashMap<Integer, Edge> reachedBy) {
+  private List<Edge> withoutTimeNodes(int from, int to, HashMap<Integer, Edge> reachedBy) {
     var path = new ArrayList<Edge>();
     int target = to;
     int node = to;

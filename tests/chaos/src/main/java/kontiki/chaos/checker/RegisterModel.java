@@ -1,12 +1,12 @@
 package kontiki.chaos.checker;
 
 import java.util.Optional;
-import kontiki.chaos.history.Observation;
-import kontiki.chaos.history.Operation;
-import kontiki.chaos.history.Outcome;
+import kontiki.chaos.history.ClientOperation;
+import kontiki.chaos.history.KeyObservation;
+import kontiki.chaos.history.OperationOutcome;
 
 /** Models a key as a register of values, ignoring revisions. */
-public final class RegisterModel implements Model<RegisterModel.State> {
+public final class RegisterModel implements SequentialModel<RegisterModel.State> {
 
   /** The content of the key. */
   public sealed interface State {}
@@ -21,51 +21,57 @@ public final class RegisterModel implements Model<RegisterModel.State> {
   }
 
   @Override
-  public Optional<State> step(State state, Operation operation, Outcome outcome) {
+  public Optional<State> step(State state, ClientOperation operation, OperationOutcome outcome) {
     return switch (outcome) {
-      case Outcome.Read read -> when(matches(state, read.found()), state);
-      case Outcome.Written _ -> written(state, operation);
-      case Outcome.Refused refused ->
+      case OperationOutcome.Read read -> when(matches(state, read.found()), state);
+      case OperationOutcome.Written _ -> written(state, operation);
+      case OperationOutcome.Refused refused ->
           when(matches(state, refused.found()) && !holdsExpected(state, operation), state);
-      case Outcome.Deleted deleted -> when(matches(state, deleted.previous()), new Empty());
-      case Outcome.Unknown _ -> Optional.of(perhaps(state, operation));
-      case Outcome.Transacted _, Outcome.Leased _, Outcome.Failed _ -> Optional.empty();
-    };
-  }
-
-  private static Optional<State> written(State state, Operation operation) {
-    return switch (operation) {
-      case Operation.Put put -> Optional.of(new Holds(put.value()));
-      case Operation.CompareAndSet cas ->
-          when(state.equals(new Holds(cas.expected())), new Holds(cas.value()));
-      case Operation.Get _,
-          Operation.Delete _,
-          Operation.Transaction _,
-          Operation.Lock _,
-          Operation.Api _ ->
+      case OperationOutcome.Deleted deleted ->
+          when(matches(state, deleted.previous()), new Empty());
+      case OperationOutcome.Unknown _ -> Optional.of(applyIndeterminate(state, operation));
+      case OperationOutcome.Transacted _, OperationOutcome.Leased _, OperationOutcome.Failed _ ->
           Optional.empty();
     };
   }
 
-  private static State perhaps(State state, Operation operation) {
+  private static Optional<State> written(State state, ClientOperation operation) {
     return switch (operation) {
-      case Operation.Get _, Operation.Transaction _, Operation.Lock _, Operation.Api _ -> state;
-      case Operation.Put put -> new Holds(put.value());
-      case Operation.CompareAndSet cas ->
-          state.equals(new Holds(cas.expected())) ? new Holds(cas.value()) : state;
-      case Operation.Delete _ -> new Empty();
+      case ClientOperation.Put put -> Optional.of(new Holds(put.value()));
+      case ClientOperation.CompareAndSet cas ->
+          when(state.equals(new Holds(cas.expected())), new Holds(cas.value()));
+      case ClientOperation.Get _,
+          ClientOperation.Delete _,
+          ClientOperation.Transaction _,
+          ClientOperation.Lock _,
+          ClientOperation.Api _ ->
+          Optional.empty();
     };
   }
 
-  private static boolean holdsExpected(State state, Operation operation) {
-    return operation instanceof Operation.CompareAndSet cas
+  private static State applyIndeterminate(State state, ClientOperation operation) {
+    return switch (operation) {
+      case ClientOperation.Get _,
+          ClientOperation.Transaction _,
+          ClientOperation.Lock _,
+          ClientOperation.Api _ ->
+          state;
+      case ClientOperation.Put put -> new Holds(put.value());
+      case ClientOperation.CompareAndSet cas ->
+          state.equals(new Holds(cas.expected())) ? new Holds(cas.value()) : state;
+      case ClientOperation.Delete _ -> new Empty();
+    };
+  }
+
+  private static boolean holdsExpected(State state, ClientOperation operation) {
+    return operation instanceof ClientOperation.CompareAndSet cas
         && state.equals(new Holds(cas.expected()));
   }
 
-  private static boolean matches(State state, Observation observation) {
+  private static boolean matches(State state, KeyObservation observation) {
     return switch (observation) {
-      case Observation.Absent _ -> state instanceof Empty;
-      case Observation.Present present -> state.equals(new Holds(present.value()));
+      case KeyObservation.Absent _ -> state instanceof Empty;
+      case KeyObservation.Present present -> state.equals(new Holds(present.value()));
     };
   }
 

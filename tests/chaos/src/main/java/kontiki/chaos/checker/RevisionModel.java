@@ -1,9 +1,9 @@
 package kontiki.chaos.checker;
 
 import java.util.Optional;
-import kontiki.chaos.history.Observation;
-import kontiki.chaos.history.Operation;
-import kontiki.chaos.history.Outcome;
+import kontiki.chaos.history.ClientOperation;
+import kontiki.chaos.history.KeyObservation;
+import kontiki.chaos.history.OperationOutcome;
 
 /**
  * Models a key together with the store's revisions, which is stricter than {@link RegisterModel}
@@ -11,7 +11,7 @@ import kontiki.chaos.history.Outcome;
  * header revision R shows every write up to R and none after, so a later write has a revision above
  * R.
  */
-public final class RevisionModel implements Model<RevisionModel.State> {
+public final class RevisionModel implements SequentialModel<RevisionModel.State> {
 
   private static final long UNKNOWN = -1;
 
@@ -19,7 +19,7 @@ public final class RevisionModel implements Model<RevisionModel.State> {
    * The key's value ("" and {@code present} false if absent), the revision that wrote it ({@link
    * #UNKNOWN} after an indeterminate write), and the revision that the store has reached.
    */
-  public record State(boolean present, String value, long modRevision, long reached) {}
+  public record State(boolean present, String value, long modRevision, long storeRevision) {}
 
   @Override
   public State initial() {
@@ -27,31 +27,32 @@ public final class RevisionModel implements Model<RevisionModel.State> {
   }
 
   @Override
-  public Optional<State> step(State state, Operation operation, Outcome outcome) {
+  public Optional<State> step(State state, ClientOperation operation, OperationOutcome outcome) {
     return switch (outcome) {
-      case Outcome.Read read -> observe(state, read.found(), read.revision());
-      case Outcome.Written written -> written(state, operation, written.revision());
-      case Outcome.Refused refused ->
+      case OperationOutcome.Read read -> observe(state, read.found(), read.revision());
+      case OperationOutcome.Written written -> written(state, operation, written.revision());
+      case OperationOutcome.Refused refused ->
           holdsExpected(state, operation)
               ? Optional.empty()
               : observe(state, refused.found(), refused.revision());
-      case Outcome.Deleted deleted -> deleted(state, deleted);
-      case Outcome.Unknown _ -> Optional.of(perhaps(state, operation));
-      case Outcome.Transacted _, Outcome.Leased _, Outcome.Failed _ -> Optional.empty();
+      case OperationOutcome.Deleted deleted -> deleted(state, deleted);
+      case OperationOutcome.Unknown _ -> Optional.of(applyIndeterminate(state, operation));
+      case OperationOutcome.Transacted _, OperationOutcome.Leased _, OperationOutcome.Failed _ ->
+          Optional.empty();
     };
   }
 
-  private static Optional<State> observe(State state, Observation observation, long revision) {
-    if (revision < state.reached) {
+  private static Optional<State> observe(State state, KeyObservation observation, long revision) {
+    if (revision < state.storeRevision) {
       return Optional.empty();
     }
     return switch (observation) {
-      case Observation.Absent _ ->
+      case KeyObservation.Absent _ ->
           state.present ? Optional.empty() : Optional.of(new State(false, "", UNKNOWN, revision));
-      case Observation.Present seen -> {
+      case KeyObservation.Present seen -> {
         boolean sameWrite =
             state.modRevision == UNKNOWN
-                ? seen.modRevision() >= state.reached
+                ? seen.modRevision() >= state.storeRevision
                 : seen.modRevision() == state.modRevision;
         yield state.present
                 && sameWrite
@@ -63,49 +64,54 @@ public final class RevisionModel implements Model<RevisionModel.State> {
     };
   }
 
-  private static Optional<State> written(State state, Operation operation, long revision) {
-    if (revision <= state.reached) {
+  private static Optional<State> written(State state, ClientOperation operation, long revision) {
+    if (revision <= state.storeRevision) {
       return Optional.empty();
     }
     return switch (operation) {
-      case Operation.Put put -> Optional.of(new State(true, put.value(), revision, revision));
-      case Operation.CompareAndSet cas ->
+      case ClientOperation.Put put -> Optional.of(new State(true, put.value(), revision, revision));
+      case ClientOperation.CompareAndSet cas ->
           holdsExpected(state, operation)
               ? Optional.of(new State(true, cas.value(), revision, revision))
               : Optional.empty();
-      case Operation.Get _,
-          Operation.Delete _,
-          Operation.Transaction _,
-          Operation.Lock _,
-          Operation.Api _ ->
+      case ClientOperation.Get _,
+          ClientOperation.Delete _,
+          ClientOperation.Transaction _,
+          ClientOperation.Lock _,
+          ClientOperation.Api _ ->
           Optional.empty();
     };
   }
 
-  private static Optional<State> deleted(State state, Outcome.Deleted deleted) {
-    boolean changes = deleted.previous() instanceof Observation.Present;
-    if (changes && deleted.revision() <= state.reached) {
+  private static Optional<State> deleted(State state, OperationOutcome.Deleted deleted) {
+    boolean changes = deleted.previous() instanceof KeyObservation.Present;
+    if (changes && deleted.revision() <= state.storeRevision) {
       return Optional.empty();
     }
     return observe(state, deleted.previous(), deleted.revision())
         .map(seen -> new State(false, "", UNKNOWN, deleted.revision()));
   }
 
-  private static State perhaps(State state, Operation operation) {
+  private static State applyIndeterminate(State state, ClientOperation operation) {
     return switch (operation) {
-      case Operation.Get _, Operation.Transaction _, Operation.Lock _, Operation.Api _ -> state;
-      case Operation.Put put -> new State(true, put.value(), UNKNOWN, state.reached + 1);
-      case Operation.CompareAndSet cas ->
+      case ClientOperation.Get _,
+          ClientOperation.Transaction _,
+          ClientOperation.Lock _,
+          ClientOperation.Api _ ->
+          state;
+      case ClientOperation.Put put ->
+          new State(true, put.value(), UNKNOWN, state.storeRevision + 1);
+      case ClientOperation.CompareAndSet cas ->
           holdsExpected(state, operation)
-              ? new State(true, cas.value(), UNKNOWN, state.reached + 1)
+              ? new State(true, cas.value(), UNKNOWN, state.storeRevision + 1)
               : state;
-      case Operation.Delete _ ->
-          state.present ? new State(false, "", UNKNOWN, state.reached + 1) : state;
+      case ClientOperation.Delete _ ->
+          state.present ? new State(false, "", UNKNOWN, state.storeRevision + 1) : state;
     };
   }
 
-  private static boolean holdsExpected(State state, Operation operation) {
-    return operation instanceof Operation.CompareAndSet cas
+  private static boolean holdsExpected(State state, ClientOperation operation) {
+    return operation instanceof ClientOperation.CompareAndSet cas
         && state.present
         && state.value.equals(cas.expected());
   }

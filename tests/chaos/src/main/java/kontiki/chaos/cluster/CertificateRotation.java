@@ -23,12 +23,12 @@ public final class CertificateRotation {
   private static final List<CertificateSet> SETS =
       List.of(CertificateSet.STORE_PEER, CertificateSet.STORE_CLIENT);
 
-  private static final String AUTHORITY = "ca.crt";
-  private static final String AUTHORITY_KEY = "ca.key";
+  private static final String CA_CERTIFICATE = "ca.crt";
+  private static final String CA_KEY = "ca.key";
 
   private final Path directory;
   private final ClusterPlan plan;
-  private final Map<CertificateSet, String> newest = new EnumMap<>(CertificateSet.class);
+  private final Map<CertificateSet, String> newestCas = new EnumMap<>(CertificateSet.class);
 
   /**
    * @param directory a directory with the layout of {@link PkiDirectory}
@@ -45,14 +45,14 @@ public final class CertificateRotation {
       for (var set : SETS) {
         Path staged = Files.createDirectory(stage.resolve(set.directory()));
         Path used = directory.resolve(set.directory());
-        Files.copy(used.resolve(AUTHORITY), staged.resolve(AUTHORITY));
-        Files.copy(used.resolve(AUTHORITY_KEY), staged.resolve(AUTHORITY_KEY));
+        Files.copy(used.resolve(CA_CERTIFICATE), staged.resolve(CA_CERTIFICATE));
+        Files.copy(used.resolve(CA_KEY), staged.resolve(CA_KEY));
       }
       PkiDirectory.create(stage, plan, InstantSource.system());
       for (var set : SETS) {
         Path used = directory.resolve(set.directory());
         for (Path file : files(stage.resolve(set.directory()))) {
-          if (!file.endsWith(AUTHORITY) && !file.endsWith(AUTHORITY_KEY)) {
+          if (!file.endsWith(CA_CERTIFICATE) && !file.endsWith(CA_KEY)) {
             Files.move(file, used.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
           }
         }
@@ -63,17 +63,19 @@ public final class CertificateRotation {
   }
 
   /** Generates new CAs and adds them to the trust bundles alongside the old ones. */
-  public void addAuthorities() throws IOException {
+  public void addCas() throws IOException {
     Path stage = Files.createTempDirectory(directory.getParent(), "pki-new");
     try {
-      PkiDirectory made = PkiDirectory.create(stage, plan, InstantSource.system());
+      PkiDirectory generated = PkiDirectory.create(stage, plan, InstantSource.system());
       for (var set : SETS) {
         Path used = directory.resolve(set.directory());
-        String authority = Files.readString(made.authority(set));
-        newest.put(set, authority);
-        put(used.resolve(AUTHORITY), authority + Files.readString(used.resolve(AUTHORITY)));
+        String caCertificate = Files.readString(generated.authority(set));
+        newestCas.put(set, caCertificate);
+        writeAtomically(
+            used.resolve(CA_CERTIFICATE),
+            caCertificate + Files.readString(used.resolve(CA_CERTIFICATE)));
         Files.move(
-            made.authorityKey(set), used.resolve(AUTHORITY_KEY), StandardCopyOption.ATOMIC_MOVE);
+            generated.authorityKey(set), used.resolve(CA_KEY), StandardCopyOption.ATOMIC_MOVE);
       }
     } finally {
       delete(stage);
@@ -84,29 +86,29 @@ public final class CertificateRotation {
    * Removes all but the newest CAs from the trust bundles, which invalidates certificates signed by
    * older ones.
    */
-  public void dropOldAuthorities() throws IOException {
+  public void dropOldCas() throws IOException {
     for (var set : SETS) {
-      put(
-          directory.resolve(set.directory()).resolve(AUTHORITY),
-          Objects.requireNonNull(newest.get(set), "no CA was added"));
+      writeAtomically(
+          directory.resolve(set.directory()).resolve(CA_CERTIFICATE),
+          Objects.requireNonNull(newestCas.get(set), "no CA was added"));
     }
   }
 
-  private static void put(Path file, String text) throws IOException {
-    Path beside = file.resolveSibling(file.getFileName() + ".new");
-    Files.writeString(beside, text);
-    Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE);
+  private static void writeAtomically(Path file, String text) throws IOException {
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    Files.writeString(temporary, text);
+    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  private static List<Path> files(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
+  private static List<Path> files(Path dir) throws IOException {
+    try (Stream<Path> files = Files.list(dir)) {
       // Sorting puts each certificate just before its key; the two briefly do not match.
       return files.sorted().toList();
     }
   }
 
-  private static void delete(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
+  private static void delete(Path dir) throws IOException {
+    try (Stream<Path> files = Files.walk(dir)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 
 /** A loop device: a file exposed as a block device (linux/loop.h). */
 record LoopDevice(Path path) {
-  /** For {@link #limit}: the device is as large as its backing file. */
-  static final long WHOLE = 0;
+  /** For {@link #setSizeLimit}: the device is as large as its backing file. */
+  static final long NO_LIMIT = 0;
 
   private static final long SET_STATUS = 0x4C04;
   private static final long GET_STATUS = 0x4C05;
@@ -21,7 +21,7 @@ record LoopDevice(Path path) {
   private static final int SIZE_LIMIT = 32;
 
   /** Returns the device that backs a mounted file system. */
-  static LoopDevice under(Path mountPoint) throws IOException {
+  static LoopDevice forMountPoint(Path mountPoint) throws IOException {
     String wanted = mountPoint.toRealPath().toString();
     for (String mount : Files.readAllLines(Path.of("/proc/self/mounts"))) {
       String[] fields = mount.split(" ");
@@ -33,12 +33,12 @@ record LoopDevice(Path path) {
   }
 
   /** Resizes the device while it is in use. Reads and writes beyond the limit fail. */
-  void limit(long bytes) throws IOException {
+  void setSizeLimit(long bytes) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment status = arena.allocate(STATUS_BYTES, Long.BYTES);
-      DeviceControl.call(path, GET_STATUS, status);
+      Ioctl.call(path, GET_STATUS, status);
       status.set(ValueLayout.JAVA_LONG, SIZE_LIMIT, bytes);
-      DeviceControl.call(path, SET_STATUS, status);
+      Ioctl.call(path, SET_STATUS, status);
     }
   }
 }

@@ -40,10 +40,10 @@ public final class MemberClocks {
    * @throws IOException if it is not installed
    */
   public static Path library() throws IOException {
-    try (DirectoryStream<Path> places = Files.newDirectoryStream(LIBRARIES, "*-linux-*")) {
-      for (Path place : places) {
-        if (Files.exists(place.resolve(LIBRARY))) {
-          return place.resolve(LIBRARY);
+    try (DirectoryStream<Path> directories = Files.newDirectoryStream(LIBRARIES, "*-linux-*")) {
+      for (Path candidate : directories) {
+        if (Files.exists(candidate.resolve(LIBRARY))) {
+          return candidate.resolve(LIBRARY);
         }
       }
     }
@@ -72,10 +72,10 @@ public final class MemberClocks {
     return directory.resolve(member + ".clock");
   }
 
-  void set(String member, Duration ahead, double speed) throws IOException {
+  void set(String member, Duration offset, double speed) throws IOException {
     Path next = directory.resolve("clock.next");
     Files.writeString(
-        next, String.format(Locale.ROOT, "%+.3f x%.3f%n", ahead.toMillis() / 1e3, speed));
+        next, String.format(Locale.ROOT, "%+.3f x%.3f%n", offset.toMillis() / 1e3, speed));
     Files.move(next, file(member), StandardCopyOption.ATOMIC_MOVE);
   }
 }

@@ -26,10 +26,10 @@ record MemberProbe(List<String> members, Function<String, ManagedChannel> channe
 
   /** Returns the member that reports itself as leader, or empty if none does. */
   Optional<String> leader() {
-    return members.stream().filter(this::leads).findFirst();
+    return members.stream().filter(this::isLeader).findFirst();
   }
 
-  private boolean leads(String member) {
+  private boolean isLeader(String member) {
     try {
       var status =
           MaintenanceGrpc.newBlockingStub(channel.apply(member))
@@ -48,14 +48,14 @@ record MemberProbe(List<String> members, Function<String, ManagedChannel> channe
    * @throws IOException on timeout, naming the members that are not ready
    */
   void awaitReads(Duration timeout, String hint) throws IOException {
-    long end = System.nanoTime() + timeout.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     List<String> waiting = members;
     while (!waiting.isEmpty()) {
-      if (System.nanoTime() > end) {
+      if (System.nanoTime() > deadline) {
         throw new IOException(
             "not ready after " + timeout.toSeconds() + " s: " + waiting + "; see " + hint);
       }
-      waiting = waiting.stream().filter(member -> !reads(member)).toList();
+      waiting = waiting.stream().filter(member -> !servesReads(member)).toList();
       if (!waiting.isEmpty()) {
         pause();
       }
@@ -70,14 +70,14 @@ record MemberProbe(List<String> members, Function<String, ManagedChannel> channe
     }
   }
 
-  private boolean reads(String member) {
+  private boolean servesReads(String member) {
     try {
       var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("ready")).build();
-      var answer =
+      var response =
           KVGrpc.newBlockingStub(channel.apply(member))
               .withDeadlineAfter(READ_MILLIS, TimeUnit.MILLISECONDS)
               .range(request);
-      return answer.hasHeader();
+      return response.hasHeader();
     } catch (StatusRuntimeException notYet) {
       return false;
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member that runs as a local process. Signals are sent only to the process and its descendants.
  */
-final class MemberProcess implements Member {
+final class MemberProcess implements StoreMember {
   private static final int TERMINATE_SECONDS = 20;
 
   private final List<String> command;
@@ -59,7 +59,7 @@ final class MemberProcess implements Member {
   }
 
   @Override
-  public boolean awaitEnd(Duration timeout) {
+  public boolean awaitExit(Duration timeout) {
     Process running = process;
     try {
       return running == null || running.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);

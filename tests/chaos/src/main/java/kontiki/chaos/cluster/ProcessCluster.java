@@ -25,24 +25,28 @@ import kontiki.pki.transport.TlsIdentity;
 
 /**
  * A cluster whose members are real processes on this host, with mutual TLS, on loopback or at
- * another {@link Site}. Works with Kontiki's store or any binary that accepts etcd's flags. Kills
- * only the processes that it started.
+ * another {@link MemberRuntime}. Works with Kontiki's store or any binary that accepts etcd's
+ * flags. Kills only the processes that it started.
  */
-public final class ProcessCluster implements Cluster {
+public final class ProcessCluster implements StoreCluster {
   private final Path directory;
   private final List<String> executable;
   private final List<String> names;
-  private final Site site;
-  private final Map<String, Site.Urls> urls = new LinkedHashMap<>();
-  private final Map<String, Member> running = new ConcurrentHashMap<>();
+  private final MemberRuntime site;
+  private final Map<String, MemberRuntime.Urls> urls = new LinkedHashMap<>();
+  private final Map<String, StoreMember> running = new ConcurrentHashMap<>();
   private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
   private final MemberProbe probe;
   private final TlsIdentity identity;
-  private final StoreFaults faults;
-  private final LocalSurroundings surroundings;
+  private final StorageFaults faults;
+  private final LocalMemberEnvironment environment;
 
   private ProcessCluster(
-      Path directory, List<String> executable, int members, Set<FaultKind> prepared, Site site)
+      Path directory,
+      List<String> executable,
+      int members,
+      Set<FaultKind> prepared,
+      MemberRuntime site)
       throws IOException {
     this.directory = directory;
     this.executable = executable;
@@ -55,7 +59,7 @@ public final class ProcessCluster implements Cluster {
             List.of(),
             List.of());
     PkiDirectory.create(directory.resolve("pki"), plan, InstantSource.system());
-    faults = new StoreFaults(directory, names, prepared);
+    faults = new StorageFaults(directory, names, prepared);
     Path clients = directory.resolve("pki/store-client");
     identity =
         TlsIdentity.load(
@@ -63,13 +67,15 @@ public final class ProcessCluster implements Cluster {
     for (String name : names) {
       urls.put(name, site.open(name));
     }
-    surroundings =
-        new LocalSurroundings(
+    environment =
+        new LocalMemberEnvironment(
             site.network(),
-            new PacketLoss(site.inNetwork(), urls.values()),
+            new PacketLossInjector(site.namespacePrefix(), urls.values()),
             faults,
             new CertificateRotation(directory.resolve("pki"), plan),
-            LocalSurroundings.needClocks(prepared) ? new MemberClocks(directory, names) : null);
+            LocalMemberEnvironment.needClocks(prepared)
+                ? new MemberClocks(directory, names)
+                : null);
     for (String name : names) {
       running.put(name, member(name, "new"));
       channels.put(name, connect(name));
@@ -96,7 +102,7 @@ public final class ProcessCluster implements Cluster {
   public static ProcessCluster start(
       Path directory, List<String> executable, int members, Set<FaultKind> prepared)
       throws IOException {
-    return start(directory, executable, members, prepared, new Processes());
+    return start(directory, executable, members, prepared, new ProcessMemberRuntime());
   }
 
   /**
@@ -105,7 +111,11 @@ public final class ProcessCluster implements Cluster {
    * @param site closed together with the cluster
    */
   public static ProcessCluster start(
-      Path directory, List<String> executable, int members, Set<FaultKind> prepared, Site site)
+      Path directory,
+      List<String> executable,
+      int members,
+      Set<FaultKind> prepared,
+      MemberRuntime site)
       throws IOException {
     ProcessCluster cluster;
     try {
@@ -129,19 +139,19 @@ public final class ProcessCluster implements Cluster {
   /**
    * @param clusterState the value of {@code --initial-cluster-state}: new or existing
    */
-  private Member member(String name, String clusterState) throws IOException {
+  private StoreMember member(String name, String clusterState) throws IOException {
     var command = new ArrayList<>(executable);
     command.addAll(flags(name));
     command.add("--initial-cluster-state=" + clusterState);
     command.addAll(faults.flags(name));
     return site.member(
-        name, command, surroundings.environment(name), directory.resolve(name + ".log"));
+        name, command, environment.environment(name), directory.resolve(name + ".log"));
   }
 
   private List<String> flags(String name) {
     Path peer = directory.resolve("pki/store-peer");
     Path client = directory.resolve("pki/store-client");
-    Site.Urls own = urls(name);
+    MemberRuntime.Urls own = urls(name);
     String initialCluster =
         names.stream()
             .map(each -> each + "=" + urls(each).advertisePeer())
@@ -165,11 +175,11 @@ public final class ProcessCluster implements Cluster {
         "--peer-key-file=" + peer.resolve(name + ".key"));
   }
 
-  private Site.Urls urls(String name) {
+  private MemberRuntime.Urls urls(String name) {
     return Objects.requireNonNull(urls.get(name), name);
   }
 
-  private Member member(String name) {
+  private StoreMember member(String name) {
     return Objects.requireNonNull(running.get(name), name);
   }
 
@@ -227,27 +237,27 @@ public final class ProcessCluster implements Cluster {
   }
 
   /** Waits for a member to exit on its own. Returns false if it is still running. */
-  boolean awaitEnd(String member, Duration timeout) throws IOException {
-    return member(member).awaitEnd(timeout);
+  boolean awaitExit(String member, Duration timeout) throws IOException {
+    return member(member).awaitExit(timeout);
   }
 
   @Override
   public void cutPower() throws IOException {
     faults.cutPower(() -> {
-      for (Member member : running.values()) {
+      for (StoreMember member : running.values()) {
         member.kill();
       }
     });
   }
 
   @Override
-  public void failAt(String member, String failpoints) throws IOException {
-    faults.failAt(member, failpoints);
+  public void setFailpoints(String member, String failpoints) throws IOException {
+    faults.setFailpoints(member, failpoints);
   }
 
   @Override
-  public void refuseDamage(String member) throws IOException {
-    faults.refuseDamage(member, member(member));
+  public void verifyCorruptLogIsRejected(String member) throws IOException {
+    faults.verifyCorruptLogIsRejected(member, member(member));
   }
 
   @Override
@@ -271,8 +281,8 @@ public final class ProcessCluster implements Cluster {
   }
 
   @Override
-  public Surroundings surroundings() {
-    return surroundings;
+  public MemberEnvironment environment() {
+    return environment;
   }
 
   @Override
@@ -282,7 +292,7 @@ public final class ProcessCluster implements Cluster {
 
   @Override
   public void recover() throws IOException {
-    surroundings.heal();
+    environment.heal();
     for (String member : names) {
       resume(member);
       if (!member(member).isRunning()) {
@@ -293,7 +303,7 @@ public final class ProcessCluster implements Cluster {
 
   @Override
   public void close() {
-    surroundings.close();
+    environment.close();
     site.close();
     channels.values().forEach(ManagedChannel::shutdownNow);
     faults.close();

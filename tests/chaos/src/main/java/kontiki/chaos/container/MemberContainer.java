@@ -8,13 +8,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import kontiki.chaos.cluster.Member;
+import kontiki.chaos.cluster.StoreMember;
 import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.containers.GenericContainer;
 
 /** A member that runs in a new container each time it starts. */
-final class MemberContainer implements Member {
+final class MemberContainer implements StoreMember {
   private static final int TERMINATE_SECONDS = 20;
 
   private final String name;
@@ -30,11 +30,11 @@ final class MemberContainer implements Member {
   }
 
   /** A Docker API call on an existing container. */
-  private interface Call {
-    void run(DockerClient engine, String id) throws InterruptedException;
+  private interface DockerCall {
+    void run(DockerClient docker, String id) throws InterruptedException;
   }
 
-  private void call(String what, Call call) throws IOException {
+  private void call(String what, DockerCall call) throws IOException {
     GenericContainer<?> current = container;
     if (current == null) {
       return;
@@ -50,7 +50,7 @@ final class MemberContainer implements Member {
   }
 
   /** Returns whether a container exists, even if the member has exited. Does not call Docker. */
-  boolean isThere() {
+  boolean exists() {
     return container != null;
   }
 
@@ -80,12 +80,12 @@ final class MemberContainer implements Member {
   }
 
   @Override
-  public boolean awaitEnd(Duration timeout) throws IOException {
+  public boolean awaitExit(Duration timeout) throws IOException {
     call(
         "wait for",
-        (engine, id) -> {
-          var ended = engine.waitContainerCmd(id).exec(new WaitContainerResultCallback());
-          ended.awaitCompletion(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        (docker, id) -> {
+          var exit = docker.waitContainerCmd(id).exec(new WaitContainerResultCallback());
+          exit.awaitCompletion(timeout.toMillis(), TimeUnit.MILLISECONDS);
         });
     return !isRunning();
   }
@@ -103,10 +103,10 @@ final class MemberContainer implements Member {
   public void terminate() throws IOException {
     call(
         "stop",
-        (engine, id) -> {
+        (docker, id) -> {
           try {
-            engine.stopContainerCmd(id).withTimeout(TERMINATE_SECONDS).exec();
-          } catch (NotModifiedException endedByItself) {
+            docker.stopContainerCmd(id).withTimeout(TERMINATE_SECONDS).exec();
+          } catch (NotModifiedException alreadyExited) {
             return;
           }
         });
@@ -116,14 +116,14 @@ final class MemberContainer implements Member {
   @Override
   public void pause() throws IOException {
     if (isRunning()) {
-      call("pause", (engine, id) -> engine.pauseContainerCmd(id).exec());
+      call("pause", (docker, id) -> docker.pauseContainerCmd(id).exec());
     }
   }
 
   @Override
   public void resume() throws IOException {
     if (isPaused()) {
-      call("resume", (engine, id) -> engine.unpauseContainerCmd(id).exec());
+      call("resume", (docker, id) -> docker.unpauseContainerCmd(id).exec());
     }
   }
 

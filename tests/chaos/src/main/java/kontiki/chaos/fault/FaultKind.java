@@ -12,43 +12,52 @@ public enum FaultKind {
   KILL_ALL("kill -9 all members at once, then restart them"),
   TERMINATE("SIGTERM a random member, then restart it"),
   ROLLING_RESTART("SIGTERM and restart each member in turn, as in an upgrade"),
-  REPLACE("remove a member, delete its data, add a new one as a learner, promote it", Need.PEERS),
+  REPLACE(
+      "remove a member, delete its data, add a new one as a learner, promote it",
+      Requirement.PEERS),
   PAUSE("SIGSTOP a random member, then SIGCONT"),
   PAUSE_LEADER("SIGSTOP the leader, then SIGCONT"),
-  PARTITION("isolate a random minority from the other members", Need.PEERS),
-  PARTITION_LEADER("isolate the leader from the other members", Need.PEERS),
-  PARTITION_ONE_WAY("block all traffic to, or all traffic from, a random member", Need.PEERS),
-  PARTITION_BRIDGE("split the cluster into two halves that share one member", Need.PEERS),
-  PARTITION_ALL("isolate every member from all others", Need.PEERS),
-  DEAF_LEADER("block traffic to the leader, but not from it", Need.PEERS),
+  PARTITION("isolate a random minority from the other members", Requirement.PEERS),
+  PARTITION_LEADER("isolate the leader from the other members", Requirement.PEERS),
+  PARTITION_ONE_WAY(
+      "block all traffic to, or all traffic from, a random member", Requirement.PEERS),
+  PARTITION_BRIDGE("split the cluster into two halves that share one member", Requirement.PEERS),
+  PARTITION_ALL("isolate every member from all others", Requirement.PEERS),
+  DEAF_LEADER("block traffic to the leader, but not from it", Requirement.PEERS),
   STALE_LEADER(
-      "block traffic from the leader and delay traffic to it until it is replaced", Need.PEERS),
-  SLOW_LINK("add latency to a random member's links and limit their bandwidth", Need.PEERS),
-  LOSSY_LINKS("drop and duplicate packets between all members", Need.PEERS, Need.PACKETS),
-  POWER_CUT("cut power to all members, losing unsynced data", Need.DISKS),
-  FULL_DISK("fill a random member's disk, free the space, disarm the alarm", Need.DISKS),
-  SLOW_DISK("stall a random member's disk repeatedly", Need.DISKS),
-  DISK_ERROR("inject I/O errors into all or part of a random member's disk", Need.DISKS),
+      "block traffic from the leader and delay traffic to it until it is replaced",
+      Requirement.PEERS),
+  SLOW_LINK("add latency to a random member's links and limit their bandwidth", Requirement.PEERS),
+  LOSSY_LINKS(
+      "drop and duplicate packets between all members", Requirement.PEERS, Requirement.PACKETS),
+  POWER_CUT("cut power to all members, losing unsynced data", Requirement.DISKS),
+  FULL_DISK("fill a random member's disk, free the space, disarm the alarm", Requirement.DISKS),
+  SLOW_DISK("stall a random member's disk repeatedly", Requirement.DISKS),
+  DISK_ERROR("inject I/O errors into all or part of a random member's disk", Requirement.DISKS),
   TORN_LOG("kill -9 a random member, append a partial entry to its log"),
   ROTATE_CERTIFICATES("rotate all keys and certificates without a restart"),
-  ROTATE_AUTHORITIES("also rotate the CAs, trusting the old ones for a while", Need.KONTIKI),
-  CLOCK_JUMP("set a random member's clock forward or back", Need.KONTIKI, Need.CLOCKS),
-  CLOCK_DRIFT("make a random member's clock run fast or slow", Need.KONTIKI, Need.CLOCKS),
-  FAILPOINT("kill a random member at a random failpoint in the write path", Need.KONTIKI),
-  PANIC("make a random member fail to apply an entry: it must exit", Need.KONTIKI),
+  ROTATE_AUTHORITIES("also rotate the CAs, trusting the old ones for a while", Requirement.KONTIKI),
+  CLOCK_JUMP(
+      "set a random member's clock forward or back", Requirement.KONTIKI, Requirement.CLOCKS),
+  CLOCK_DRIFT(
+      "make a random member's clock run fast or slow", Requirement.KONTIKI, Requirement.CLOCKS),
+  FAILPOINT("kill a random member at a random failpoint in the write path", Requirement.KONTIKI),
+  PANIC("make a random member fail to apply an entry: it must exit", Requirement.KONTIKI),
   OUTRUN(
       "SIGSTOP a random member until the others truncate their logs past it, then SIGCONT: it must"
           + " catch up",
-      Need.PEERS,
-      Need.KONTIKI),
-  FLIPPED_BIT("flip a bit in a member's log: it must refuse to start", Need.KONTIKI),
+      Requirement.PEERS,
+      Requirement.KONTIKI),
+  FLIPPED_BIT("flip a bit in a member's log: it must refuse to start", Requirement.KONTIKI),
   DEFRAGMENT("defragment a random member repeatedly"),
-  API_AWAY("kill -9 every API server that starts, for half of --time, at most 5 min", Need.CLUSTER),
-  UPSTREAM_GONE("make the nodes' upstream DNS server stop responding", Need.CLUSTER),
-  KILL_NODE("kill -9 every process on a random node, including its pods", Need.CLUSTER);
+  API_AWAY(
+      "kill -9 every API server that starts, for half of --time, at most 5 min",
+      Requirement.CLUSTER),
+  UPSTREAM_GONE("make the nodes' upstream DNS server stop responding", Requirement.CLUSTER),
+  KILL_NODE("kill -9 every process on a random node, including its pods", Requirement.CLUSTER);
 
   /** A prerequisite of a fault that not every cluster or host meets. */
-  public enum Need {
+  public enum Requirement {
     PEERS("more than one member"),
     DISKS("root"),
     PACKETS("root and nftables"),
@@ -58,7 +67,7 @@ public enum FaultKind {
 
     private final String description;
 
-    Need(String description) {
+    Requirement(String description) {
       this.description = description;
     }
 
@@ -69,26 +78,30 @@ public enum FaultKind {
   }
 
   private final String description;
-  private final List<Need> needs;
+  private final List<Requirement> needs;
 
-  FaultKind(String description, Need... needs) {
+  FaultKind(String description, Requirement... needs) {
     this.description = description;
     this.needs = List.of(needs);
   }
 
   /** Returns the help text, including the requirements. */
   public String description() {
-    var notable = needs.stream().filter(need -> need != Need.PEERS).map(Need::toString).toList();
+    var notable =
+        needs.stream()
+            .filter(need -> need != Requirement.PEERS)
+            .map(Requirement::toString)
+            .toList();
     return notable.isEmpty()
         ? description
         : description + " (needs " + String.join(", ", notable) + ")";
   }
 
-  public List<Need> needs() {
+  public List<Requirement> needs() {
     return needs;
   }
 
-  public boolean needs(Need need) {
+  public boolean needs(Requirement need) {
     return needs.contains(need);
   }
 

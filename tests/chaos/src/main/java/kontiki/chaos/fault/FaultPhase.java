@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import kontiki.chaos.history.Event;
+import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
 
 /**
@@ -16,7 +16,7 @@ import kontiki.chaos.history.HistoryFile;
  * each fault, and periodically prints the clients' progress.
  */
 public final class FaultPhase {
-  private static final Duration PROGRESS_EVERY = Duration.ofSeconds(5);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
   /** Injects faults until it is stopped. */
   @FunctionalInterface
@@ -26,12 +26,12 @@ public final class FaultPhase {
 
   /** Creates the driver. */
   @FunctionalInterface
-  public interface Faults {
+  public interface DriverFactory {
     /**
-     * @param note called when a fault is injected and when it is reverted
+     * @param recorder called when a fault is injected and when it is reverted
      * @param stopped counted down when no more faults should start
      */
-    Driver driver(Consumer<String> note, CountDownLatch stopped);
+    Driver driver(Consumer<String> recorder, CountDownLatch stopped);
   }
 
   private final HistoryFile history;
@@ -51,26 +51,26 @@ public final class FaultPhase {
    * Injects faults for the given time. On return, the last fault has been reverted or will be by
    * the cluster's recovery.
    *
-   * @throws MisconductException if a member did not handle a fault correctly
+   * @throws InvariantViolationException if a member did not handle a fault correctly
    * @throws IOException if a fault could not be injected
    */
-  public void run(Duration time, Faults faults) throws IOException, InterruptedException {
-    Driver driver = faults.driver(this::note, stopped);
+  public void run(Duration time, DriverFactory factory) throws IOException, InterruptedException {
+    Driver driver = factory.driver(this::recordFault, stopped);
     Thread thread = Thread.ofPlatform().name("faults").start(() -> drive(driver));
-    long end = System.nanoTime() + time.toNanos();
-    while (System.nanoTime() < end && failure.get() == null) {
-      long left = Math.min(PROGRESS_EVERY.toNanos(), end - System.nanoTime());
+    long deadline = System.nanoTime() + time.toNanos();
+    while (System.nanoTime() < deadline && failure.get() == null) {
+      long left = Math.min(PROGRESS_INTERVAL.toNanos(), deadline - System.nanoTime());
       TimeUnit.NANOSECONDS.sleep(Math.max(1, left));
-      say(progress.get());
+      log(progress.get());
     }
     stopped.countDown();
     thread.join();
-    Exception why = failure.get();
-    if (why instanceof MisconductException misconduct) {
-      throw misconduct;
+    Exception cause = failure.get();
+    if (cause instanceof InvariantViolationException violation) {
+      throw violation;
     }
-    if (why != null) {
-      throw new IOException("fault injection failed: " + why.getMessage(), why);
+    if (cause != null) {
+      throw new IOException("fault injection failed: " + cause.getMessage(), cause);
     }
   }
 
@@ -82,13 +82,13 @@ public final class FaultPhase {
     }
   }
 
-  private void note(String fault) {
-    history.append(new Event.Faulted(history.nanos(), fault));
-    say(fault);
+  private void recordFault(String fault) {
+    history.append(new HistoryEvent.Faulted(history.nanos(), fault));
+    log(fault);
   }
 
-  private void say(String what) {
-    out.printf("%7.1f s  %s%n", history.nanos() / 1e9, what);
+  private void log(String message) {
+    out.printf("%7.1f s  %s%n", history.nanos() / 1e9, message);
     out.flush();
   }
 }

@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
 public final class FaultSchedule {
   private static final int MIN_QUIET_MILLIS = 500;
   private static final int MAX_QUIET_MILLIS = 4_000;
-  private static final int MIN_HELD_MILLIS = 300;
-  private static final int MAX_HELD_MILLIS = 6_000;
+  private static final int MIN_DURATION_MILLIS = 300;
+  private static final int MAX_DURATION_MILLIS = 6_000;
 
   /**
    * One scheduled fault.
@@ -21,40 +21,40 @@ public final class FaultSchedule {
    * @param quietMillis the delay before the fault
    * @param kind the fault to inject
    * @param pick selects the target member, modulo the number of members, if the fault needs one
-   * @param heldMillis how long the fault lasts
+   * @param durationMillis how long the fault lasts
    */
-  public record Step(int quietMillis, FaultKind kind, int pick, int heldMillis) {
+  public record Step(int quietMillis, FaultKind kind, int pick, int durationMillis) {
 
     /** Returns the randomness left in {@code pick} after a member has been selected. */
-    int detail(List<String> members) {
+    int variant(List<String> members) {
       return pick / members.size();
     }
 
     /** Sleeps for the duration of the fault. */
     void hold() throws InterruptedException {
-      TimeUnit.MILLISECONDS.sleep(heldMillis);
+      TimeUnit.MILLISECONDS.sleep(durationMillis);
     }
   }
 
   private final RandomGenerator random;
   private final List<FaultKind> kinds;
-  private final int calmMillis;
+  private final int quietPeriodMillis;
 
   /**
    * @param kinds at least one; a kind that is listed twice is selected twice as often
-   * @param calm the minimum delay before each step
+   * @param quietPeriod the minimum delay before each step
    */
-  public FaultSchedule(RandomGenerator random, List<FaultKind> kinds, Duration calm) {
+  public FaultSchedule(RandomGenerator random, List<FaultKind> kinds, Duration quietPeriod) {
     this.random = random;
     this.kinds = List.copyOf(kinds);
-    this.calmMillis = Math.toIntExact(calm.toMillis());
+    this.quietPeriodMillis = Math.toIntExact(quietPeriod.toMillis());
   }
 
   public Step next() {
     return new Step(
-        calmMillis + random.nextInt(MIN_QUIET_MILLIS, MAX_QUIET_MILLIS),
+        quietPeriodMillis + random.nextInt(MIN_QUIET_MILLIS, MAX_QUIET_MILLIS),
         kinds.get(random.nextInt(kinds.size())),
         random.nextInt(Integer.MAX_VALUE),
-        random.nextInt(MIN_HELD_MILLIS, MAX_HELD_MILLIS));
+        random.nextInt(MIN_DURATION_MILLIS, MAX_DURATION_MILLIS));
   }
 }

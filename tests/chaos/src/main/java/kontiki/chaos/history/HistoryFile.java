@@ -59,7 +59,7 @@ public final class HistoryFile implements AutoCloseable {
    *
    * @throws IllegalStateException if the file is closed or can no longer be written
    */
-  public void append(Event event) {
+  public void append(HistoryEvent event) {
     if (closing || broken) {
       throw new IllegalStateException("the history " + path + " can no longer be written");
     }
@@ -109,8 +109,8 @@ public final class HistoryFile implements AutoCloseable {
    *
    * @throws IllegalArgumentException if a line is not a valid event, with its line number
    */
-  public static History read(Path path) throws IOException {
-    var events = new ArrayList<Event>();
+  public static RunHistory read(Path path) throws IOException {
+    var events = new ArrayList<HistoryEvent>();
     try (var lines = Files.lines(path)) {
       for (var iterator = lines.iterator(); iterator.hasNext(); ) {
         String line = iterator.next();
@@ -126,6 +126,6 @@ public final class HistoryFile implements AutoCloseable {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-    return new History(events);
+    return new RunHistory(events);
   }
 }

@@ -13,19 +13,19 @@ final class TransactionCodec {
 
   private TransactionCodec() {}
 
-  static void print(HistoryLine line, Operation.Transaction transaction) {
+  static void print(HistoryLine line, ClientOperation.Transaction transaction) {
     line.with("do", "transaction").with("steps", (long) transaction.steps().size());
     int n = 0;
     for (var step : transaction.steps()) {
       switch (step) {
-        case Step.Read read -> line.with("step" + n, "read").with("key" + n, read.key());
-        case Step.Append append ->
+        case TransactionStep.Read read -> line.with("step" + n, "read").with("key" + n, read.key());
+        case TransactionStep.Append append ->
             line.with("step" + n, "append")
                 .with("key" + n, append.key())
                 .with("element" + n, append.element());
-        case Step.Balance balance ->
+        case TransactionStep.Balance balance ->
             line.with("step" + n, "balance").with("key" + n, balance.key());
-        case Step.Add add ->
+        case TransactionStep.Add add ->
             line.with("step" + n, "add")
                 .with("key" + n, add.key())
                 .with("amount" + n, add.amount());
@@ -34,46 +34,46 @@ final class TransactionCodec {
     }
   }
 
-  static Operation.Transaction operation(HistoryLine line) {
-    var steps = new ArrayList<Step>();
+  static ClientOperation.Transaction operation(HistoryLine line) {
+    var steps = new ArrayList<TransactionStep>();
     int count = count(line, "steps");
     for (int n = 0; n < count; n++) {
       String key = line.text("key" + n);
       steps.add(
           switch (line.text("step" + n)) {
-            case "read" -> new Step.Read(key);
-            case "append" -> new Step.Append(key, line.text("element" + n));
-            case "balance" -> new Step.Balance(key);
-            case "add" -> new Step.Add(key, line.number("amount" + n));
+            case "read" -> new TransactionStep.Read(key);
+            case "append" -> new TransactionStep.Append(key, line.text("element" + n));
+            case "balance" -> new TransactionStep.Balance(key);
+            case "add" -> new TransactionStep.Add(key, line.number("amount" + n));
             case String name -> throw new IllegalArgumentException("unknown step \"" + name + "\"");
           });
     }
-    return new Operation.Transaction(steps);
+    return new ClientOperation.Transaction(steps);
   }
 
-  static void print(HistoryLine line, Outcome.Transacted transacted) {
+  static void print(HistoryLine line, OperationOutcome.Transacted transacted) {
     line.with("got", "transacted")
         .with("revision", transacted.revision())
         .with("reads", (long) transacted.found().size());
     int n = 0;
     for (var found : transacted.found()) {
-      if (found instanceof Observation.Present present) {
+      if (found instanceof KeyObservation.Present present) {
         line.with("value" + n, present.value()).with("mod" + n, present.modRevision());
       }
       n++;
     }
   }
 
-  static Outcome.Transacted outcome(HistoryLine line) {
-    var found = new ArrayList<Observation>();
+  static OperationOutcome.Transacted outcome(HistoryLine line) {
+    var found = new ArrayList<KeyObservation>();
     int count = count(line, "reads");
     for (int n = 0; n < count; n++) {
       found.add(
           line.has("value" + n)
-              ? new Observation.Present(line.text("value" + n), line.number("mod" + n))
-              : Observation.ABSENT);
+              ? new KeyObservation.Present(line.text("value" + n), line.number("mod" + n))
+              : KeyObservation.ABSENT);
     }
-    return new Outcome.Transacted(line.number("revision"), found);
+    return new OperationOutcome.Transacted(line.number("revision"), found);
   }
 
   private static int count(HistoryLine line, String name) {

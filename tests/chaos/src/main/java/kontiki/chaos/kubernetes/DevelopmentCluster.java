@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import kontiki.chaos.cluster.ForgetfulDisk;
+import kontiki.chaos.cluster.FaultyDisk;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
@@ -26,16 +26,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class DevelopmentCluster implements AutoCloseable {
   /** The DNS address that the nodes provide to pods. */
-  static final String NAME_SERVER = "10.96.0.10";
+  static final String CLUSTER_DNS = "10.96.0.10";
 
   /** The address of this host on the node network. */
-  private static final String MACHINE = "10.200.0.1";
+  private static final String HOST_ADDRESS = "10.200.0.1";
 
   /** The size of a node's disk: several times the free space that the node requires. */
   private static final int DISK_MEBIBYTES = 4096;
 
   private static final int FIRST_STORE_PORT = 2379;
-  private static final int LOOK_MILLIS = 200;
+  private static final int POLL_MILLIS = 200;
   private static final String RUNNING = "running";
 
   /** A supervised process. The PID is 0 while it is not running. */
@@ -44,7 +44,7 @@ final class DevelopmentCluster implements AutoCloseable {
      * Returns the name without the member or node, such as {@code store}, {@code apiserver} or
      * {@code kubelet}.
      */
-    String role() {
+    String type() {
       return name.startsWith("store-") ? "store" : name.substring(name.indexOf('/') + 1);
     }
 
@@ -53,29 +53,30 @@ final class DevelopmentCluster implements AutoCloseable {
     }
   }
 
-  private final Path folder;
+  private final Path runDirectory;
   private final Path data;
   private final String launcher;
   private final int members;
   private final int nodes;
-  private final boolean haveDisks;
-  private final List<ForgetfulDisk> disks = new ArrayList<>();
-  private volatile @Nullable Process under;
+  private final boolean dedicatedDisks;
+  private final List<FaultyDisk> disks = new ArrayList<>();
+  private volatile @Nullable Process currentCommand;
   private boolean closed;
 
   /**
-   * @param folder the run directory; the cluster's data goes in a subdirectory
+   * @param runDirectory the run directory; the cluster's data goes in a subdirectory
    * @param launcher the {@code kontiki} executable
-   * @param haveDisks whether each node gets its own file system, backed by a file in the run
+   * @param dedicatedDisks whether each node gets its own file system, backed by a file in the run
    *     directory
    */
-  DevelopmentCluster(Path folder, String launcher, int members, int nodes, boolean haveDisks) {
-    this.folder = folder.toAbsolutePath();
-    this.data = this.folder.resolve("cluster");
+  DevelopmentCluster(
+      Path runDirectory, String launcher, int members, int nodes, boolean dedicatedDisks) {
+    this.runDirectory = runDirectory.toAbsolutePath();
+    this.data = this.runDirectory.resolve("cluster");
     this.launcher = launcher;
     this.members = members;
     this.nodes = nodes;
-    this.haveDisks = haveDisks;
+    this.dedicatedDisks = dedicatedDisks;
   }
 
   /**
@@ -84,10 +85,11 @@ final class DevelopmentCluster implements AutoCloseable {
    * @throws IOException with the error from {@code up} if it fails
    */
   void start() throws IOException, InterruptedException {
-    for (String node : haveDisks ? nodes() : List.<String>of()) {
-      disks.add(ForgetfulDisk.mount(data.resolve("nodes").resolve(node), folder, DISK_MEBIBYTES));
+    for (String node : dedicatedDisks ? nodes() : List.<String>of()) {
+      disks.add(
+          FaultyDisk.mount(data.resolve("nodes").resolve(node), runDirectory, DISK_MEBIBYTES));
     }
-    kontiki(
+    runKontiki(
         "up",
         "--isolated",
         "--members",
@@ -99,20 +101,21 @@ final class DevelopmentCluster implements AutoCloseable {
         "separate");
   }
 
-  private void kontiki(String command, String... options) throws IOException, InterruptedException {
+  private void runKontiki(String command, String... options)
+      throws IOException, InterruptedException {
     var words = new ArrayList<>(List.of(launcher, command, "--data-dir", data.toString()));
     words.addAll(List.of(options));
-    Path log = folder.resolve(command + ".log");
+    Path log = runDirectory.resolve(command + ".log");
     var builder =
         new ProcessBuilder(words)
             .redirectErrorStream(true)
             .redirectInput(Path.of("/dev/null").toFile())
             .redirectOutput(log.toFile());
     // Leave the user's kubeconfig context unchanged.
-    builder.environment().put("KUBECONFIG", folder.resolve("kubeconfig").toString());
+    builder.environment().put("KUBECONFIG", runDirectory.resolve("kubeconfig").toString());
     builder.environment().remove("KONTIKI_JVM_OPTIONS");
     var process = builder.start();
-    under = process;
+    currentCommand = process;
     if (process.waitFor() != 0) {
       var lines = Files.readAllLines(log);
       String error =
@@ -131,9 +134,9 @@ final class DevelopmentCluster implements AutoCloseable {
   }
 
   /** Starts a DNS server on this host and makes it the nodes' upstream resolver. */
-  OutsideNames serveNames() throws IOException {
-    var server = OutsideNames.start(new InetSocketAddress(MACHINE, 53));
-    Files.writeString(data.resolve("resolv.conf"), "nameserver " + MACHINE + "\n");
+  FakeUpstreamDns startUpstreamDns() throws IOException {
+    var server = FakeUpstreamDns.start(new InetSocketAddress(HOST_ADDRESS, 53));
+    Files.writeString(data.resolve("resolv.conf"), "nameserver " + HOST_ADDRESS + "\n");
     return server;
   }
 
@@ -176,10 +179,11 @@ final class DevelopmentCluster implements AutoCloseable {
     // Containers are in the node's cgroups, and their monitor processes have the node's directory
     // in their command line.
     String group = "/kontiki/" + node + "/";
-    String place = data.resolve("nodes").resolve(node) + "/";
+    String nodeDirectory = data.resolve("nodes").resolve(node) + "/";
     try (var processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
       for (Path process : processes) {
-        if (says(process.resolve("cgroup"), group) || says(process.resolve("cmdline"), place)) {
+        if (fileContains(process.resolve("cgroup"), group)
+            || fileContains(process.resolve("cmdline"), nodeDirectory)) {
           command.add(process.getFileName().toString());
         }
       }
@@ -188,16 +192,16 @@ final class DevelopmentCluster implements AutoCloseable {
     new ProcessBuilder(command).redirectErrorStream(true).start().waitFor();
   }
 
-  private static boolean says(Path file, String words) {
+  private static boolean fileContains(Path file, String words) {
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1).contains(words);
-    } catch (IOException ended) {
+    } catch (IOException exited) {
       return false;
     }
   }
 
   /** Returns whether the component is healthy in a new process within the timeout. */
-  boolean awaitSuccessor(Component old, Duration timeout) throws IOException, InterruptedException {
+  boolean awaitRestart(Component old, Duration timeout) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       Optional<Component> now =
@@ -208,7 +212,7 @@ final class DevelopmentCluster implements AutoCloseable {
       if (System.nanoTime() >= deadline) {
         return false;
       }
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 
@@ -220,15 +224,18 @@ final class DevelopmentCluster implements AutoCloseable {
   void awaitHealthy(Duration timeout) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
-      var unwell = components().stream().filter(each -> !each.isRunning()).toList();
-      if (unwell.isEmpty()) {
+      var unhealthy = components().stream().filter(each -> !each.isRunning()).toList();
+      if (unhealthy.isEmpty()) {
         return;
       }
       if (System.nanoTime() >= deadline) {
         throw new IOException(
-            "components still unhealthy " + timeout.toSeconds() + " s after the faults: " + unwell);
+            "components still unhealthy "
+                + timeout.toSeconds()
+                + " s after the faults: "
+                + unhealthy);
       }
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 
@@ -245,7 +252,7 @@ final class DevelopmentCluster implements AutoCloseable {
     closed = true;
     try {
       // The cluster may still be starting.
-      var starting = under;
+      var starting = currentCommand;
       if (starting != null) {
         starting.destroy();
         starting.waitFor();
@@ -253,12 +260,12 @@ final class DevelopmentCluster implements AutoCloseable {
       if (!Files.exists(data)) {
         return;
       }
-      keepLogs();
+      saveLogs();
       try {
-        kontiki("down", "--grace-period", "0");
+        runKontiki("down", "--grace-period", "0");
       } finally {
         for (var disk : disks) {
-          disk.forget();
+          disk.closeIfMounted();
         }
       }
     } catch (InterruptedException e) {
@@ -268,12 +275,12 @@ final class DevelopmentCluster implements AutoCloseable {
     }
   }
 
-  private void keepLogs() throws IOException {
+  private void saveLogs() throws IOException {
     Path logs = data.resolve("log");
     if (Files.isDirectory(logs)) {
       try (var files = Files.list(logs)) {
         for (Path log : files.filter(file -> file.toString().endsWith(".log")).toList()) {
-          Files.copy(log, folder.resolve(log.getFileName()));
+          Files.copy(log, runDirectory.resolve(log.getFileName()));
         }
       }
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import kontiki.chaos.report.RecordedCall.Ending;
+import kontiki.chaos.report.RecordedCall.Status;
 
 /**
  * Draws the calls around an anomaly as bars from invocation to return, one row per client. Bars
@@ -18,21 +18,21 @@ import kontiki.chaos.report.RecordedCall.Ending;
  */
 final class AnomalyChart {
   /** Omitted from labels, because the counts are evident from the steps themselves. */
-  private static final Set<String> COUNTS = Set.of("steps", "reads");
+  private static final Set<String> COUNT_FIELDS = Set.of("steps", "reads");
 
-  private static final int TEXT = 34;
-  private static final double CHARACTER = 6.7;
+  private static final int MAX_LABEL_LENGTH = 34;
+  private static final double CHARACTER_WIDTH = 6.7;
   private static final int PADDING = 6;
   private static final int MIN_STEP = 10;
-  private static final int ROW = 38;
-  private static final int BAR = 32;
+  private static final int ROW_HEIGHT = 38;
+  private static final int BAR_HEIGHT = 32;
   private static final int TOP = 22;
   private static final int TICK_WIDTH = 74;
 
   /** The invocation or return of a call, ordered by history line. */
   private record Edge(RecordedCall call, boolean isEnd) {
     long line() {
-      return isEnd ? call.answered().number() : call.asked().number();
+      return isEnd ? call.completion().number() : call.invocation().number();
     }
 
     long nanos() {
@@ -40,43 +40,44 @@ final class AnomalyChart {
     }
   }
 
-  private final Html html;
-  private final Anomaly place;
+  private final HtmlWriter html;
+  private final AnomalyContext anomaly;
   private final List<RecordedCall> calls;
   private final Map<RecordedCall, Double> begins = new HashMap<>();
   private final Map<RecordedCall, Double> ends = new HashMap<>();
 
-  AnomalyChart(Html html, Anomaly place) {
+  AnomalyChart(HtmlWriter html, AnomalyContext anomaly) {
     this.html = html;
-    this.place = place;
-    this.calls = place.calls();
+    this.anomaly = anomaly;
+    this.calls = anomaly.calls();
   }
 
   void draw() throws IOException {
     var edges = edges();
     double width = layOut(edges) + PADDING;
     var rows = rows();
-    int height = TOP + ROW * (1 + rows.values().stream().mapToInt(row -> row).max().orElse(0));
+    int height =
+        TOP + ROW_HEIGHT * (1 + rows.values().stream().mapToInt(row -> row).max().orElse(0));
     html.open(
         "svg",
         "viewBox",
-        Units.format("0 0 %.0f %d", width, height),
+        UnitFormatter.format("0 0 %.0f %d", width, height),
         "style",
-        Units.format("width:%.0fpx", width),
+        UnitFormatter.format("width:%.0fpx", width),
         "role",
         "img",
         "aria-label",
         "the calls around the anomaly");
-    ticks(edges, height);
+    drawTicks(edges, height);
     for (var call : calls) {
-      bar(call, TOP + ROW * rows.getOrDefault(call.process(), 0));
+      drawBar(call, TOP + ROW_HEIGHT * rows.getOrDefault(call.process(), 0));
     }
     html.close();
   }
 
   private List<Edge> edges() {
     var edges = new ArrayList<Edge>();
-    long last = calls.stream().mapToLong(call -> call.answered().number()).max().orElse(0);
+    long last = calls.stream().mapToLong(call -> call.completion().number()).max().orElse(0);
     for (var call : calls) {
       edges.add(new Edge(call, false));
       edges.add(new Edge(call, true));
@@ -84,7 +85,7 @@ final class AnomalyChart {
     // A call without a response has no return line, so it sorts after all others.
     edges.sort(
         Comparator.comparingLong((Edge edge) ->
-                edge.isEnd() && edge.call().answer().isEmpty() ? last + 1 : edge.line())
+                edge.isEnd() && edge.call().responseFields().isEmpty() ? last + 1 : edge.line())
             .thenComparing(Edge::isEnd));
     return edges;
   }
@@ -95,9 +96,10 @@ final class AnomalyChart {
     for (var edge : edges) {
       x += MIN_STEP;
       if (edge.isEnd()) {
-        int text = Math.max(question(edge.call()).length(), answer(edge.call()).length());
+        int text =
+            Math.max(requestLabel(edge.call()).length(), responseLabel(edge.call()).length());
         double begin = begins.getOrDefault(edge.call(), x);
-        x = Math.max(x, begin + text * CHARACTER + 2 * PADDING);
+        x = Math.max(x, begin + text * CHARACTER_WIDTH + 2 * PADDING);
         ends.put(edge.call(), x);
       } else {
         begins.put(edge.call(), x);
@@ -135,40 +137,40 @@ final class AnomalyChart {
     return rows;
   }
 
-  private void ticks(List<Edge> edges, int height) throws IOException {
+  private void drawTicks(List<Edge> edges, int height) throws IOException {
     double free = 0;
     for (var edge : edges) {
       double x = (edge.isEnd() ? ends : begins).getOrDefault(edge.call(), 0.0);
       if (x >= free) {
-        String at = Units.format("%.1f", x);
+        String at = UnitFormatter.format("%.1f", x);
         html.empty("line", "class", "grid", "x1", at, "x2", at, "y1", TOP - 6, "y2", height);
-        html.element("text", Units.at(edge.nanos(), 4), "x", at, "y", 11);
+        html.element("text", UnitFormatter.timestamp(edge.nanos(), 4), "x", at, "y", 11);
         free = x + TICK_WIDTH;
       }
     }
   }
 
-  private void bar(RecordedCall call, int y) throws IOException {
+  private void drawBar(RecordedCall call, int y) throws IOException {
     double x = begins.getOrDefault(call, 0.0);
     double width = ends.getOrDefault(call, x) - x;
-    String style = "call " + call.ending().label() + (place.isNamed(call) ? " named" : "");
+    String style = "call " + call.status().label() + (anomaly.isCited(call) ? " named" : "");
     html.open("g", "class", style);
     html.element("title", details(call));
     html.empty(
         "rect",
         "x",
-        Units.format("%.1f", x),
+        UnitFormatter.format("%.1f", x),
         "y",
         y,
         "width",
-        Units.format("%.1f", width),
+        UnitFormatter.format("%.1f", width),
         "height",
-        BAR,
+        BAR_HEIGHT,
         "rx",
         3);
-    String textAt = Units.format("%.1f", x + PADDING);
-    html.element("text", question(call), "x", textAt, "y", y + 13);
-    html.element("text", answer(call), "x", textAt, "y", y + 26);
+    String textAt = UnitFormatter.format("%.1f", x + PADDING);
+    html.element("text", requestLabel(call), "x", textAt, "y", y + 13);
+    html.element("text", responseLabel(call), "x", textAt, "y", y + 26);
     html.close();
   }
 
@@ -176,50 +178,51 @@ final class AnomalyChart {
    * Formats the operation and its values, plus the last segment of each key if there are several
    * keys.
    */
-  private String question(RecordedCall call) {
-    boolean hasKeys = place.keys().size() != 1;
+  private String requestLabel(RecordedCall call) {
+    boolean hasKeys = anomaly.keys().size() != 1;
     String values =
-        call.question().entrySet().stream()
-            .filter(field -> !COUNTS.contains(field.getKey()))
+        call.requestFields().entrySet().stream()
+            .filter(field -> !COUNT_FIELDS.contains(field.getKey()))
             .filter(field -> hasKeys || !RecordedCall.isKey(field.getKey()))
             .map(field ->
                 RecordedCall.isKey(field.getKey())
                     ? field.getValue().substring(field.getValue().lastIndexOf('/') + 1)
                     : field.getValue())
             .collect(Collectors.joining(" "));
-    return Html.shorten((call.kind() + " " + values).strip(), TEXT);
+    return HtmlWriter.shorten((call.kind() + " " + values).strip(), MAX_LABEL_LENGTH);
   }
 
-  private static String answer(RecordedCall call) {
-    var fields = new LinkedHashMap<>(call.answer());
+  private static String responseLabel(RecordedCall call) {
+    var fields = new LinkedHashMap<>(call.responseFields());
     String revision = fields.remove("revision");
-    fields.keySet().removeIf(name -> COUNTS.contains(name) || name.matches("mod\\d*"));
+    fields.keySet().removeIf(name -> COUNT_FIELDS.contains(name) || name.matches("mod\\d*"));
     boolean foundNothing =
         fields.size() == 1
-            && Set.of("read", "refused", "deleted").contains(call.answered().text("got"));
+            && Set.of("read", "refused", "deleted").contains(call.completion().text("got"));
     String text = String.join(" ", fields.values());
-    return switch (call.ending()) {
+    return switch (call.status()) {
       case ACKNOWLEDGED ->
-          Html.shorten(
+          HtmlWriter.shorten(
               text + (foundNothing ? " nothing" : "") + (revision == null ? "" : " @" + revision),
-              TEXT);
-      case FAILED, UNKNOWN -> Html.shorten(call.ending().label() + " " + text, TEXT).strip();
+              MAX_LABEL_LENGTH);
+      case FAILED, UNKNOWN ->
+          HtmlWriter.shorten(call.status().label() + " " + text, MAX_LABEL_LENGTH).strip();
     };
   }
 
   private static String details(RecordedCall call) {
-    return Units.at(call.beginNanos(), 6)
+    return UnitFormatter.timestamp(call.beginNanos(), 6)
         + ", "
-        + Units.took(call.latencyNanos())
+        + UnitFormatter.duration(call.latencyNanos())
         + ", client "
         + call.process()
         + ": "
         + call.kind()
         + " "
-        + fields(call.question())
+        + fields(call.requestFields())
         + " -> "
-        + (call.ending() == Ending.ACKNOWLEDGED ? "" : call.ending().label() + " ")
-        + fields(call.answer());
+        + (call.status() == Status.ACKNOWLEDGED ? "" : call.status().label() + " ")
+        + fields(call.responseFields());
   }
 
   /** Formats fields with their names in the history: {@code key=a value=1}. */

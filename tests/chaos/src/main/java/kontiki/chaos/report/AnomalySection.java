@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
-import kontiki.chaos.checker.Verdict;
+import kontiki.chaos.checker.CheckerVerdict;
 
 /**
  * The report section for a failed checker: its evidence, the calls around each anomaly, and the
@@ -17,33 +17,33 @@ final class AnomalySection {
   /** A member often logs an event shortly after it happened. */
   private static final long LOG_AFTER_MILLIS = 500;
 
-  private final Html html;
-  private final Path folder;
-  private final Measurements run;
+  private final HtmlWriter html;
+  private final Path directory;
+  private final RunStatistics run;
 
-  AnomalySection(Html html, Path folder, Measurements run) {
+  AnomalySection(HtmlWriter html, Path directory, RunStatistics run) {
     this.html = html;
-    this.folder = folder;
+    this.directory = directory;
     this.run = run;
   }
 
-  void write(Verdict.Invalid verdict, List<Anomaly> places) throws IOException {
+  void write(CheckerVerdict.Invalid verdict, List<AnomalyContext> anomalies) throws IOException {
     html.open("section", "class", "anomaly");
     html.element("h2", verdict.checker() + ": " + verdict.summary());
     if (!verdict.evidence().isEmpty()) {
       String evidence =
           verdict.evidence().stream()
               .limit(MAX_EVIDENCE)
-              .map(line -> Html.shorten(line, MAX_EVIDENCE_LINE))
+              .map(line -> HtmlWriter.shorten(line, MAX_EVIDENCE_LINE))
               .collect(Collectors.joining("\n"));
       int more = verdict.evidence().size() - MAX_EVIDENCE;
       html.element("pre", more > 0 ? evidence + "\n" + more + " more" : evidence);
     }
-    for (var place : places) {
-      place(place);
+    for (var anomaly : anomalies) {
+      writeAnomaly(anomaly);
     }
-    if (places.isEmpty()) {
-      logs(run.endNanos);
+    if (anomalies.isEmpty()) {
+      writeLogs(run.endNanos);
     }
     html.close();
   }
@@ -51,24 +51,27 @@ final class AnomalySection {
   /**
    * Writes the end of the member logs, for runs in which no checker failed but one was undecided.
    */
-  void logsAtEnd() throws IOException {
+  void writeFinalLogs() throws IOException {
     html.open("section").element("h2", "Member logs");
-    logs(run.endNanos);
+    writeLogs(run.endNanos);
     html.close();
   }
 
-  private void place(Anomaly place) throws IOException {
-    String keys = place.keys().isEmpty() ? "" : ", key " + String.join(", ", place.keys());
+  private void writeAnomaly(AnomalyContext anomaly) throws IOException {
+    String keys = anomaly.keys().isEmpty() ? "" : ", key " + String.join(", ", anomaly.keys());
     String faults =
         run.faults.windows().stream()
-            .filter(fault -> fault.overlaps(place.fromNanos(), place.toNanos()))
+            .filter(fault -> fault.overlaps(anomaly.fromNanos(), anomaly.toNanos()))
             .map(fault -> fault.name)
             .collect(Collectors.joining(", "));
     html.element(
         "h3",
-        "At " + Units.at(place.fromNanos(), 3) + keys + (faults.isEmpty() ? "" : ", " + faults));
+        "At "
+            + UnitFormatter.timestamp(anomaly.fromNanos(), 3)
+            + keys
+            + (faults.isEmpty() ? "" : ", " + faults));
     html.open("div", "class", "wide calls");
-    new AnomalyChart(html, place).draw();
+    new AnomalyChart(html, anomaly).draw();
     html.close();
     html.element(
         "p",
@@ -76,11 +79,11 @@ final class AnomalySection {
             + " Overlapping bars were concurrent. @ marks the store's revision.",
         "class",
         "note");
-    table(place);
-    logs(place.toNanos());
+    writeTable(anomaly);
+    writeLogs(anomaly.toNanos());
   }
 
-  private void table(Anomaly place) throws IOException {
+  private void writeTable(AnomalyContext anomaly) throws IOException {
     html.open("details").element("summary", "Call details");
     html.open("div", "class", "wide").open("table");
     html.open("tr");
@@ -88,14 +91,14 @@ final class AnomalySection {
       html.element("th", name);
     }
     html.close();
-    for (var call : place.calls()) {
-      html.open("tr", "class", place.isNamed(call) ? "named" : "");
-      html.element("td", Long.toString(call.asked().number()));
-      html.element("td", Units.at(call.beginNanos(), 6));
-      html.element("td", Units.took(call.latencyNanos()));
+    for (var call : anomaly.calls()) {
+      html.open("tr", "class", anomaly.isCited(call) ? "named" : "");
+      html.element("td", Long.toString(call.invocation().number()));
+      html.element("td", UnitFormatter.timestamp(call.beginNanos(), 6));
+      html.element("td", UnitFormatter.duration(call.latencyNanos()));
       html.element("td", call.process());
-      html.element("td", call.kind() + " " + AnomalyChart.fields(call.question()));
-      html.element("td", call.ending().label() + " " + AnomalyChart.fields(call.answer()));
+      html.element("td", call.kind() + " " + AnomalyChart.fields(call.requestFields()));
+      html.element("td", call.status().label() + " " + AnomalyChart.fields(call.responseFields()));
       html.close();
     }
     html.close().close().close();
@@ -105,12 +108,13 @@ final class AnomalySection {
    * Writes the last lines of each member's log as of the given time, or of the whole log if the
    * wall clock was not recorded.
    */
-  private void logs(long nanos) throws IOException {
+  private void writeLogs(long nanos) throws IOException {
     long untilMillis = nanos / 1_000_000 + LOG_AFTER_MILLIS;
     boolean hasClock = run.epochMillis > 0;
-    String when = hasClock ? Units.at(untilMillis * 1_000_000, 1) : "the end";
-    for (Path log : MemberLog.in(folder)) {
-      var lines = MemberLog.until(log, hasClock ? run.epochMillis + untilMillis : Long.MAX_VALUE);
+    String when = hasClock ? UnitFormatter.timestamp(untilMillis * 1_000_000, 1) : "the end";
+    for (Path log : MemberLogReader.findLogs(directory)) {
+      var lines =
+          MemberLogReader.tailUntil(log, hasClock ? run.epochMillis + untilMillis : Long.MAX_VALUE);
       if (!lines.isEmpty()) {
         html.open("details", "open", "");
         html.element("summary", log.getFileName() + " until " + when);

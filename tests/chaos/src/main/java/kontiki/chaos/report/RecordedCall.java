@@ -11,20 +11,21 @@ import java.util.stream.Collectors;
 /**
  * One operation of any workload, from invocation to return.
  *
- * @param asked the invocation line
- * @param answered the return line, or the invocation line if there is none
+ * @param invocation the invocation line
+ * @param completion the return line, or the invocation line if there is none
  */
-record RecordedCall(RecordedLine asked, RecordedLine answered, long endNanos, Ending ending) {
+record RecordedCall(
+    RecordedLine invocation, RecordedLine completion, long endNanos, Status status) {
 
   /** The outcome as known to the client. */
-  enum Ending {
+  enum Status {
     ACKNOWLEDGED("acknowledged"),
     FAILED("failed"),
     UNKNOWN("unknown");
 
     private final String label;
 
-    Ending(String label) {
+    Status(String label) {
       this.label = label;
     }
 
@@ -34,17 +35,17 @@ record RecordedCall(RecordedLine asked, RecordedLine answered, long endNanos, En
   }
 
   String process() {
-    return asked.text("process");
+    return invocation.text("process");
   }
 
   /** Returns the operation name, such as {@code get} or {@code put}. */
   String kind() {
-    return asked.text("do");
+    return invocation.text("do");
   }
 
   /** Returns the keys or the lock name; empty for a workload without keys. */
   Set<String> keys() {
-    return asked.fields().entrySet().stream()
+    return invocation.fields().entrySet().stream()
         .filter(field -> isKey(field.getKey()))
         .map(Map.Entry::getValue)
         .collect(Collectors.toCollection(TreeSet::new));
@@ -55,7 +56,7 @@ record RecordedCall(RecordedLine asked, RecordedLine answered, long endNanos, En
   }
 
   long beginNanos() {
-    return asked.nanos();
+    return invocation.nanos();
   }
 
   long latencyNanos() {
@@ -63,13 +64,15 @@ record RecordedCall(RecordedLine asked, RecordedLine answered, long endNanos, En
   }
 
   /** Returns the request fields other than the operation name, as named in the history. */
-  Map<String, String> question() {
-    return without(asked, "nanos", "type", "process", "do");
+  Map<String, String> requestFields() {
+    return without(invocation, "nanos", "type", "process", "do");
   }
 
   /** Returns the response fields; empty if there was no response. */
-  Map<String, String> answer() {
-    return answered.equals(asked) ? Map.of() : without(answered, "nanos", "type", "process");
+  Map<String, String> responseFields() {
+    return completion.equals(invocation)
+        ? Map.of()
+        : without(completion, "nanos", "type", "process");
   }
 
   private static Map<String, String> without(RecordedLine line, String... names) {
@@ -93,18 +96,18 @@ record RecordedCall(RecordedLine asked, RecordedLine answered, long endNanos, En
     void accept(RecordedLine line) {
       switch (line.type()) {
         case "invoke" -> open.put(line.text("process"), line);
-        case "ok" -> end(line, Ending.ACKNOWLEDGED);
-        case "fail" -> end(line, Ending.FAILED);
-        case "info" -> end(line, Ending.UNKNOWN);
+        case "ok" -> end(line, Status.ACKNOWLEDGED);
+        case "fail" -> end(line, Status.FAILED);
+        case "info" -> end(line, Status.UNKNOWN);
         default -> {}
       }
     }
 
-    private void end(RecordedLine line, Ending ending) {
+    private void end(RecordedLine line, Status status) {
       lastNanos = Math.max(lastNanos, line.nanos());
-      var asked = open.remove(line.text("process"));
-      if (asked != null) {
-        reader.accept(new RecordedCall(asked, line, line.nanos(), ending));
+      var invocation = open.remove(line.text("process"));
+      if (invocation != null) {
+        reader.accept(new RecordedCall(invocation, line, line.nanos(), status));
       }
     }
 
@@ -114,10 +117,13 @@ record RecordedCall(RecordedLine asked, RecordedLine answered, long endNanos, En
      */
     void finish() {
       open.values()
-          .forEach(asked ->
+          .forEach(invocation ->
               reader.accept(
                   new RecordedCall(
-                      asked, asked, Math.max(lastNanos, asked.nanos()), Ending.UNKNOWN)));
+                      invocation,
+                      invocation,
+                      Math.max(lastNanos, invocation.nanos()),
+                      Status.UNKNOWN)));
       open.clear();
     }
   }

@@ -60,7 +60,7 @@ record RecordedLine(long number, Map<String, String> fields) {
       while (json.nextToken() == JsonToken.PROPERTY_NAME) {
         String name = json.currentName();
         json.nextToken();
-        fields.put(name, Html.shorten(value(json), MAX_TEXT));
+        fields.put(name, HtmlWriter.shorten(value(json), MAX_TEXT));
       }
     }
     return new RecordedLine(number, fields);

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.chaos.checker.Verdict;
+import kontiki.chaos.checker.CheckerVerdict;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
@@ -26,24 +26,24 @@ public final class VerdictFile {
   private VerdictFile() {}
 
   /** Writes the verdicts, replacing any existing file. */
-  public static void write(Path file, List<Verdict> verdicts) throws IOException {
+  public static void write(Path file, List<CheckerVerdict> verdicts) throws IOException {
     Files.write(file, verdicts.stream().map(VerdictFile::print).toList());
   }
 
-  private static String print(Verdict verdict) {
+  private static String print(CheckerVerdict verdict) {
     var text = new StringWriter();
     try (var json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
       json.writeStartObject();
       json.writeStringProperty(
           "verdict",
           switch (verdict) {
-            case Verdict.Valid _ -> "valid";
-            case Verdict.Undecided _ -> "undecided";
-            case Verdict.Invalid _ -> "invalid";
+            case CheckerVerdict.Valid _ -> "valid";
+            case CheckerVerdict.Undecided _ -> "undecided";
+            case CheckerVerdict.Invalid _ -> "invalid";
           });
       json.writeStringProperty("checker", verdict.checker());
       json.writeStringProperty("summary", verdict.summary());
-      if (verdict instanceof Verdict.Invalid invalid) {
+      if (verdict instanceof CheckerVerdict.Invalid invalid) {
         json.writeArrayPropertyStart("evidence");
         invalid.evidence().stream().limit(MAX_EVIDENCE).forEach(json::writeString);
         json.writeEndArray();
@@ -56,8 +56,8 @@ public final class VerdictFile {
   /**
    * @throws IllegalArgumentException if a line is not a valid verdict, with its line number
    */
-  public static List<Verdict> read(Path file) throws IOException {
-    var verdicts = new ArrayList<Verdict>();
+  public static List<CheckerVerdict> read(Path file) throws IOException {
+    var verdicts = new ArrayList<CheckerVerdict>();
     for (String line : Files.readAllLines(file)) {
       try {
         verdicts.add(parse(line));
@@ -69,7 +69,7 @@ public final class VerdictFile {
     return verdicts;
   }
 
-  private static Verdict parse(String line) {
+  private static CheckerVerdict parse(String line) {
     String verdict = "";
     String checker = "";
     String summary = "";
@@ -93,9 +93,9 @@ public final class VerdictFile {
       }
     }
     return switch (verdict) {
-      case "valid" -> new Verdict.Valid(checker, summary);
-      case "undecided" -> new Verdict.Undecided(checker, summary);
-      case "invalid" -> new Verdict.Invalid(checker, summary, List.copyOf(evidence));
+      case "valid" -> new CheckerVerdict.Valid(checker, summary);
+      case "undecided" -> new CheckerVerdict.Undecided(checker, summary);
+      case "invalid" -> new CheckerVerdict.Invalid(checker, summary, List.copyOf(evidence));
       default -> throw new IllegalArgumentException("unknown verdict \"" + verdict + "\"");
     };
   }

@@ -4,17 +4,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import kontiki.chaos.cluster.Cluster;
+import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryFile;
-import kontiki.chaos.history.Operation;
-import kontiki.chaos.history.Outcome;
-import kontiki.chaos.history.Step;
+import kontiki.chaos.history.OperationOutcome;
+import kontiki.chaos.history.TransactionStep;
 
 /**
  * Runs transactions that read and append to lists, on up to three keys each. At the end, the active
  * lists are read from every member.
  */
-public final class AppendWorkload implements Workload {
+public final class AppendWorkload implements ChaosWorkload {
   private static final int KEYS_AT_ONCE = 6;
 
   /** A read returns the whole list, so this also bounds the size of the history. */
@@ -23,58 +23,58 @@ public final class AppendWorkload implements Workload {
   private static final int MAX_KEYS = 3;
 
   private final long seed;
-  private final KeyRing keys;
-  private final Clients clients;
+  private final RotatingKeyPool keys;
+  private final WorkloadClients clients;
 
-  public AppendWorkload(Load load, long seed) {
+  public AppendWorkload(LoadSettings load, long seed) {
     this.seed = seed;
-    this.keys = new KeyRing(WorkloadKind.APPEND.prefix(seed), KEYS_AT_ONCE, USES_PER_KEY);
-    this.clients = new Clients(load);
+    this.keys = new RotatingKeyPool(WorkloadKind.APPEND.prefix(seed), KEYS_AT_ONCE, USES_PER_KEY);
+    this.clients = new WorkloadClients(load);
   }
 
   @Override
-  public void start(Cluster cluster, HistoryFile history) {
-    clients.start(cluster, history, seed, Appending::new);
+  public void start(StoreCluster cluster, HistoryFile history) {
+    clients.start(cluster, history, seed, AppendClient::new);
   }
 
-  private final class Appending implements Clients.Client {
+  private final class AppendClient implements WorkloadClients.Client {
     private final int number;
     private final RandomGenerator random;
     private int elements;
 
-    Appending(int number, RandomGenerator random) {
+    AppendClient(int number, RandomGenerator random) {
       this.number = number;
       this.random = random;
     }
 
     @Override
-    public Operation next() {
+    public ClientOperation next() {
       var chosen = new LinkedHashSet<String>();
       for (int i = 1 + random.nextInt(MAX_KEYS); i > 0; i--) {
         chosen.add(keys.next(random));
       }
-      var steps = new ArrayList<Step>();
+      var steps = new ArrayList<TransactionStep>();
       for (String key : chosen) {
-        int dice = random.nextInt(10);
-        if (dice < 6) {
-          steps.add(new Step.Read(key));
+        int roll = random.nextInt(10);
+        if (roll < 6) {
+          steps.add(new TransactionStep.Read(key));
         }
-        if (dice >= 4) {
+        if (roll >= 4) {
           steps.add(append(key));
         }
-        if (dice == 9) {
+        if (roll == 9) {
           steps.add(append(key));
         }
       }
-      return new Operation.Transaction(steps);
+      return new ClientOperation.Transaction(steps);
     }
 
-    private Step append(String key) {
-      return new Step.Append(key, number + "." + elements++);
+    private TransactionStep append(String key) {
+      return new TransactionStep.Append(key, number + "." + elements++);
     }
 
     @Override
-    public void ended(Operation operation, Outcome outcome) {}
+    public void onOutcome(ClientOperation operation, OperationOutcome outcome) {}
   }
 
   @Override
@@ -88,11 +88,13 @@ public final class AppendWorkload implements Workload {
   }
 
   @Override
-  public void finish(Cluster cluster, HistoryFile history) {
-    List<Step> reads = keys.current().stream().<Step>map(Step.Read::new).toList();
+  public void finish(StoreCluster cluster, HistoryFile history) {
+    List<TransactionStep> reads =
+        keys.current().stream().<TransactionStep>map(TransactionStep.Read::new).toList();
     for (String member : cluster.members()) {
-      try (var store = new StoreClient(cluster.connect(member), Clients.CALL_TIMEOUT)) {
-        clients.call(store, new Operation.Transaction(reads), history);
+      try (var store =
+          new OperationExecutor(cluster.connect(member), WorkloadClients.CALL_TIMEOUT)) {
+        clients.call(store, new ClientOperation.Transaction(reads), history);
       }
     }
   }

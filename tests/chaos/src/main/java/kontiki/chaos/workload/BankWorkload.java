@@ -4,28 +4,28 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import kontiki.chaos.cluster.Cluster;
+import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryFile;
-import kontiki.chaos.history.Operation;
-import kontiki.chaos.history.Outcome;
-import kontiki.chaos.history.Step;
+import kontiki.chaos.history.OperationOutcome;
+import kontiki.chaos.history.TransactionStep;
 
 /** Transfers money between a few accounts and reads all balances at one revision. */
-public final class BankWorkload implements Workload {
+public final class BankWorkload implements ChaosWorkload {
   private static final Duration DEPOSIT_TIMEOUT = Duration.ofMinutes(1);
   private static final int ACCOUNTS = 8;
-  private static final int FIRST_BALANCE = 100;
+  private static final int INITIAL_BALANCE = 100;
   private static final int MAX_AMOUNT = 20;
 
   private final long seed;
   private final List<String> accounts;
-  private final Clients clients;
+  private final WorkloadClients clients;
 
-  public BankWorkload(Load load, long seed) {
+  public BankWorkload(LoadSettings load, long seed) {
     this.seed = seed;
     String prefix = WorkloadKind.BANK.prefix(seed);
     this.accounts = IntStream.range(0, ACCOUNTS).mapToObj(i -> prefix + i).toList();
-    this.clients = new Clients(load);
+    this.clients = new WorkloadClients(load);
   }
 
   /**
@@ -34,46 +34,50 @@ public final class BankWorkload implements Workload {
    * @throws IllegalStateException if the ready store does not acknowledge the deposit
    */
   @Override
-  public void start(Cluster cluster, HistoryFile history) {
+  public void start(StoreCluster cluster, HistoryFile history) {
     var deposit =
-        new Operation.Transaction(
-            accounts.stream().<Step>map(key -> new Step.Add(key, FIRST_BALANCE)).toList());
+        new ClientOperation.Transaction(
+            accounts.stream()
+                .<TransactionStep>map(key -> new TransactionStep.Add(key, INITIAL_BALANCE))
+                .toList());
     try (var store =
-        new StoreClient(cluster.connect(cluster.members().getFirst()), DEPOSIT_TIMEOUT)) {
+        new OperationExecutor(cluster.connect(cluster.members().getFirst()), DEPOSIT_TIMEOUT)) {
       var outcome = clients.call(store, deposit, history);
-      if (!(outcome instanceof Outcome.Transacted)) {
+      if (!(outcome instanceof OperationOutcome.Transacted)) {
         throw new IllegalStateException("the initial deposit failed: " + outcome);
       }
     }
-    clients.start(cluster, history, seed, (_, random) -> new Teller(random));
+    clients.start(cluster, history, seed, (_, random) -> new BankClient(random));
   }
 
-  private final class Teller implements Clients.Client {
+  private final class BankClient implements WorkloadClients.Client {
     private final RandomGenerator random;
 
-    Teller(RandomGenerator random) {
+    BankClient(RandomGenerator random) {
       this.random = random;
     }
 
     @Override
-    public Operation next() {
+    public ClientOperation next() {
       if (random.nextBoolean()) {
         return balances();
       }
       int from = random.nextInt(ACCOUNTS);
       int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
       int amount = 1 + random.nextInt(MAX_AMOUNT);
-      return new Operation.Transaction(
+      return new ClientOperation.Transaction(
           List.of(
-              new Step.Add(accounts.get(from), -amount), new Step.Add(accounts.get(to), amount)));
+              new TransactionStep.Add(accounts.get(from), -amount),
+              new TransactionStep.Add(accounts.get(to), amount)));
     }
 
     @Override
-    public void ended(Operation operation, Outcome outcome) {}
+    public void onOutcome(ClientOperation operation, OperationOutcome outcome) {}
   }
 
-  private Operation balances() {
-    return new Operation.Transaction(accounts.stream().<Step>map(Step.Balance::new).toList());
+  private ClientOperation balances() {
+    return new ClientOperation.Transaction(
+        accounts.stream().<TransactionStep>map(TransactionStep.Balance::new).toList());
   }
 
   @Override
@@ -88,9 +92,10 @@ public final class BankWorkload implements Workload {
 
   /** Reads the accounts from every member. */
   @Override
-  public void finish(Cluster cluster, HistoryFile history) {
+  public void finish(StoreCluster cluster, HistoryFile history) {
     for (String member : cluster.members()) {
-      try (var store = new StoreClient(cluster.connect(member), Clients.CALL_TIMEOUT)) {
+      try (var store =
+          new OperationExecutor(cluster.connect(member), WorkloadClients.CALL_TIMEOUT)) {
         clients.call(store, balances(), history);
       }
     }

@@ -6,9 +6,9 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.LockStep;
-import kontiki.chaos.history.Observation;
-import kontiki.chaos.history.Outcome;
+import kontiki.chaos.history.OperationOutcome;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.Compare;
@@ -29,19 +29,19 @@ final class LockClient {
     this.client = client;
   }
 
-  Outcome execute(LockStep step) {
+  OperationOutcome execute(LockStep step) {
     return switch (step) {
       case LockStep.Grant grant -> {
         var response = client.leaseGrant(grant.ttlSeconds(), 0);
-        yield new Outcome.Leased(
+        yield new OperationOutcome.Leased(
             response.getHeader().getRevision(), response.getID(), response.getTTL());
       }
       case LockStep.KeepAlive keepAlive -> keepAlive(keepAlive.lease());
-      case LockStep.Ask ask -> ask(ask);
+      case LockStep.Ask ask -> tryLock(ask);
       case LockStep.Write write -> write(write);
       case LockStep.Revoke revoke -> {
         var response = client.leaseRevoke(revoke.lease());
-        yield new Outcome.Leased(response.getHeader().getRevision(), revoke.lease(), 0);
+        yield new OperationOutcome.Leased(response.getHeader().getRevision(), revoke.lease(), 0);
       }
       case LockStep.Look look -> {
         var response = client.range(owner(look.lock()));
@@ -51,37 +51,39 @@ final class LockClient {
   }
 
   /** Sends one keep-alive on a new stream and uses the first response. */
-  private Outcome keepAlive(long lease) {
-    BlockingQueue<Object> answers = new ArrayBlockingQueue<>(1);
+  private OperationOutcome keepAlive(long lease) {
+    BlockingQueue<Object> responses = new ArrayBlockingQueue<>(1);
     var requests =
         client
             .leases()
-            .withDeadlineAfter(Clients.CALL_TIMEOUT)
+            .withDeadlineAfter(WorkloadClients.CALL_TIMEOUT)
             .leaseKeepAlive(
                 new StreamObserver<LeaseKeepAliveResponse>() {
                   @Override
                   public void onNext(LeaseKeepAliveResponse response) {
-                    answers.offer(response);
+                    responses.offer(response);
                   }
 
                   @Override
                   public void onError(Throwable error) {
-                    answers.offer(Status.fromThrowable(error));
+                    responses.offer(Status.fromThrowable(error));
                   }
 
                   @Override
                   public void onCompleted() {
-                    answers.offer(Status.UNKNOWN.withDescription("the stream ended unanswered"));
+                    responses.offer(Status.UNKNOWN.withDescription("the stream ended unanswered"));
                   }
                 });
     requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
     requests.onCompleted();
     try {
-      var answer = answers.poll(2 * Clients.CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-      if (answer instanceof LeaseKeepAliveResponse response) {
-        return new Outcome.Leased(response.getHeader().getRevision(), lease, response.getTTL());
+      var result =
+          responses.poll(2 * WorkloadClients.CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      if (result instanceof LeaseKeepAliveResponse response) {
+        return new OperationOutcome.Leased(
+            response.getHeader().getRevision(), lease, response.getTTL());
       }
-      throw (answer instanceof Status status ? status : Status.DEADLINE_EXCEEDED)
+      throw (result instanceof Status status ? status : Status.DEADLINE_EXCEEDED)
           .asRuntimeException();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -89,7 +91,7 @@ final class LockClient {
     }
   }
 
-  private Outcome ask(LockStep.Ask ask) {
+  private OperationOutcome tryLock(LockStep.Ask ask) {
     var owner = RequestOp.newBuilder().setRequestRange(owner(ask.lock()));
     var request =
         TxnRequest.newBuilder()
@@ -120,13 +122,15 @@ final class LockClient {
         .build();
   }
 
-  private static Outcome.Read read(ResponseHeader header, RangeResponse owner) {
-    return new Outcome.Read(
+  private static OperationOutcome.Read read(ResponseHeader header, RangeResponse owner) {
+    return new OperationOutcome.Read(
         header.getRevision(),
-        owner.getKvsCount() == 0 ? Observation.ABSENT : StoreClient.observation(owner.getKvs(0)));
+        owner.getKvsCount() == 0
+            ? KeyObservation.ABSENT
+            : OperationExecutor.observation(owner.getKvs(0)));
   }
 
-  private Outcome write(LockStep.Write write) {
+  private OperationOutcome write(LockStep.Write write) {
     var guarded = ByteString.copyFromUtf8(write.lock() + "-guarded");
     var request =
         TxnRequest.newBuilder()
@@ -143,7 +147,7 @@ final class LockClient {
     var response = client.txn(request);
     return response.getSucceeded()
         ? TransactionClient.transacted(response)
-        : new Outcome.Refused(response.getHeader().getRevision(), Observation.ABSENT);
+        : new OperationOutcome.Refused(response.getHeader().getRevision(), KeyObservation.ABSENT);
   }
 
   private static Compare created(String lock, long lease, long revision) {

@@ -2,19 +2,19 @@ package kontiki.chaos.workload;
 
 import java.time.Duration;
 import java.util.random.RandomGenerator;
-import kontiki.chaos.checker.Locks;
-import kontiki.chaos.cluster.Cluster;
+import kontiki.chaos.checker.LockChecker;
+import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryFile;
+import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.LockStep;
-import kontiki.chaos.history.Observation;
-import kontiki.chaos.history.Operation;
-import kontiki.chaos.history.Outcome;
+import kontiki.chaos.history.OperationOutcome;
 
 /**
  * Clients acquire locks and write the guarded keys. Some release the lock; others simulate a hung
  * client by no longer renewing their lease and writing until they are rejected.
  */
-public final class LockWorkload implements Workload {
+public final class LockWorkload implements ChaosWorkload {
   private static final int LOCKS = 3;
   private static final long TTL_SECONDS = 2;
 
@@ -25,31 +25,33 @@ public final class LockWorkload implements Workload {
   private static final int MAX_WRITES = 30;
 
   /** Slightly longer than an abandoned lease may last. */
-  private static final Duration LAST_LOOK = Locks.LONGEST_LEFT.plusSeconds(10);
+  private static final Duration RELEASE_TIMEOUT =
+      LockChecker.MAX_ABANDONED_LEASE_AGE.plusSeconds(10);
 
-  private static final int MILLIS_BETWEEN_LOOKS = 200;
+  private static final int POLL_MILLIS = 200;
 
   private final long seed;
   private final String prefix;
-  private final Clients clients;
+  private final WorkloadClients clients;
 
-  public LockWorkload(Load load, long seed) {
+  public LockWorkload(LoadSettings load, long seed) {
     this.seed = seed;
     this.prefix = WorkloadKind.LOCKS.prefix(seed);
     this.clients =
-        new Clients(new Load(load.clients(), load.pauseMillis() * PAUSE_FACTOR, load.maxCalls()));
+        new WorkloadClients(
+            new LoadSettings(load.clients(), load.pauseMillis() * PAUSE_FACTOR, load.maxCalls()));
   }
 
   @Override
-  public void start(Cluster cluster, HistoryFile history) {
-    clients.start(cluster, history, seed, Locking::new);
+  public void start(StoreCluster cluster, HistoryFile history) {
+    clients.start(cluster, history, seed, LockContender::new);
   }
 
   /**
    * One client. A lease of 0 means that it has none; a fence of 0 means that it does not hold the
    * lock.
    */
-  private final class Locking implements Clients.Client {
+  private final class LockContender implements WorkloadClients.Client {
     private final int number;
     private final RandomGenerator random;
     private String lock = "";
@@ -60,14 +62,14 @@ public final class LockWorkload implements Workload {
     private boolean isUncertain;
     private int calls;
 
-    Locking(int number, RandomGenerator random) {
+    LockContender(int number, RandomGenerator random) {
       this.number = number;
       this.random = random;
     }
 
     @Override
-    public Operation next() {
-      return new Operation.Lock(step());
+    public ClientOperation next() {
+      return new ClientOperation.Lock(step());
     }
 
     private LockStep step() {
@@ -88,16 +90,17 @@ public final class LockWorkload implements Workload {
     }
 
     @Override
-    public void ended(Operation operation, Outcome outcome) {
-      isUncertain = !(outcome instanceof Outcome.Acknowledged);
-      if (operation instanceof Operation.Lock each && each.step() instanceof LockStep.Revoke) {
+    public void onOutcome(ClientOperation operation, OperationOutcome outcome) {
+      isUncertain = !(outcome instanceof OperationOutcome.Acknowledged);
+      if (operation instanceof ClientOperation.Lock each
+          && each.step() instanceof LockStep.Revoke) {
         lease = 0;
-      } else if (outcome instanceof Outcome.Leased leased) {
+      } else if (outcome instanceof OperationOutcome.Leased leased) {
         lease = leased.ttlSeconds() > 0 ? leased.lease() : 0;
-      } else if (outcome instanceof Outcome.Refused) {
+      } else if (outcome instanceof OperationOutcome.Refused) {
         lease = 0;
-      } else if (outcome instanceof Outcome.Read read
-          && read.found() instanceof Observation.Present owner
+      } else if (outcome instanceof OperationOutcome.Read read
+          && read.found() instanceof KeyObservation.Present owner
           && owner.value().equals(Long.toString(lease))) {
         fence = owner.modRevision();
         writesLeft = 1 + random.nextInt(MAX_WRITES);
@@ -122,20 +125,22 @@ public final class LockWorkload implements Workload {
 
   /** Polls each lock until it has no owner, now that no client renews its lease. */
   @Override
-  public void finish(Cluster cluster, HistoryFile history) throws InterruptedException {
+  public void finish(StoreCluster cluster, HistoryFile history) throws InterruptedException {
     try (var store =
-        new StoreClient(cluster.connect(cluster.members().getFirst()), Clients.CALL_TIMEOUT)) {
-      long end = System.nanoTime() + LAST_LOOK.toNanos();
+        new OperationExecutor(
+            cluster.connect(cluster.members().getFirst()), WorkloadClients.CALL_TIMEOUT)) {
+      long deadline = System.nanoTime() + RELEASE_TIMEOUT.toNanos();
       for (int i = 0; i < LOCKS; i++) {
-        var look = new Operation.Lock(new LockStep.Look(prefix + i));
-        while (!isFree(clients.call(store, look, history)) && System.nanoTime() < end) {
-          Thread.sleep(MILLIS_BETWEEN_LOOKS);
+        var readOwner = new ClientOperation.Lock(new LockStep.Look(prefix + i));
+        while (!isFree(clients.call(store, readOwner, history)) && System.nanoTime() < deadline) {
+          Thread.sleep(POLL_MILLIS);
         }
       }
     }
   }
 
-  private static boolean isFree(Outcome outcome) {
-    return outcome instanceof Outcome.Read read && read.found().equals(Observation.ABSENT);
+  private static boolean isFree(OperationOutcome outcome) {
+    return outcome instanceof OperationOutcome.Read read
+        && read.found().equals(KeyObservation.ABSENT);
   }
 }

@@ -7,10 +7,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.chaos.history.Observation;
-import kontiki.chaos.history.Operation;
-import kontiki.chaos.history.Outcome;
-import kontiki.chaos.history.Step;
+import kontiki.chaos.history.ClientOperation;
+import kontiki.chaos.history.KeyObservation;
+import kontiki.chaos.history.OperationOutcome;
+import kontiki.chaos.history.TransactionStep;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.Compare;
 import kontiki.kvstore.api.pb.KeyValue;
@@ -39,52 +39,54 @@ final class TransactionClient {
    * @throws StatusRuntimeException if the writing Txn fails, in which case it may still have been
    *     applied
    */
-  Outcome execute(Operation.Transaction transaction) {
+  OperationOutcome execute(ClientOperation.Transaction transaction) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      Map<String, KeyValue> held;
+      Map<String, KeyValue> current;
       try {
-        held = changed(transaction);
+        current = readWriteSet(transaction);
       } catch (StatusRuntimeException e) {
-        return new Outcome.Failed("nothing written, as the read before failed: " + e.getStatus());
+        return new OperationOutcome.Failed(
+            "nothing written, as the read before failed: " + e.getStatus());
       }
-      var response = client.txn(request(transaction, held));
+      var response = client.txn(request(transaction, current));
       if (response.getSucceeded()) {
         return transacted(response);
       }
     }
-    return new Outcome.Failed("others were quicker, " + MAX_ATTEMPTS + " times");
+    return new OperationOutcome.Failed("others were quicker, " + MAX_ATTEMPTS + " times");
   }
 
   /**
    * Reads the current values of the keys that the transaction writes. A missing key has revision 0.
    */
-  private Map<String, KeyValue> changed(Operation.Transaction transaction) {
-    var held = new LinkedHashMap<String, KeyValue>();
+  private Map<String, KeyValue> readWriteSet(ClientOperation.Transaction transaction) {
+    var current = new LinkedHashMap<String, KeyValue>();
     for (var step : transaction.steps()) {
       if (step.writes()) {
-        held.put(step.key(), KeyValue.getDefaultInstance());
+        current.put(step.key(), KeyValue.getDefaultInstance());
       }
     }
-    if (!held.isEmpty()) {
+    if (!current.isEmpty()) {
       var request = TxnRequest.newBuilder();
-      held.keySet().forEach(key -> request.addSuccess(range(key)));
+      current.keySet().forEach(key -> request.addSuccess(range(key)));
       for (var response : client.txn(request.build()).getResponsesList()) {
         response
             .getResponseRange()
             .getKvsList()
-            .forEach(kv -> held.put(kv.getKey().toStringUtf8(), kv));
+            .forEach(kv -> current.put(kv.getKey().toStringUtf8(), kv));
       }
     }
-    return held;
+    return current;
   }
 
   /**
    * Builds the Txn. Each key is written once, at its first writing step, because the store rejects
    * duplicate puts.
    */
-  private static TxnRequest request(Operation.Transaction transaction, Map<String, KeyValue> held) {
+  private static TxnRequest request(
+      ClientOperation.Transaction transaction, Map<String, KeyValue> current) {
     var request = TxnRequest.newBuilder();
-    held.forEach((key, kv) ->
+    current.forEach((key, kv) ->
         request.addCompare(
             Compare.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
@@ -94,15 +96,16 @@ final class TransactionClient {
     var written = new HashSet<String>();
     for (var step : transaction.steps()) {
       switch (step) {
-        case Step.Read _, Step.Balance _ -> request.addSuccess(range(step.key()));
-        case Step.Add add -> {
-          String before = text(held.get(add.key()));
+        case TransactionStep.Read _, TransactionStep.Balance _ ->
+            request.addSuccess(range(step.key()));
+        case TransactionStep.Add add -> {
+          String before = text(current.get(add.key()));
           long balance = before.isEmpty() ? 0 : Long.parseLong(before);
           request.addSuccess(put(add.key(), Long.toString(balance + add.amount())));
         }
-        case Step.Append append -> {
+        case TransactionStep.Append append -> {
           if (written.add(append.key())) {
-            String before = text(held.get(append.key()));
+            String before = text(current.get(append.key()));
             request.addSuccess(put(append.key(), appended(before, append.key(), transaction)));
           }
         }
@@ -115,31 +118,32 @@ final class TransactionClient {
     return kv == null ? "" : kv.getValue().toStringUtf8();
   }
 
-  private static String appended(String before, String key, Operation.Transaction transaction) {
+  private static String appended(
+      String before, String key, ClientOperation.Transaction transaction) {
     var elements = new ArrayList<String>();
     if (!before.isEmpty()) {
       elements.add(before);
     }
     for (var step : transaction.steps()) {
-      if (step instanceof Step.Append append && append.key().equals(key)) {
+      if (step instanceof TransactionStep.Append append && append.key().equals(key)) {
         elements.add(append.element());
       }
     }
     return String.join(" ", elements);
   }
 
-  static Outcome transacted(TxnResponse response) {
-    List<Observation> found = new ArrayList<>();
+  static OperationOutcome transacted(TxnResponse response) {
+    List<KeyObservation> found = new ArrayList<>();
     for (var each : response.getResponsesList()) {
       if (each.hasResponseRange()) {
         var range = each.getResponseRange();
         found.add(
             range.getKvsCount() == 0
-                ? Observation.ABSENT
-                : StoreClient.observation(range.getKvs(0)));
+                ? KeyObservation.ABSENT
+                : OperationExecutor.observation(range.getKvs(0)));
       }
     }
-    return new Outcome.Transacted(response.getHeader().getRevision(), found);
+    return new OperationOutcome.Transacted(response.getHeader().getRevision(), found);
   }
 
   private static RequestOp range(String key) {

@@ -10,10 +10,10 @@ public enum WorkloadKind {
   APPEND("multi-key transactions that read lists and append to them", AppendWorkload::new),
   BANK("transfer money between accounts and read all balances at one revision", BankWorkload::new),
   LOCKS("acquire lease-based locks and write guarded keys; some clients hang", LockWorkload::new),
-  KUBERNETES("the requests that API servers send to their datastore", RegistryWorkload::new);
+  KUBERNETES("the requests that API servers send to their datastore", ApiStorageWorkload::new);
 
   private interface Factory {
-    Workload create(Load load, long seed);
+    ChaosWorkload create(LoadSettings load, long seed);
   }
 
   private final String description;
@@ -29,7 +29,7 @@ public enum WorkloadKind {
   }
 
   /** Creates a workload whose random choices derive from the seed. */
-  public Workload create(Load load, long seed) {
+  public ChaosWorkload create(LoadSettings load, long seed) {
     return factory.create(load, seed);
   }
 

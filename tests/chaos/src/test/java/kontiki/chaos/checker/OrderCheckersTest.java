@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import kontiki.chaos.history.Change;
-import kontiki.chaos.history.Event;
-import kontiki.chaos.history.History;
-import kontiki.chaos.history.Observation;
-import kontiki.chaos.history.Operation;
-import kontiki.chaos.history.Outcome;
+import kontiki.chaos.history.ClientOperation;
+import kontiki.chaos.history.HistoryEvent;
+import kontiki.chaos.history.KeyObservation;
+import kontiki.chaos.history.OperationOutcome;
+import kontiki.chaos.history.RunHistory;
 import org.junit.jupiter.api.Test;
 
 /** Starts from a history that every checker accepts and injects one violation per test. */
@@ -20,64 +20,68 @@ class OrderCheckersTest {
   private static final Change SECOND = new Change(3, Change.Kind.PUT, "k", "b");
   private static final Change LAST = new Change(4, Change.Kind.DELETE, "k", "");
 
-  private static List<Event> good() {
-    var events = new ArrayList<Event>();
-    events.add(new Event.WatchOpened(0, 1, 2, "here"));
-    call(events, new Operation.Put("k", "a"), new Outcome.Written(2));
-    events.add(new Event.WatchSaw(0, 1, FIRST));
-    call(events, new Operation.Put("k", "b"), new Outcome.Unknown("timeout"));
-    events.add(new Event.WatchSaw(0, 1, SECOND));
-    events.add(new Event.WatchProgressed(0, 1, 3));
+  private static List<HistoryEvent> validHistory() {
+    var events = new ArrayList<HistoryEvent>();
+    events.add(new HistoryEvent.WatchOpened(0, 1, 2, "here"));
+    call(events, new ClientOperation.Put("k", "a"), new OperationOutcome.Written(2));
+    events.add(new HistoryEvent.WatchSaw(0, 1, FIRST));
+    call(events, new ClientOperation.Put("k", "b"), new OperationOutcome.Unknown("timeout"));
+    events.add(new HistoryEvent.WatchSaw(0, 1, SECOND));
+    events.add(new HistoryEvent.WatchProgressed(0, 1, 3));
     call(
-        events, new Operation.Delete("k"), new Outcome.Deleted(4, new Observation.Present("b", 3)));
-    call(events, new Operation.Put("k", "c"), new Outcome.Failed("refused"));
-    events.add(new Event.WatchSaw(0, 1, LAST));
-    events.add(new Event.Logged(0, FIRST));
-    events.add(new Event.Logged(0, SECOND));
-    events.add(new Event.Logged(0, LAST));
-    events.add(new Event.LogEnded(0, 4));
+        events,
+        new ClientOperation.Delete("k"),
+        new OperationOutcome.Deleted(4, new KeyObservation.Present("b", 3)));
+    call(events, new ClientOperation.Put("k", "c"), new OperationOutcome.Failed("refused"));
+    events.add(new HistoryEvent.WatchSaw(0, 1, LAST));
+    events.add(new HistoryEvent.Logged(0, FIRST));
+    events.add(new HistoryEvent.Logged(0, SECOND));
+    events.add(new HistoryEvent.Logged(0, LAST));
+    events.add(new HistoryEvent.LogEnded(0, 4));
     return events;
   }
 
   private static int process;
 
-  private static void call(List<Event> events, Operation operation, Outcome outcome) {
-    events.add(new Event.Invoked(0, ++process, operation));
-    events.add(new Event.Returned(0, process, outcome));
+  private static void call(
+      List<HistoryEvent> events, ClientOperation operation, OperationOutcome outcome) {
+    events.add(new HistoryEvent.Invoked(0, ++process, operation));
+    events.add(new HistoryEvent.Returned(0, process, outcome));
   }
 
-  private static Verdict check(Checker checker, Consumer<List<Event>> fault) {
-    var events = good();
+  private static CheckerVerdict check(HistoryChecker checker, Consumer<List<HistoryEvent>> fault) {
+    var events = validHistory();
     fault.accept(events);
-    return checker.check(new History(events));
+    return checker.check(new RunHistory(events));
   }
 
-  private static void assertFound(Checker checker, Consumer<List<Event>> fault) {
-    assertThat(check(checker, fault)).isInstanceOf(Verdict.Invalid.class);
+  private static void assertFound(HistoryChecker checker, Consumer<List<HistoryEvent>> fault) {
+    assertThat(check(checker, fault)).isInstanceOf(CheckerVerdict.Invalid.class);
   }
 
   @Test
-  void acceptTheGoodHistory() {
-    for (var checker : List.of(new LostWrites(), new RevisionOrder(), new WatchOrder())) {
-      assertThat(check(checker, _ -> {})).isInstanceOf(Verdict.Valid.class);
+  void acceptsValidHistory() {
+    for (var checker :
+        List.of(new LostWriteChecker(), new RevisionOrderChecker(), new WatchDeliveryChecker())) {
+      assertThat(check(checker, _ -> {})).isInstanceOf(CheckerVerdict.Valid.class);
     }
   }
 
   @Test
-  void lostWritesFindsALostAcknowledgement() {
-    assertFound(new LostWrites(), events -> events.remove(new Event.Logged(0, FIRST)));
-    assertFound(new LostWrites(), events -> events.remove(new Event.Logged(0, LAST)));
+  void lostWritesDetectsLostAcknowledgedWrite() {
+    assertFound(new LostWriteChecker(), events -> events.remove(new HistoryEvent.Logged(0, FIRST)));
+    assertFound(new LostWriteChecker(), events -> events.remove(new HistoryEvent.Logged(0, LAST)));
     assertFound(
-        new LostWrites(),
+        new LostWriteChecker(),
         events ->
             events.replaceAll(event ->
-                event.equals(new Event.Logged(0, FIRST))
-                    ? new Event.Logged(0, new Change(1, Change.Kind.PUT, "k", "a"))
+                event.equals(new HistoryEvent.Logged(0, FIRST))
+                    ? new HistoryEvent.Logged(0, new Change(1, Change.Kind.PUT, "k", "a"))
                     : event));
   }
 
   @Test
-  void lostWritesFindsWhatNobodyAskedFor() {
+  void lostWritesDetectsPhantomWrite() {
     for (var phantom :
         List.of(
             new Change(5, Change.Kind.PUT, "k", "c"),
@@ -86,81 +90,91 @@ class OrderCheckersTest {
             new Change(5, Change.Kind.DELETE, "other", ""),
             new Change(4, Change.Kind.DELETE, "k", ""))) {
       assertFound(
-          new LostWrites(), events -> events.add(events.size() - 1, new Event.Logged(0, phantom)));
+          new LostWriteChecker(),
+          events -> events.add(events.size() - 1, new HistoryEvent.Logged(0, phantom)));
     }
   }
 
   @Test
-  void lostWritesIsUndecidedWithoutTheStoresChanges() {
-    assertThat(check(new LostWrites(), events -> events.removeLast()))
-        .isInstanceOf(Verdict.Undecided.class);
-    assertThat(check(new WatchOrder(), events -> events.removeLast()))
-        .isInstanceOf(Verdict.Undecided.class);
+  void lostWritesIsUndecidedWithoutChangeLog() {
+    assertThat(check(new LostWriteChecker(), events -> events.removeLast()))
+        .isInstanceOf(CheckerVerdict.Undecided.class);
+    assertThat(check(new WatchDeliveryChecker(), events -> events.removeLast()))
+        .isInstanceOf(CheckerVerdict.Undecided.class);
   }
 
   @Test
-  void revisionOrderFindsRevisionsThatRunBackwards() {
+  void revisionOrderDetectsDecreasingRevisions() {
     assertFound(
-        new RevisionOrder(),
-        events -> call(events, new Operation.Get("x"), new Outcome.Read(3, Observation.ABSENT)));
-    assertFound(
-        new RevisionOrder(),
-        events -> call(events, new Operation.Put("x", "y"), new Outcome.Written(4)));
-    assertFound(
-        new RevisionOrder(),
+        new RevisionOrderChecker(),
         events ->
             call(
                 events,
-                new Operation.Get("x"),
-                new Outcome.Read(9, new Observation.Present("z", 10))));
+                new ClientOperation.Get("x"),
+                new OperationOutcome.Read(3, KeyObservation.ABSENT)));
+    assertFound(
+        new RevisionOrderChecker(),
+        events -> call(events, new ClientOperation.Put("x", "y"), new OperationOutcome.Written(4)));
+    assertFound(
+        new RevisionOrderChecker(),
+        events ->
+            call(
+                events,
+                new ClientOperation.Get("x"),
+                new OperationOutcome.Read(9, new KeyObservation.Present("z", 10))));
   }
 
   @Test
-  void revisionOrderFindsARevisionGivenTwiceToConcurrentWrites() {
+  void revisionOrderDetectsRevisionSharedByConcurrentWrites() {
     assertFound(
-        new RevisionOrder(),
+        new RevisionOrderChecker(),
         events -> {
-          events.add(new Event.Invoked(0, 901, new Operation.Put("x", "1")));
-          events.add(new Event.Invoked(0, 902, new Operation.Put("y", "2")));
-          events.add(new Event.Returned(0, 901, new Outcome.Written(9)));
-          events.add(new Event.Returned(0, 902, new Outcome.Written(9)));
+          events.add(new HistoryEvent.Invoked(0, 901, new ClientOperation.Put("x", "1")));
+          events.add(new HistoryEvent.Invoked(0, 902, new ClientOperation.Put("y", "2")));
+          events.add(new HistoryEvent.Returned(0, 901, new OperationOutcome.Written(9)));
+          events.add(new HistoryEvent.Returned(0, 902, new OperationOutcome.Written(9)));
         });
   }
 
   @Test
-  void watchOrderFindsGapsRepeatsSwapsAndInventions() {
-    var first = new Event.WatchSaw(0, 1, FIRST);
-    var second = new Event.WatchSaw(0, 1, SECOND);
-    assertFound(new WatchOrder(), events -> events.remove(second));
-    assertFound(new WatchOrder(), events -> events.add(events.indexOf(first), first));
+  void watchOrderDetectsMissingDuplicateReorderedAndPhantomEvents() {
+    var first = new HistoryEvent.WatchSaw(0, 1, FIRST);
+    var second = new HistoryEvent.WatchSaw(0, 1, SECOND);
+    assertFound(new WatchDeliveryChecker(), events -> events.remove(second));
+    assertFound(new WatchDeliveryChecker(), events -> events.add(events.indexOf(first), first));
     assertFound(
-        new WatchOrder(),
+        new WatchDeliveryChecker(),
         events -> {
-          events.set(events.indexOf(first), new Event.WatchSaw(0, 1, SECOND));
+          events.set(events.indexOf(first), new HistoryEvent.WatchSaw(0, 1, SECOND));
           events.set(events.lastIndexOf(second), first);
         });
     assertFound(
-        new WatchOrder(),
+        new WatchDeliveryChecker(),
         events ->
-            events.add(new Event.WatchSaw(0, 1, new Change(5, Change.Kind.PUT, "k", "invented"))));
+            events.add(
+                new HistoryEvent.WatchSaw(0, 1, new Change(5, Change.Kind.PUT, "k", "invented"))));
   }
 
   @Test
-  void watchOrderFindsABrokenPromise() {
-    assertFound(new WatchOrder(), events -> events.add(1, new Event.WatchProgressed(0, 1, 2)));
-    assertFound(new WatchOrder(), events -> events.add(new Event.WatchProgressed(0, 1, 9)));
+  void watchOrderDetectsViolatedProgressNotification() {
+    assertFound(
+        new WatchDeliveryChecker(),
+        events -> events.add(1, new HistoryEvent.WatchProgressed(0, 1, 2)));
+    assertFound(
+        new WatchDeliveryChecker(),
+        events -> events.add(new HistoryEvent.WatchProgressed(0, 1, 9)));
   }
 
   @Test
-  void watchOrderAcceptsAWatchThatStartedLateAndEndedEarly() {
+  void watchOrderAcceptsWatchThatStartsLateAndClosesEarly() {
     var verdict =
         check(
-            new WatchOrder(),
+            new WatchDeliveryChecker(),
             events -> {
-              events.add(new Event.WatchOpened(0, 2, 3, "there"));
-              events.add(new Event.WatchSaw(0, 2, SECOND));
-              events.add(new Event.WatchClosed(0, 2, "cut"));
+              events.add(new HistoryEvent.WatchOpened(0, 2, 3, "there"));
+              events.add(new HistoryEvent.WatchSaw(0, 2, SECOND));
+              events.add(new HistoryEvent.WatchClosed(0, 2, "cut"));
             });
-    assertThat(verdict).isInstanceOf(Verdict.Valid.class);
+    assertThat(verdict).isInstanceOf(CheckerVerdict.Valid.class);
   }
 }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import kontiki.chaos.StoreMain;
+import kontiki.chaos.StoreMemberMain;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class BrokenDiskTest {
   private static final int BLOCK_BYTES = 4096;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final ByteString STORED = ByteString.copyFromUtf8("stored");
 
@@ -33,27 +33,28 @@ class BrokenDiskTest {
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void aMemberThatCannotStoreDoesNotSayThatItHasAndEnds() throws Exception {
-    String refusal = ForgetfulDisk.refusal().orElse("");
+  void memberExitsWithoutAcknowledgingFailedWrite() throws Exception {
+    String refusal = FaultyDisk.unsupportedReason().orElse("");
     assumeTrue(refusal.isEmpty(), () -> "no disk can be made to fail here: " + refusal);
     try (ProcessCluster cluster =
-        ProcessCluster.start(directory, StoreMain.command(), 1, Set.of(FaultKind.DISK_ERROR))) {
-      cluster.awaitReady(PATIENCE);
+        ProcessCluster.start(
+            directory, StoreMemberMain.command(), 1, Set.of(FaultKind.DISK_ERROR))) {
+      cluster.awaitReady(TIMEOUT);
       try (KvClient client = client(cluster)) {
         assertThat(client.put(KEY, STORED).hasHeader()).isTrue();
-        cluster.surroundings().breakDisk("m1", BLOCK_BYTES);
+        cluster.environment().breakDisk("m1", BLOCK_BYTES);
         assertThatThrownBy(() -> client.put(ByteString.copyFromUtf8("other"), STORED))
             .isInstanceOf(StatusRuntimeException.class);
       }
-      assertThat(cluster.awaitEnd("m1", PATIENCE)).as("it ends").isTrue();
+      assertThat(cluster.awaitExit("m1", TIMEOUT)).as("it ends").isTrue();
       assertThat(Files.readAllLines(directory.resolve("m1.log")))
           .anyMatch(line ->
               line.startsWith(
                   "error: the store cannot continue: the disk of --data-dir is failing: "));
-      cluster.surroundings().healDisk("m1");
-      cluster.surroundings().remountDisk("m1");
+      cluster.environment().healDisk("m1");
+      cluster.environment().remountDisk("m1");
       cluster.start("m1");
-      cluster.awaitReady(PATIENCE);
+      cluster.awaitReady(TIMEOUT);
       try (KvClient client = client(cluster)) {
         assertThat(client.range(KeyRange.single("k")).getKvs(0).getValue()).isEqualTo(STORED);
       }
@@ -61,6 +62,6 @@ class BrokenDiskTest {
   }
 
   private static KvClient client(ProcessCluster cluster) {
-    return new KvClient(cluster.connect("m1"), PATIENCE, RetryPolicy.DEFAULT);
+    return new KvClient(cluster.connect("m1"), TIMEOUT, RetryPolicy.DEFAULT);
   }
 }

@@ -30,21 +30,21 @@ public abstract class ClusterContract {
   protected static final List<String> ETCD = List.of("/usr/bin/etcd");
 
   /** Generous, to allow for a busy host. */
-  private static final Duration READY = Duration.ofMinutes(2);
+  private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
 
   /** Longer than an election. */
-  private static final int SILENCE_SECONDS = 2;
+  private static final int NO_RESPONSE_SECONDS = 2;
 
   @TempDir protected Path directory;
 
   /** Starts an etcd cluster in the directory. */
-  protected abstract Cluster start(int members) throws IOException;
+  protected abstract StoreCluster start(int members) throws IOException;
 
-  private Cluster ready(int members) throws IOException {
+  private StoreCluster ready(int members) throws IOException {
     assumeTrue(Files.isExecutable(Path.of(ETCD.getFirst())), "etcd is not installed");
-    Cluster cluster = start(members);
+    StoreCluster cluster = start(members);
     try {
-      cluster.awaitReady(READY);
+      cluster.awaitReady(READY_TIMEOUT);
     } catch (IOException e) {
       cluster.close();
       throw e;
@@ -61,8 +61,8 @@ public abstract class ClusterContract {
   }
 
   @Test
-  void membersServeOneStoreAndNothingOfThemRemains() throws IOException {
-    try (Cluster cluster = ready(3)) {
+  void membersServeSameDataAndCloseLeavesNoProcesses() throws IOException {
+    try (StoreCluster cluster = ready(3)) {
       assertThat(cluster.members()).hasSize(3).allMatch(cluster::isRunning);
       put(cluster, "m1", "first");
       assertThat(get(cluster, "m3")).isEqualTo("first");
@@ -76,31 +76,31 @@ public abstract class ClusterContract {
   }
 
   @Test
-  void aMemberComesBackWithItsData() throws IOException {
-    try (Cluster cluster = ready(1)) {
+  void restartedMemberKeepsItsData() throws IOException {
+    try (StoreCluster cluster = ready(1)) {
       put(cluster, "m1", "kept");
       cluster.kill("m1");
       assertThat(cluster.isRunning("m1")).isFalse();
-      assertSilent(cluster, "m1");
+      assertReadFails(cluster, "m1");
       cluster.start("m1");
-      cluster.awaitReady(READY);
+      cluster.awaitReady(READY_TIMEOUT);
       assertThat(get(cluster, "m1")).isEqualTo("kept");
       cluster.terminate("m1");
       assertThat(cluster.isRunning("m1")).isFalse();
       assertThat(processes()).isEmpty();
       cluster.recover();
-      cluster.awaitReady(READY);
+      cluster.awaitReady(READY_TIMEOUT);
       assertThat(get(cluster, "m1")).isEqualTo("kept");
     }
   }
 
   @Test
-  void aPausedMemberStandsStillAndGoesOn() throws IOException {
-    try (Cluster cluster = ready(1)) {
+  void pausedMemberStopsRespondingUntilResumed() throws IOException {
+    try (StoreCluster cluster = ready(1)) {
       put(cluster, "m1", "kept");
       cluster.pause("m1");
       assertThat(cluster.isRunning("m1")).isTrue();
-      assertSilent(cluster, "m1");
+      assertReadFails(cluster, "m1");
       cluster.resume("m1");
       assertThat(get(cluster, "m1")).isEqualTo("kept");
       cluster.pause("m1");
@@ -113,45 +113,49 @@ public abstract class ClusterContract {
   }
 
   @Test
-  void aMinorityIsCutOffUntilHealed() throws IOException {
-    try (Cluster cluster = ready(3)) {
+  void minorityIsIsolatedUntilHealed() throws IOException {
+    try (StoreCluster cluster = ready(3)) {
       String leader = cluster.leader().orElseThrow();
       String other =
           cluster.members().stream().filter(each -> !each.equals(leader)).findAny().get();
       cluster.partition(Set.of(leader));
-      putSomehow(cluster, other, "meanwhile");
-      assertSilent(cluster, leader);
+      putWithRetry(cluster, other, "meanwhile");
+      assertReadFails(cluster, leader);
       cluster.kill(leader);
       cluster.start(leader);
-      assertSilent(cluster, leader);
+      assertReadFails(cluster, leader);
       cluster.heal();
-      cluster.awaitReady(READY);
+      cluster.awaitReady(READY_TIMEOUT);
       assertThat(get(cluster, leader)).isEqualTo("meanwhile");
     }
   }
 
   @Test
-  void packetsGetLostAndDoubledAndTheStoreServesOn() throws IOException {
-    assumeTrue(PacketLoss.refusal().isEmpty(), () -> PacketLoss.refusal().orElseThrow());
-    try (Cluster cluster = ready(3)) {
-      var surroundings = cluster.surroundings();
-      surroundings.losePackets(10, 20);
+  void storeKeepsServingUnderPacketLossAndDuplication() throws IOException {
+    assumeTrue(
+        PacketLossInjector.unsupportedReason().isEmpty(),
+        () -> PacketLossInjector.unsupportedReason().orElseThrow());
+    try (StoreCluster cluster = ready(3)) {
+      var surroundings = cluster.environment();
+      surroundings.startPacketLoss(10, 20);
       for (int i = 0; i < 50; i++) {
         put(cluster, "m1", "number " + i);
       }
-      var counts = surroundings.passPackets();
+      var counts = surroundings.stopPacketLoss();
       assertThat(counts.lost()).isPositive();
-      assertThat(counts.doubled()).isPositive();
+      assertThat(counts.duplicated()).isPositive();
       assertThat(get(cluster, "m3")).isEqualTo("number 49");
-      surroundings.losePackets(50, 0);
+      surroundings.startPacketLoss(50, 0);
       cluster.recover();
-      assertThat(surroundings.passPackets()).as("recovered").isEqualTo(PacketLoss.Counts.NONE);
+      assertThat(surroundings.stopPacketLoss())
+          .as("recovered")
+          .isEqualTo(PacketLossInjector.Counts.NONE);
     }
   }
 
   @Test
-  void strangersAreNotServed() throws IOException {
-    try (Cluster cluster = ready(1)) {
+  void tlsHandshakeFailsWithoutClusterCertificates() throws IOException {
+    try (StoreCluster cluster = ready(1)) {
       ManagedChannel channel = cluster.connect("m1");
       String authority = channel.authority();
       channel.shutdownNow();
@@ -164,11 +168,11 @@ public abstract class ClusterContract {
     return ByteString.copyFromUtf8(text);
   }
 
-  private static void put(Cluster cluster, String member, String value) {
-    put(cluster, member, value, Math.toIntExact(READY.toSeconds()));
+  private static void put(StoreCluster cluster, String member, String value) {
+    put(cluster, member, value, Math.toIntExact(READY_TIMEOUT.toSeconds()));
   }
 
-  private static void put(Cluster cluster, String member, String value, int seconds) {
+  private static void put(StoreCluster cluster, String member, String value, int seconds) {
     ManagedChannel channel = cluster.connect(member);
     try {
       KVGrpc.newBlockingStub(channel)
@@ -180,11 +184,11 @@ public abstract class ClusterContract {
   }
 
   /** Retries, because the others need time to elect a new leader if the old one was isolated. */
-  private static void putSomehow(Cluster cluster, String member, String value) {
-    long end = System.nanoTime() + READY.toNanos();
+  private static void putWithRetry(StoreCluster cluster, String member, String value) {
+    long end = System.nanoTime() + READY_TIMEOUT.toNanos();
     while (true) {
       try {
-        put(cluster, member, value, SILENCE_SECONDS);
+        put(cluster, member, value, NO_RESPONSE_SECONDS);
         return;
       } catch (StatusRuntimeException noLeader) {
         if (System.nanoTime() > end) {
@@ -195,11 +199,11 @@ public abstract class ClusterContract {
   }
 
   /** A linearizable read. */
-  private static String get(Cluster cluster, String member) {
-    return get(cluster, member, Math.toIntExact(READY.toSeconds()));
+  private static String get(StoreCluster cluster, String member) {
+    return get(cluster, member, Math.toIntExact(READY_TIMEOUT.toSeconds()));
   }
 
-  private static String get(Cluster cluster, String member, int seconds) {
+  private static String get(StoreCluster cluster, String member, int seconds) {
     ManagedChannel channel = cluster.connect(member);
     try {
       return KVGrpc.newBlockingStub(channel)
@@ -214,8 +218,8 @@ public abstract class ClusterContract {
   }
 
   /** Asserts that a read fails, with any error or a timeout. */
-  private static void assertSilent(Cluster cluster, String member) {
-    assertThatThrownBy(() -> get(cluster, member, SILENCE_SECONDS))
+  private static void assertReadFails(StoreCluster cluster, String member) {
+    assertThatThrownBy(() -> get(cluster, member, NO_RESPONSE_SECONDS))
         .isInstanceOf(StatusRuntimeException.class);
   }
 }

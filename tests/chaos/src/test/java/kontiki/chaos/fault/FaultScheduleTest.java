@@ -22,17 +22,17 @@ class FaultScheduleTest {
   }
 
   @Test
-  void oneSeedIsOneSchedule() {
+  void sameSeedGivesSameSchedule() {
     assertThat(steps(7)).isEqualTo(steps(7)).isNotEqualTo(steps(8));
   }
 
   @Test
-  void everyKindComes() {
+  void schedulesEveryKind() {
     assertThat(steps(7)).extracting(FaultSchedule.Step::kind).contains(FaultKind.values());
   }
 
   @Test
-  void calmComesBeforeEachStep() {
+  void addsQuietPeriodBeforeEachStep() {
     assertThat(steps(7, Duration.ofSeconds(9)))
         .allSatisfy(step -> assertThat(step.quietMillis()).isGreaterThanOrEqualTo(9_000));
   }

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import kontiki.chaos.StoreMain;
-import kontiki.chaos.checker.Verdict;
+import kontiki.chaos.StoreMemberMain;
+import kontiki.chaos.checker.CheckerVerdict;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,14 +28,14 @@ class MutantTest {
   private static final long SEED = Long.getLong("seed", 7);
 
   /** Members start slowly on a busy host; a bug must be found within 5 minutes after that. */
-  private static final long MINUTES = 12;
+  private static final long TIMEOUT_MINUTES = 12;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
   static List<Mutant> chosen() {
-    List<Mutant> asked = asked();
-    return asked.isEmpty() ? List.of(Mutant.READ_WITHOUT_BARRIER) : asked;
+    List<Mutant> requested = asked();
+    return requested.isEmpty() ? List.of(Mutant.READ_WITHOUT_BARRIER) : requested;
   }
 
   static List<Mutant> asked() {
@@ -45,17 +45,17 @@ class MutantTest {
 
   @ParameterizedTest
   @MethodSource("chosen")
-  @Timeout(value = MINUTES, unit = TimeUnit.MINUTES)
-  void isRejected(Mutant mutant) throws Exception {
+  @Timeout(value = TIMEOUT_MINUTES, unit = TimeUnit.MINUTES)
+  void rejectsMutant(Mutant mutant) throws Exception {
     Path classes = directory.resolve("classes");
     mutant.change().writeTo(classes);
     System.out.println(mutant);
-    List<Verdict> verdicts =
+    List<CheckerVerdict> verdicts =
         mutant
             .trial()
             .run(
                 directory.resolve("cluster"),
-                StoreMain.command(classes),
+                StoreMemberMain.command(classes),
                 SEED,
                 mutant::isCaught,
                 System.out);
@@ -64,15 +64,15 @@ class MutantTest {
 
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource("asked")
-  @Timeout(value = MINUTES, unit = TimeUnit.MINUTES)
-  void isAcceptedWithoutItsBug(Mutant mutant) throws Exception {
+  @Timeout(value = TIMEOUT_MINUTES, unit = TimeUnit.MINUTES)
+  void acceptsStoreWithoutBug(Mutant mutant) throws Exception {
     System.out.println("without " + mutant);
-    List<Verdict> verdicts =
+    List<CheckerVerdict> verdicts =
         mutant
             .trial()
             .run(
                 directory.resolve("cluster"),
-                StoreMain.command(),
+                StoreMemberMain.command(),
                 SEED,
                 found -> !found.isEmpty(),
                 System.out);
@@ -80,20 +80,25 @@ class MutantTest {
         .as("how much is answered depends on the machine")
         .filteredOn(verdict -> !verdict.checker().equals("work"))
         .isNotEmpty()
-        .allMatch(Verdict.Valid.class::isInstance);
+        .allMatch(CheckerVerdict.Valid.class::isInstance);
   }
 
   @ParameterizedTest
   @EnumSource
-  void stillFitsTheStore(Mutant mutant) throws IOException {
-    assertThat(mutant.change().changed()).isNotEmpty();
+  void mutationStillApplies(Mutant mutant) throws IOException {
+    assertThat(mutant.change().mutatedClass()).isNotEmpty();
   }
 
   @Test
-  void isNotMadeWhereTheStoreHasChanged() {
-    Change change =
-        new Change(
-            Mutant.class.getName(), "change", Change.How.INSTEAD, "Store.gone", "proposeAgain");
-    assertThatThrownBy(change::changed).hasMessageContaining("does not call Store.gone any more");
+  void failsWhenTargetCallNoLongerExists() {
+    BytecodeMutation change =
+        new BytecodeMutation(
+            Mutant.class.getName(),
+            "change",
+            BytecodeMutation.Mode.INSTEAD,
+            "Store.gone",
+            "proposeAgain");
+    assertThatThrownBy(change::mutatedClass)
+        .hasMessageContaining("does not call Store.gone any more");
   }
 }

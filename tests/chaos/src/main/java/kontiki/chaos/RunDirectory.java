@@ -1,0 +1,70 @@
+package kontiki.chaos;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import kontiki.chaos.checker.CheckerVerdict;
+import kontiki.chaos.history.HistoryFile;
+import kontiki.chaos.report.HtmlReport;
+import kontiki.chaos.report.VerdictFile;
+
+/** The output directory of a run: its command, history, verdicts, member logs and report. */
+record RunDirectory(Path path) {
+
+  Path history() {
+    return path.resolve(HtmlReport.HISTORY);
+  }
+
+  Path report() {
+    return path.resolve("report.html");
+  }
+
+  private Path verdicts() {
+    return path.resolve("verdicts.jsonl");
+  }
+
+  /** Saves the verdicts and writes the report. */
+  void writeResults(List<CheckerVerdict> verdicts) throws IOException {
+    VerdictFile.write(verdicts(), verdicts);
+    HtmlReport.write(path, verdicts, report());
+  }
+
+  /**
+   * Saves the verdicts and writes the report of an aborted run. Does nothing if there is no
+   * history.
+   */
+  void writeFailure(IOException failure) throws IOException {
+    if (Files.exists(history())) {
+      var verdicts = new ArrayList<CheckerVerdict>();
+      verdicts.add(
+          new CheckerVerdict.Invalid("run", "it ended early: " + failure.getMessage(), List.of()));
+      verdicts.addAll(checkHistory());
+      writeResults(verdicts);
+    }
+  }
+
+  /**
+   * Regenerates the report. Checks the history again only if no verdicts were saved.
+   *
+   * @throws IllegalArgumentException if the directory contains no run, or one of its files is
+   *     corrupt
+   */
+  void writeReport(Path output) throws IOException {
+    if (!Files.exists(history())) {
+      throw new IllegalArgumentException(
+          path
+              + " does not contain "
+              + HtmlReport.HISTORY
+              + ": pass the directory that the run printed");
+    }
+    var verdicts = Files.exists(verdicts()) ? VerdictFile.read(verdicts()) : checkHistory();
+    HtmlReport.write(path, verdicts, output);
+  }
+
+  private List<CheckerVerdict> checkHistory() throws IOException {
+    return HistoryCheckers.check(HistoryFile.read(history()), InstantSource.system());
+  }
+}

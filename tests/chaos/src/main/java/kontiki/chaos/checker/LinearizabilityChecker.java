@@ -1,0 +1,161 @@
+package kontiki.chaos.checker;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import kontiki.chaos.history.ClientOperation;
+import kontiki.chaos.history.HistoryCall;
+import kontiki.chaos.history.KeyObservation;
+import kontiki.chaos.history.OperationOutcome;
+import kontiki.chaos.history.RunHistory;
+
+/**
+ * Checks that the calls on each key have an order that explains all responses and respects real
+ * time. Keys are searched independently, since linearizability is local (Herlihy and Wing). If the
+ * time or memory limit is exceeded, the verdict is undecided, never valid.
+ */
+public final class LinearizabilityChecker<S> implements HistoryChecker {
+
+  private static final int EVIDENCE_CALLS = 6;
+
+  /** The limits at which the search gives up. */
+  public record Limits(Duration time, int configurationsPerKey) {
+    public static final Limits DEFAULT = new Limits(Duration.ofMinutes(2), 1_000_000);
+  }
+
+  private final SequentialModel<S> model;
+  private final InstantSource clock;
+  private final Limits limits;
+
+  public LinearizabilityChecker(SequentialModel<S> model, InstantSource clock, Limits limits) {
+    this.model = model;
+    this.clock = clock;
+    this.limits = limits;
+  }
+
+  @Override
+  public String name() {
+    return "linearizable";
+  }
+
+  @Override
+  public CheckerVerdict check(RunHistory history) {
+    var deadline = clock.instant().plus(limits.time());
+    var byKey = relevant(history.calls());
+    var undecided = new ArrayList<String>();
+    int calls = 0;
+    for (var key : byKey.entrySet()) {
+      var keyCalls = withoutUnseenWrites(key.getValue());
+      calls += keyCalls.size();
+      var search =
+          new LinearizationSearch<>(
+              model, keyCalls, clock, deadline, limits.configurationsPerKey());
+      switch (search.run()) {
+        case LinearizationSearch.Ordered _ -> {}
+        case LinearizationSearch.Impossible impossible -> {
+          return invalid(key.getKey(), impossible);
+        }
+        case LinearizationSearch.GaveUp gaveUp ->
+            undecided.add(key.getKey() + ": " + gaveUp.reason());
+      }
+    }
+    if (!undecided.isEmpty()) {
+      return new CheckerVerdict.Undecided(name(), String.join("; ", undecided));
+    }
+    if (calls == 0) {
+      return new CheckerVerdict.Undecided(name(), "the history holds no call that was answered");
+    }
+    return new CheckerVerdict.Valid(name(), calls + " calls on " + byKey.size() + " keys");
+  }
+
+  /**
+   * Groups the register calls by key, omitting calls that definitely failed and reads without a
+   * response.
+   */
+  private static Map<String, List<HistoryCall>> relevant(List<HistoryCall> calls) {
+    var byKey = new TreeMap<String, List<HistoryCall>>();
+    for (var call : calls) {
+      boolean isIndeterminateRead =
+          call.operation() instanceof ClientOperation.Get
+              && call.outcome() instanceof OperationOutcome.Unknown;
+      boolean isRegisterCall = call.operation().isRegisterOperation();
+      if (isRegisterCall
+          && !isIndeterminateRead
+          && !(call.outcome() instanceof OperationOutcome.Failed)) {
+        byKey.computeIfAbsent(call.operation().key(), _ -> new ArrayList<>()).add(call);
+      }
+    }
+    return byKey;
+  }
+
+  /**
+   * Drops indeterminate writes whose value was never observed or compared against. Every response
+   * includes the exact value found, so an order with such a write is valid exactly when the order
+   * without it is. Each of them would double the search space.
+   */
+  static List<HistoryCall> withoutUnseenWrites(List<HistoryCall> calls) {
+    var seen = new HashSet<String>();
+    for (var call : calls) {
+      if (call.operation() instanceof ClientOperation.CompareAndSet cas) {
+        seen.add(cas.expected());
+      }
+      switch (call.outcome()) {
+        case OperationOutcome.Read read -> addSeen(seen, read.found());
+        case OperationOutcome.Refused refused -> addSeen(seen, refused.found());
+        case OperationOutcome.Deleted deleted -> addSeen(seen, deleted.previous());
+        case OperationOutcome.Written _,
+            OperationOutcome.Transacted _,
+            OperationOutcome.Leased _,
+            OperationOutcome.Failed _,
+            OperationOutcome.Unknown _ -> {}
+      }
+    }
+    return calls.stream()
+        .filter(
+            call -> !(call.outcome() instanceof OperationOutcome.Unknown && isUnseen(call, seen)))
+        .toList();
+  }
+
+  private static boolean isUnseen(HistoryCall call, HashSet<String> seen) {
+    return switch (call.operation()) {
+      case ClientOperation.Put put -> !seen.contains(put.value());
+      case ClientOperation.CompareAndSet cas -> !seen.contains(cas.value());
+      case ClientOperation.Get _,
+          ClientOperation.Delete _,
+          ClientOperation.Transaction _,
+          ClientOperation.Lock _,
+          ClientOperation.Api _ ->
+          false;
+    };
+  }
+
+  private static void addSeen(HashSet<String> seen, KeyObservation observation) {
+    if (observation instanceof KeyObservation.Present present) {
+      seen.add(present.value());
+    }
+  }
+
+  private CheckerVerdict invalid(String key, LinearizationSearch.Impossible impossible) {
+    var evidence = new ArrayList<String>();
+    var longest = impossible.longest();
+    int hidden = Math.max(0, longest.size() - EVIDENCE_CALLS);
+    evidence.add("longest order that fits: " + longest.size() + " calls, the last of them:");
+    longest.stream().skip(hidden).forEach(call -> evidence.add("  " + describe(call)));
+    evidence.add("after which none of these can follow:");
+    impossible.stuck().stream()
+        .limit(EVIDENCE_CALLS)
+        .forEach(c -> evidence.add("  " + describe(c)));
+    return new CheckerVerdict.Invalid(
+        name(), "no order explains the answers of key " + key, evidence);
+  }
+
+  private static String describe(HistoryCall call) {
+    String end = call.returned() == HistoryCall.NEVER ? "open" : Long.toString(call.returned() + 1);
+    return "lines %d-%s process %d %s -> %s"
+        .formatted(call.invoked() + 1, end, call.process(), call.operation(), call.outcome());
+  }
+}

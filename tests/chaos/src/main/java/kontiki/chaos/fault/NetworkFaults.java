@@ -1,0 +1,115 @@
+package kontiki.chaos.fault;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import kontiki.chaos.cluster.StoreCluster;
+
+/**
+ * Injects network faults between members. Each method reverts its fault before returning. Not
+ * thread-safe.
+ */
+final class NetworkFaults {
+  private static final int MIN_DELAY_MILLIS = 5;
+  private static final int MAX_DELAY_MILLIS = 200;
+  private static final int SLOW_LINK_BYTES_PER_SECOND = 1 << 20;
+
+  /** Just short enough for the leader to keep its leadership. */
+  private static final Duration STALE_LEADER_DELAY = Duration.ofMillis(900);
+
+  /** Long enough for the others to elect a new leader and for it to commit a write. */
+  private static final int FAILOVER_MILLIS = 5_000;
+
+  private static final int MAX_LOST_PERCENT = 30;
+
+  private final StoreCluster cluster;
+  private final Consumer<String> recorder;
+
+  NetworkFaults(StoreCluster cluster, Consumer<String> recorder) {
+    this.cluster = cluster;
+    this.recorder = recorder;
+  }
+
+  void partition(Set<String> side, FaultSchedule.Step step) throws InterruptedException {
+    recorder.accept(step.kind().flag() + " " + String.join(",", side.stream().sorted().toList()));
+    cluster.partition(side);
+    try {
+      step.hold();
+    } finally {
+      recorder.accept("heal");
+      cluster.heal();
+    }
+  }
+
+  void block(Set<PeerLink> links, FaultSchedule.Step step)
+      throws IOException, InterruptedException {
+    String cut =
+        step.kind() == FaultKind.PARTITION_ALL
+            ? String.join(",", cluster.members())
+            : links.stream()
+                .map(link -> link.from() + ">" + link.to())
+                .sorted()
+                .collect(Collectors.joining(","));
+    recorder.accept(step.kind().flag() + " " + cut);
+    cluster.environment().hold(links);
+    try {
+      step.hold();
+    } finally {
+      recorder.accept("heal");
+      cluster.heal();
+    }
+  }
+
+  /**
+   * Lets the others elect a new leader while their earlier responses are still reaching the old
+   * one, which briefly cannot know that it was replaced.
+   */
+  void makeLeaderStale(String leader, FaultSchedule.Step step)
+      throws IOException, InterruptedException {
+    var environment = cluster.environment();
+    var inbound = PeerLink.to(leader, cluster.members());
+    var outbound = PeerLink.from(leader, cluster.members());
+    recorder.accept(step.kind().flag() + " " + leader);
+    environment.slow(inbound, STALE_LEADER_DELAY, SLOW_LINK_BYTES_PER_SECOND);
+    try {
+      TimeUnit.MILLISECONDS.sleep(2 * STALE_LEADER_DELAY.toMillis());
+      environment.holdAndSlow(outbound, inbound, STALE_LEADER_DELAY, SLOW_LINK_BYTES_PER_SECOND);
+      TimeUnit.MILLISECONDS.sleep(FAILOVER_MILLIS);
+    } finally {
+      recorder.accept("heal");
+      cluster.heal();
+    }
+  }
+
+  void slowLinks(String member, FaultSchedule.Step step) throws IOException, InterruptedException {
+    var delay =
+        Duration.ofMillis(
+            MIN_DELAY_MILLIS
+                + step.variant(cluster.members()) % (MAX_DELAY_MILLIS - MIN_DELAY_MILLIS + 1));
+    recorder.accept("slow-link " + member + " " + delay.toMillis() + "ms");
+    cluster
+        .environment()
+        .slow(PeerLink.of(member, cluster.members()), delay, SLOW_LINK_BYTES_PER_SECOND);
+    try {
+      step.hold();
+    } finally {
+      recorder.accept("heal");
+      cluster.heal();
+    }
+  }
+
+  /** Drops and duplicates packets at the same rate. */
+  void dropPackets(FaultSchedule.Step step) throws IOException, InterruptedException {
+    int percent = 1 + step.variant(cluster.members()) % MAX_LOST_PERCENT;
+    recorder.accept("lossy-links " + percent + "%");
+    cluster.environment().startPacketLoss(percent, percent);
+    try {
+      step.hold();
+    } finally {
+      recorder.accept("heal (" + cluster.environment().stopPacketLoss() + ")");
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package kontiki.chaos.history;
+
+import java.util.List;
+
+/**
+ * The result of an operation as known to its client. {@code revision} comes from the response
+ * header.
+ */
+public sealed interface OperationOutcome {
+
+  /** An outcome that the store acknowledged, with the store's revision. */
+  sealed interface Acknowledged extends OperationOutcome {
+    long revision();
+  }
+
+  /** The result of a get. */
+  record Read(long revision, KeyObservation found) implements Acknowledged {}
+
+  /** A put, or a successful compare-and-set, was committed at exactly this revision. */
+  record Written(long revision) implements Acknowledged {}
+
+  /** A compare-and-set failed because the key held another value. */
+  record Refused(long revision, KeyObservation found) implements Acknowledged {}
+
+  /** The result of a delete. If {@code previous} is absent, nothing changed. */
+  record Deleted(long revision, KeyObservation previous) implements Acknowledged {}
+
+  /** The result of a transaction: the value found by each of its reads, in order. */
+  record Transacted(long revision, List<KeyObservation> found) implements Acknowledged {
+
+    public Transacted {
+      found = List.copyOf(found);
+    }
+  }
+
+  /**
+   * The remaining TTL of a lease; 0 if it has expired. The revision of a keep-alive comes from the
+   * member that forwarded it and may be stale.
+   */
+  record Leased(long revision, long lease, long ttlSeconds) implements Acknowledged {}
+
+  /** The operation definitely did not take effect. */
+  record Failed(String error) implements OperationOutcome {}
+
+  /**
+   * The outcome is indeterminate: the operation may have taken effect, may do so later, or never.
+   */
+  record Unknown(String error) implements OperationOutcome {}
+}

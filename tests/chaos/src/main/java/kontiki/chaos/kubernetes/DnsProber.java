@@ -1,0 +1,77 @@
+package kontiki.chaos.kubernetes;
+
+import kontiki.chaos.history.ApiStep;
+import kontiki.chaos.history.KeyObservation;
+import kontiki.chaos.history.OperationOutcome;
+
+/**
+ * Queries cluster DNS from pod network namespaces, for a Service name and for an external name.
+ * Used by one thread at a time.
+ */
+final class DnsProber {
+  /** Shorter than any resolver's timeout, so every program would still be waiting. */
+  private static final int TIMEOUT_SECONDS = 4;
+
+  private static final String EXTERNAL_NAME = "outside.example";
+  private static final String LOOKUP_ERROR = "server can't find";
+
+  private final RecordingApiClient session;
+  private final PodProcessMonitor processes;
+  private final DevelopmentCluster cluster;
+  private final String service;
+
+  /**
+   * @param service the cluster IP of the steady Service
+   */
+  DnsProber(
+      RecordingApiClient session,
+      PodProcessMonitor processes,
+      DevelopmentCluster cluster,
+      String service) {
+    this.session = session;
+    this.processes = processes;
+    this.cluster = cluster;
+    this.service = service;
+  }
+
+  /**
+   * Queries once from each node.
+   *
+   * @param upstreamIsDown whether upstream DNS is down, in which case a timely error is also
+   *     accepted for the external name
+   */
+  void probe(boolean upstreamIsDown) throws InterruptedException {
+    for (String node : cluster.nodes()) {
+      var podProcess = processes.findProcess(PodWorkloads.clientPod(node));
+      if (podProcess.isPresent()) {
+        String serviceName = PodWorkloads.STEADY + "." + session.namespace() + ".svc.cluster.local";
+        query(podProcess.get(), serviceName, service, false);
+        query(podProcess.get(), EXTERNAL_NAME, FakeUpstreamDns.ADDRESS, upstreamIsDown);
+      }
+    }
+  }
+
+  private void query(
+      PodProcessMonitor.ProcessId podProcess, String name, String address, boolean mayFail)
+      throws InterruptedException {
+    session.record(
+        new ApiStep.Ask("names/" + name),
+        () -> {
+          var result =
+              PodNetworkCommand.run(
+                  podProcess,
+                  TIMEOUT_SECONDS,
+                  "nslookup",
+                  "-type=a",
+                  name + ".",
+                  DevelopmentCluster.CLUSTER_DNS);
+          if (result.output().lines().anyMatch(("Address: " + address)::equals)) {
+            return new OperationOutcome.Read(0, new KeyObservation.Present(address, 0));
+          }
+          return mayFail && !result.timedOut() && result.output().contains(LOOKUP_ERROR)
+              ? new OperationOutcome.Read(0, new KeyObservation.Present("nobody knows", 0))
+              : new OperationOutcome.Failed(
+                  "exit code " + result.exitCode() + " " + result.output());
+        });
+  }
+}

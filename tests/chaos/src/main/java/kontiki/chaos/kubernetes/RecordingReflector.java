@@ -1,0 +1,146 @@
+package kontiki.chaos.kubernetes;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import kontiki.chaos.history.ApiStep;
+import kontiki.chaos.history.Change;
+import kontiki.chaos.history.HistoryEvent;
+import kontiki.chaos.history.HistoryFile;
+import kontiki.chaos.history.OperationOutcome;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
+
+/**
+ * Lists and watches one resource as an informer does, and records the events. Resumes from the last
+ * seen resource version whenever a watch closes, and relists if that version has expired. Uses
+ * short watch timeouts so that it resumes often.
+ */
+final class RecordingReflector {
+  private static final int MIN_SECONDS = 2;
+  private static final int MAX_SECONDS = 12;
+  private static final int ERROR_DELAY_MILLIS = 300;
+
+  private final ObjectKind kind;
+  private final RecordingApiClient session;
+  private final HistoryFile history;
+  private final RandomGenerator random;
+  private int watchId;
+
+  /** The last resource version seen; 0 if a list is needed. */
+  private long version;
+
+  private volatile long reached;
+  private volatile int watch;
+
+  RecordingReflector(ObjectKind kind, RecordingApiClient session, RandomGenerator random) {
+    this.kind = kind;
+    this.session = session;
+    this.history = session.history();
+    this.random = random;
+  }
+
+  /** Lists if necessary, then watches until the watch closes. */
+  int listOrWatch() throws InterruptedException {
+    if (version == 0) {
+      if (!(session.call(new ApiStep.List(kind.resource()))
+          instanceof OperationOutcome.Read list)) {
+        return ERROR_DELAY_MILLIS;
+      }
+      advanceTo(list.revision());
+      watchId = history.newProcess();
+      history.append(
+          new HistoryEvent.WatchOpened(history.nanos(), watchId, version + 1, kind.resource()));
+      watch = watchId;
+    }
+    return watchOnce() ? 0 : ERROR_DELAY_MILLIS;
+  }
+
+  private void advanceTo(long to) {
+    version = to;
+    reached = to;
+  }
+
+  /** Returns whether the watch ran until its requested timeout. */
+  private boolean watchOnce() throws InterruptedException {
+    int seconds = random.nextInt(MIN_SECONDS, MAX_SECONDS);
+    String query =
+        "?watch=true&allowWatchBookmarks=true&resourceVersion=" + version + "&timeoutSeconds=";
+    var request =
+        ApiRequest.get(kind.path(session.namespace()) + query + seconds)
+            .withTimeout(RecordingApiClient.TIMEOUT);
+    try (var response = session.client().raw(request)) {
+      if (response.status() >= 300) {
+        onWatchError(response.status());
+        return false;
+      }
+      var lines =
+          new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (!accept(Json.parseObject(line))) {
+          return false;
+        }
+      }
+      return true;
+    } catch (ApiException | IOException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new InterruptedException();
+      }
+      return false;
+    }
+  }
+
+  /** Records an event. Returns false if the watch has failed. */
+  private boolean accept(JsonObject event) {
+    String type = event.string("type", "");
+    var object = event.object("object");
+    if (type.equals("ERROR")) {
+      onWatchError(object == null ? 0 : (int) object.integer("code", 0));
+      return false;
+    }
+    long revision = ObjectKind.version(object);
+    if (object == null || type.equals("BOOKMARK")) {
+      history.append(new HistoryEvent.WatchProgressed(history.nanos(), watchId, revision));
+    } else {
+      boolean deleted = type.equals("DELETED");
+      var change =
+          new Change(
+              revision,
+              deleted ? Change.Kind.DELETE : Change.Kind.PUT,
+              kind.resource() + "/" + object.stringAt("metadata", "name"),
+              deleted ? "" : ObjectKind.value(object));
+      history.append(new HistoryEvent.WatchSaw(history.nanos(), watchId, change));
+    }
+    advanceTo(revision);
+    return true;
+  }
+
+  private void onWatchError(int status) {
+    if (status == 410) {
+      history.append(
+          new HistoryEvent.WatchClosed(history.nanos(), watchId, "410: must list again"));
+      version = 0;
+    }
+  }
+
+  /**
+   * Waits until the watch reaches a revision. A healthy cluster delivers everything within the
+   * timeout, so otherwise a progress event is recorded, which makes the checker report the missing
+   * events as lost.
+   */
+  void awaitRevision(long revision, Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (reached < revision && System.nanoTime() < deadline) {
+      TimeUnit.MILLISECONDS.sleep(50);
+    }
+    if (reached < revision && watch > 0) {
+      history.append(new HistoryEvent.WatchProgressed(history.nanos(), watch, revision));
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package kontiki.chaos.kubernetes;
+
+import kontiki.chaos.history.ApiStep;
+import kontiki.chaos.history.KeyObservation;
+import kontiki.chaos.history.OperationOutcome;
+
+/**
+ * Sends HTTP requests to a Service from a pod's network namespace, never from the host's. Each
+ * request uses a new process and connection.
+ */
+final class ServiceProber {
+  private static final int INTERVAL_MILLIS = 250;
+  private static final int TIMEOUT_SECONDS = 3;
+  private static final String RESPONSE_PREFIX = "You've hit ";
+
+  private final RecordingApiClient session;
+  private final PodProcessMonitor processes;
+  private final String pod;
+  private final String key;
+  private final String address;
+
+  /**
+   * @param pod the pod whose network namespace is used
+   * @param key the Service's key in the history
+   */
+  ServiceProber(
+      RecordingApiClient session,
+      PodProcessMonitor processes,
+      String pod,
+      String key,
+      String address) {
+    this.session = session;
+    this.processes = processes;
+    this.pod = pod;
+    this.key = key;
+    this.address = address;
+  }
+
+  int probe() throws InterruptedException {
+    var process = processes.findProcess(pod);
+    if (process.isPresent()) {
+      session.record(new ApiStep.Ask(key), () -> request(process.get()));
+    }
+    return INTERVAL_MILLIS;
+  }
+
+  private OperationOutcome request(PodProcessMonitor.ProcessId podProcess)
+      throws InterruptedException {
+    var result =
+        PodNetworkCommand.run(
+            podProcess, TIMEOUT_SECONDS, "wget", "-qO-", "http://" + address + "/");
+    return result.exitCode() == 0 && result.output().startsWith(RESPONSE_PREFIX)
+        ? new OperationOutcome.Read(
+            0, new KeyObservation.Present(result.output().substring(RESPONSE_PREFIX.length()), 0))
+        : new OperationOutcome.Failed("exit code " + result.exitCode() + " " + result.output());
+  }
+}

@@ -1,0 +1,29 @@
+package kontiki.chaos.workload;
+
+import java.io.IOException;
+import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.history.HistoryFile;
+
+/**
+ * The client traffic of a run, from {@link #start} to {@link #finish}. Every operation is recorded.
+ */
+public interface ChaosWorkload {
+
+  /** The outcome counts for the progress line. */
+  record Progress(long ok, long failed, long unknown) {}
+
+  /** Starts the clients and returns immediately. */
+  void start(StoreCluster cluster, HistoryFile history);
+
+  Progress progress();
+
+  /** Stops the clients. The cluster may still be unhealthy. */
+  void stop() throws InterruptedException;
+
+  /**
+   * Reads the final state of the store after the cluster has recovered.
+   *
+   * @throws IOException if the store cannot be read up to the last write
+   */
+  void finish(StoreCluster cluster, HistoryFile history) throws IOException, InterruptedException;
+}
