@@ -19,19 +19,19 @@ import kontiki.node.cri.pb.*;
  */
 public final class CriClient implements CriRuntime, AutoCloseable {
   /** The timeout for read-only calls. */
-  static final int QUERY_SECONDS = 20;
+  static final int QUERY_TIMEOUT_SECONDS = 20;
 
   /** The timeout for mutating calls; matches the kubelet's default runtime request timeout. */
-  static final int CHANGE_SECONDS = 120;
+  static final int MUTATION_TIMEOUT_SECONDS = 120;
 
   /** Creating a sandbox calls CNI plugins, which may be serialized. */
-  static final int SANDBOX_SECONDS = 240;
+  static final int SANDBOX_TIMEOUT_SECONDS = 240;
 
   /** A pull has no overall timeout, but fails after this long without progress. */
   private static final Duration PULL_PROGRESS_TIMEOUT = Duration.ofMinutes(3);
 
   /** The timeout for an exec that does not specify one. */
-  static final int EXEC_SECONDS = 600;
+  static final int EXEC_TIMEOUT_SECONDS = 600;
 
   /** An exec with more output fails, because the whole output is held in memory. */
   static final int MAX_EXEC_OUTPUT_BYTES = 1 << 20;
@@ -41,14 +41,14 @@ public final class CriClient implements CriRuntime, AutoCloseable {
 
   private final ManagedChannel channel;
   private final UnixSockets sockets;
-  private final Snapshots snapshots;
+  private final ContainerdSnapshotClient snapshots;
   private final Duration pullProgressTimeout;
 
   private CriClient(ManagedChannel channel, UnixSockets sockets, Duration pullProgressTimeout) {
     this.pullProgressTimeout = pullProgressTimeout;
     this.channel = channel;
     this.sockets = sockets;
-    this.snapshots = new Snapshots(channel);
+    this.snapshots = new ContainerdSnapshotClient(channel);
   }
 
   /**
@@ -88,13 +88,15 @@ public final class CriClient implements CriRuntime, AutoCloseable {
 
   @Override
   public VersionResponse version() {
-    return runtime(QUERY_SECONDS, stub -> stub.version(VersionRequest.getDefaultInstance()));
+    return runtime(
+        QUERY_TIMEOUT_SECONDS, stub -> stub.version(VersionRequest.getDefaultInstance()));
   }
 
   @Override
   public StatusResponse status(boolean verbose) {
     return runtime(
-        QUERY_SECONDS, stub -> stub.status(StatusRequest.newBuilder().setVerbose(verbose).build()));
+        QUERY_TIMEOUT_SECONDS,
+        stub -> stub.status(StatusRequest.newBuilder().setVerbose(verbose).build()));
   }
 
   @Override
@@ -104,31 +106,31 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setConfig(config)
             .setRuntimeHandler(runtimeHandler)
             .build();
-    return runtime(SANDBOX_SECONDS, stub -> stub.runPodSandbox(request)).getPodSandboxId();
+    return runtime(SANDBOX_TIMEOUT_SECONDS, stub -> stub.runPodSandbox(request)).getPodSandboxId();
   }
 
   @Override
   public void stopPodSandbox(String sandboxId) {
     var request = StopPodSandboxRequest.newBuilder().setPodSandboxId(sandboxId).build();
-    ifFound(() -> runtime(CHANGE_SECONDS, stub -> stub.stopPodSandbox(request)));
+    ignoreNotFound(() -> runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.stopPodSandbox(request)));
   }
 
   @Override
   public void removePodSandbox(String sandboxId) {
     var request = RemovePodSandboxRequest.newBuilder().setPodSandboxId(sandboxId).build();
-    ifFound(() -> runtime(CHANGE_SECONDS, stub -> stub.removePodSandbox(request)));
+    ignoreNotFound(() -> runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.removePodSandbox(request)));
   }
 
   @Override
   public PodSandboxStatus podSandboxStatus(String sandboxId) {
     var request = PodSandboxStatusRequest.newBuilder().setPodSandboxId(sandboxId).build();
-    return runtime(QUERY_SECONDS, stub -> stub.podSandboxStatus(request)).getStatus();
+    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.podSandboxStatus(request)).getStatus();
   }
 
   @Override
   public List<PodSandbox> listPodSandboxes(PodSandboxFilter filter) {
     var request = ListPodSandboxRequest.newBuilder().setFilter(filter).build();
-    return runtime(QUERY_SECONDS, stub -> stub.listPodSandbox(request)).getItemsList();
+    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.listPodSandbox(request)).getItemsList();
   }
 
   @Override
@@ -140,13 +142,14 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setConfig(config)
             .setSandboxConfig(sandboxConfig)
             .build();
-    return runtime(CHANGE_SECONDS, stub -> stub.createContainer(request)).getContainerId();
+    return runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.createContainer(request))
+        .getContainerId();
   }
 
   @Override
   public void startContainer(String containerId) {
     var request = StartContainerRequest.newBuilder().setContainerId(containerId).build();
-    runtime(CHANGE_SECONDS, stub -> stub.startContainer(request));
+    runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.startContainer(request));
   }
 
   @Override
@@ -156,26 +159,27 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setContainerId(containerId)
             .setTimeout(timeoutSeconds)
             .build();
-    ifFound(() -> runtime(CHANGE_SECONDS + timeoutSeconds, stub -> stub.stopContainer(request)));
+    ignoreNotFound(() ->
+        runtime(MUTATION_TIMEOUT_SECONDS + timeoutSeconds, stub -> stub.stopContainer(request)));
   }
 
   @Override
   public void removeContainer(String containerId) {
     var request = RemoveContainerRequest.newBuilder().setContainerId(containerId).build();
-    ifFound(() -> runtime(CHANGE_SECONDS, stub -> stub.removeContainer(request)));
+    ignoreNotFound(() -> runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.removeContainer(request)));
   }
 
   @Override
   public List<Container> listContainers(ContainerFilter filter) {
     var request = ListContainersRequest.newBuilder().setFilter(filter).build();
-    return runtime(QUERY_SECONDS, stub -> stub.listContainers(request)).getContainersList();
+    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.listContainers(request)).getContainersList();
   }
 
   @Override
   public ContainerStatusResponse containerStatus(String containerId, boolean verbose) {
     var request =
         ContainerStatusRequest.newBuilder().setContainerId(containerId).setVerbose(verbose).build();
-    return runtime(QUERY_SECONDS, stub -> stub.containerStatus(request));
+    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.containerStatus(request));
   }
 
   @Override
@@ -185,13 +189,13 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setContainerId(containerId)
             .setLinux(resources)
             .build();
-    runtime(CHANGE_SECONDS, stub -> stub.updateContainerResources(request));
+    runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.updateContainerResources(request));
   }
 
   @Override
   public void reopenContainerLog(String containerId) {
     var request = ReopenContainerLogRequest.newBuilder().setContainerId(containerId).build();
-    runtime(CHANGE_SECONDS, stub -> stub.reopenContainerLog(request));
+    runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.reopenContainerLog(request));
   }
 
   @Override
@@ -202,50 +206,51 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .addAllCmd(command)
             .setTimeout(timeoutSeconds)
             .build();
-    long deadline = timeoutSeconds == 0 ? EXEC_SECONDS : timeoutSeconds + GRACE_SECONDS;
+    long deadline = timeoutSeconds == 0 ? EXEC_TIMEOUT_SECONDS : timeoutSeconds + GRACE_SECONDS;
     return runtime(
         deadline, stub -> stub.withMaxInboundMessageSize(MAX_EXEC_OUTPUT_BYTES).execSync(request));
   }
 
   @Override
   public String exec(ExecRequest request) {
-    return runtime(QUERY_SECONDS, stub -> stub.exec(request)).getUrl();
+    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.exec(request)).getUrl();
   }
 
   @Override
   public String attach(AttachRequest request) {
-    return runtime(QUERY_SECONDS, stub -> stub.attach(request)).getUrl();
+    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.attach(request)).getUrl();
   }
 
   @Override
   public String portForward(String sandboxId, List<Integer> ports) {
     var request =
         PortForwardRequest.newBuilder().setPodSandboxId(sandboxId).addAllPort(ports).build();
-    return runtime(QUERY_SECONDS, stub -> stub.portForward(request)).getUrl();
+    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.portForward(request)).getUrl();
   }
 
   @Override
   public List<ContainerStats> listContainerStats(ContainerStatsFilter filter) {
     var request = ListContainerStatsRequest.newBuilder().setFilter(filter).build();
-    return runtime(QUERY_SECONDS, stub -> stub.listContainerStats(request)).getStatsList();
+    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.listContainerStats(request)).getStatsList();
   }
 
   @Override
   public List<PodSandboxStats> listPodSandboxStats(PodSandboxStatsFilter filter) {
     var request = ListPodSandboxStatsRequest.newBuilder().setFilter(filter).build();
-    return runtime(QUERY_SECONDS, stub -> stub.listPodSandboxStats(request)).getStatsList();
+    return runtime(QUERY_TIMEOUT_SECONDS, stub -> stub.listPodSandboxStats(request)).getStatsList();
   }
 
   @Override
   public List<Image> listImages() {
-    return image(QUERY_SECONDS, stub -> stub.listImages(ListImagesRequest.getDefaultInstance()))
+    return image(
+            QUERY_TIMEOUT_SECONDS, stub -> stub.listImages(ListImagesRequest.getDefaultInstance()))
         .getImagesList();
   }
 
   @Override
   public Optional<Image> imageStatus(ImageSpec image) {
     var request = ImageStatusRequest.newBuilder().setImage(image).build();
-    ImageStatusResponse response = image(QUERY_SECONDS, stub -> stub.imageStatus(request));
+    ImageStatusResponse response = image(QUERY_TIMEOUT_SECONDS, stub -> stub.imageStatus(request));
     return response.hasImage() ? Optional.of(response.getImage()) : Optional.empty();
   }
 
@@ -263,28 +268,32 @@ public final class CriClient implements CriRuntime, AutoCloseable {
   @Override
   public void removeImage(ImageSpec image) {
     var request = RemoveImageRequest.newBuilder().setImage(image).build();
-    ifFound(() -> image(CHANGE_SECONDS, stub -> stub.removeImage(request)));
+    ignoreNotFound(() -> image(MUTATION_TIMEOUT_SECONDS, stub -> stub.removeImage(request)));
   }
 
   @Override
   public List<FilesystemUsage> imageFilesystems() {
-    return image(QUERY_SECONDS, stub -> stub.imageFsInfo(ImageFsInfoRequest.getDefaultInstance()))
+    return image(
+            QUERY_TIMEOUT_SECONDS,
+            stub -> stub.imageFsInfo(ImageFsInfoRequest.getDefaultInstance()))
         .getImageFilesystemsList();
   }
 
   @Override
   public List<ImageMount> holdFiles(String key, ImageSpec image) {
     var request = ImageStatusRequest.newBuilder().setImage(image).setVerbose(true).build();
-    String facts =
-        image(QUERY_SECONDS, stub -> stub.imageStatus(request)).getInfoOrDefault("info", "");
-    String snapshotter = Snapshots.snapshotter(imageFilesystems());
-    return call(() -> snapshots.hold(snapshotter, key, Snapshots.top(facts)));
+    String imageInfo =
+        image(QUERY_TIMEOUT_SECONDS, stub -> stub.imageStatus(request))
+            .getInfoOrDefault("info", "");
+    String snapshotter = ContainerdSnapshotClient.snapshotter(imageFilesystems());
+    return call(() ->
+        snapshots.getOrCreateView(snapshotter, key, ContainerdSnapshotClient.chainId(imageInfo)));
   }
 
   @Override
   public void releaseFiles(String key) {
     try {
-      String snapshotter = Snapshots.snapshotter(imageFilesystems());
+      String snapshotter = ContainerdSnapshotClient.snapshotter(imageFilesystems());
       call(() -> {
         snapshots.release(snapshotter, key);
         return key;
@@ -358,7 +367,7 @@ public final class CriClient implements CriRuntime, AutoCloseable {
     };
   }
 
-  private static void ifFound(Runnable call) {
+  private static void ignoreNotFound(Runnable call) {
     try {
       call.run();
     } catch (CriException failure) {

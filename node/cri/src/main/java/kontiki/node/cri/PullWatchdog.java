@@ -81,13 +81,15 @@ final class PullWatchdog {
     try {
       List<Ingest> downloads =
           ContentGrpc.newBlockingStub(channel)
-              .withInterceptors(Snapshots.criNamespace())
-              .withDeadlineAfter(CriClient.QUERY_SECONDS, TimeUnit.SECONDS)
+              .withInterceptors(ContainerdSnapshotClient.criNamespace())
+              .withDeadlineAfter(CriClient.QUERY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .listStatuses(ListIngestsRequest.getDefaultInstance())
               .getStatusesList();
-      String snapshotter = Snapshots.snapshotter(imageFilesystems.get());
+      String snapshotter = ContainerdSnapshotClient.snapshotter(imageFilesystems.get());
       return Optional.of(
-          new Progress(Set.copyOf(downloads), new Snapshots(channel).unpacking(snapshotter)));
+          new Progress(
+              Set.copyOf(downloads),
+              new ContainerdSnapshotClient(channel).unpackingLayers(snapshotter)));
     } catch (StatusRuntimeException | CriException unknown) {
       return Optional.empty();
     }

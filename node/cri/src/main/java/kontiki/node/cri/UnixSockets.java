@@ -23,12 +23,12 @@ public final class UnixSockets implements AutoCloseable {
   /**
    * Creates the event loop.
    *
-   * @param thread the name of its thread
+   * @param threadName the name of its thread
    */
-  public UnixSockets(String thread) {
+  public UnixSockets(String threadName) {
     this.loop =
         new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory(thread, true), EpollIoHandler.newFactory());
+            1, new DefaultThreadFactory(threadName, true), EpollIoHandler.newFactory());
   }
 
   /** Returns a channel to a socket file, which need not exist yet. The caller must close it. */

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CriClientTest {
   @TempDir Path directory;
 
-  private static final class Engine extends RuntimeServiceGrpc.RuntimeServiceImplBase {
+  private static final class StubRuntimeService extends RuntimeServiceGrpc.RuntimeServiceImplBase {
     @Override
     public void version(VersionRequest request, StreamObserver<VersionResponse> observer) {
       observer.onNext(VersionResponse.newBuilder().setRuntimeName("test").build());
@@ -49,7 +49,7 @@ class CriClientTest {
   }
 
   @Test
-  void anEngineThatComesBackIsReachedAgain() throws Exception {
+  void reconnectsAfterRuntimeRestart() throws Exception {
     Path socket = directory.resolve("engine.sock");
     try (CriClient client = CriClient.open("unix://" + socket)) {
       assertThatThrownBy(client::version)
@@ -57,7 +57,7 @@ class CriClientTest {
           .extracting(CriException::reason)
           .isEqualTo(Reason.UNAVAILABLE);
       for (int restart = 0; restart < 2; restart++) {
-        try (Running engine = Running.at(socket)) {
+        try (RunningServer runtime = RunningServer.at(socket)) {
           assertThat(versionWhenUp(client)).isEqualTo("test");
           assertThatThrownBy(() -> client.startContainer("c"))
               .hasMessage("no such binary")
@@ -75,7 +75,7 @@ class CriClientTest {
   }
 
   @Test
-  void anEndpointThatIsNoUnixSocketIsRefused() {
+  void rejectsEndpointThatIsNotUnixSocket() {
     assertThat(CriClient.socketPath("unix:///run/c.sock")).isEqualTo(Path.of("/run/c.sock"));
     assertThat(CriClient.socketPath("/run/c.sock")).isEqualTo(Path.of("/run/c.sock"));
     assertThatThrownBy(() -> CriClient.socketPath("tcp://1.2.3.4:5"))
@@ -95,19 +95,19 @@ class CriClientTest {
     return name[0];
   }
 
-  private record Running(Server server, MultiThreadIoEventLoopGroup loop, Path socket)
+  private record RunningServer(Server server, MultiThreadIoEventLoopGroup loop, Path socket)
       implements AutoCloseable {
-    static Running at(Path socket) throws Exception {
+    static RunningServer at(Path socket) throws Exception {
       var loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
       Server server =
           NettyServerBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
               .channelType(EpollServerDomainSocketChannel.class)
               .bossEventLoopGroup(loop)
               .workerEventLoopGroup(loop)
-              .addService(new Engine())
+              .addService(new StubRuntimeService())
               .build()
               .start();
-      return new Running(server, loop, socket);
+      return new RunningServer(server, loop, socket);
     }
 
     @Override

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
  * fake and a real runtime.
  */
 public abstract class CriContract {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** Returns the runtime under test. */
   protected abstract CriRuntime runtime();
@@ -57,7 +57,7 @@ public abstract class CriContract {
   }
 
   @Test
-  void saysItsVersionAndThatItIsReady() {
+  void reportsVersionAndReadiness() {
     assertThat(runtime().version().getRuntimeApiVersion()).isEqualTo("v1");
     assertThat(runtime().status(false).getStatus().getConditionsList())
         .anySatisfy(condition -> {
@@ -71,7 +71,7 @@ public abstract class CriContract {
   }
 
   @Test
-  void aSandboxHasAnAddressAndLosesItWhenStopped() {
+  void sandboxReleasesIpWhenStopped() {
     PodSandboxConfig config = sandbox("web", 0);
     String id = runtime().runPodSandbox(config, "");
     var status = runtime().podSandboxStatus(id);
@@ -94,7 +94,7 @@ public abstract class CriContract {
   }
 
   @Test
-  void aSandboxNameIsReservedAndTheNextAttemptIsFree() {
+  void sandboxNameIsReservedPerAttempt() {
     runtime().runPodSandbox(sandbox("web", 0), "");
     assertThatThrownBy(() -> runtime().runPodSandbox(sandbox("web", 0), ""))
         .isInstanceOf(CriException.class)
@@ -103,7 +103,7 @@ public abstract class CriContract {
   }
 
   @Test
-  void sandboxesAndContainersAreListedByLabel() {
+  void listsSandboxesAndContainersByLabel() {
     PodSandboxConfig config = sandbox("one", 0);
     String one = runtime().runPodSandbox(config, "");
     runtime().runPodSandbox(sandbox("two", 0), "");
@@ -126,7 +126,7 @@ public abstract class CriContract {
   }
 
   @Test
-  void aContainerIsCreatedStartedStoppedAndRemoved() {
+  void createsStartsStopsAndRemovesContainer() {
     PodSandboxConfig config = sandbox("web", 0);
     String sandbox = runtime().runPodSandbox(config, "");
     String id = runtime().createContainer(sandbox, container("c", "exec sleep 1000"), config);
@@ -154,19 +154,19 @@ public abstract class CriContract {
   }
 
   @Test
-  void aRunningContainerSaysWhatItMayUseAndGetsMore() {
+  void reportsAndUpdatesContainerResources() {
     PodSandboxConfig config = sandbox("web", 0);
     String sandbox = runtime().runPodSandbox(config, "");
     ContainerConfig.Builder sized = container("c", "exec sleep 1000").toBuilder();
     sized.getLinuxBuilder().setResources(resources(102, 50_000, 32 << 20));
     String id = runtime().createContainer(sandbox, sized.build(), config);
     runtime().startContainer(id);
-    assertThat(told(id)).isEqualTo(resources(102, 50_000, 32 << 20));
+    assertThat(reportedResources(id)).isEqualTo(resources(102, 50_000, 32 << 20));
     runtime().updateContainerResources(id, resources(204, 60_000, 64 << 20));
-    assertThat(told(id)).isEqualTo(resources(204, 60_000, 64 << 20));
+    assertThat(reportedResources(id)).isEqualTo(resources(204, 60_000, 64 << 20));
   }
 
-  private LinuxContainerResources told(String id) {
+  private LinuxContainerResources reportedResources(String id) {
     LinuxContainerResources all = runtime().containerStatus(id).getResources().getLinux();
     return resources(all.getCpuShares(), all.getCpuQuota(), all.getMemoryLimitInBytes());
   }
@@ -181,7 +181,7 @@ public abstract class CriContract {
   }
 
   @Test
-  void aContainerThatEndsSaysItsCode() {
+  void reportsContainerExitCode() {
     PodSandboxConfig config = sandbox("web", 0);
     String sandbox = runtime().runPodSandbox(config, "");
     String failed = runtime().createContainer(sandbox, container("f", "exit 3"), config);
@@ -197,7 +197,7 @@ public abstract class CriContract {
   }
 
   @Test
-  void stoppingASandboxStopsItsContainersAndRemovingItRemovesThem() {
+  void stoppingAndRemovingSandboxCascadesToContainers() {
     PodSandboxConfig config = sandbox("web", 0);
     String sandbox = runtime().runPodSandbox(config, "");
     String id = runtime().createContainer(sandbox, container("c", "exec sleep 1000"), config);
@@ -209,20 +209,20 @@ public abstract class CriContract {
   }
 
   @Test
-  void aCommandRunsInARunningContainerOnly() {
+  void execRequiresRunningContainer() {
     PodSandboxConfig config = sandbox("web", 0);
     String sandbox = runtime().runPodSandbox(config, "");
     String id = runtime().createContainer(sandbox, container("c", "exec sleep 1000"), config);
     assertThatThrownBy(() -> runtime().execSync(id, List.of("echo", "hi"), 5))
         .isInstanceOf(CriException.class);
     runtime().startContainer(id);
-    var answer = runtime().execSync(id, List.of("echo", "hi"), 5);
-    assertThat(answer.getExitCode()).isZero();
-    assertThat(answer.getStdout().toStringUtf8()).contains("hi");
+    var response = runtime().execSync(id, List.of("echo", "hi"), 5);
+    assertThat(response.getExitCode()).isZero();
+    assertThat(response.getStdout().toStringUtf8()).contains("hi");
   }
 
   @Test
-  void imagesAreKnownByName() {
+  void findsImagesByName() {
     assertThat(runtime().imageStatus(ImageSpec.newBuilder().setImage(image()).build())).isPresent();
     assertThat(
             runtime().imageStatus(ImageSpec.newBuilder().setImage("localhost/nothing:1").build()))
@@ -283,10 +283,10 @@ public abstract class CriContract {
 
   /** Waits until the condition holds, and fails on timeout. */
   protected static void await(BooleanSupplier condition) {
-    Instant deadline = Instant.now().plus(PATIENCE);
+    Instant deadline = Instant.now().plus(TIMEOUT);
     CountDownLatch never = new CountDownLatch(1);
     while (!condition.getAsBoolean()) {
-      assertThat(Instant.now()).as("waited for %s", PATIENCE).isBefore(deadline);
+      assertThat(Instant.now()).as("waited for %s", TIMEOUT).isBefore(deadline);
       try {
         assertThat(never.await(20, TimeUnit.MILLISECONDS)).isFalse();
       } catch (InterruptedException interrupted) {

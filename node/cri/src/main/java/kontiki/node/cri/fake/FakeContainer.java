@@ -37,7 +37,7 @@ final class FakeContainer {
     return status.getId().startsWith(filter.getId())
         && (!filter.hasState() || status.getState() == filter.getState().getState())
         && (filter.getPodSandboxId().isEmpty() || sandboxId.equals(filter.getPodSandboxId()))
-        && FakeSandbox.selects(filter.getLabelSelectorMap(), config.getLabelsMap());
+        && FakeSandbox.matchesLabels(filter.getLabelSelectorMap(), config.getLabelsMap());
   }
 
   void resize(LinuxContainerResources resources) {
@@ -56,11 +56,11 @@ final class FakeContainer {
       throw new CriException(Reason.FAILED, "container is in " + status.getState() + " state");
     }
     status.setState(ContainerState.CONTAINER_RUNNING).setStartedAt(nanos);
-    exitOfCommand().ifPresent(code -> end(code, nanos));
+    exitCodeOfCommand().ifPresent(code -> exit(code, nanos));
   }
 
   /** Returns the command's exit code, or empty if it runs until stopped. */
-  private OptionalInt exitOfCommand() {
+  private OptionalInt exitCodeOfCommand() {
     List<String> line = new ArrayList<>(config.getCommandList());
     line.addAll(config.getArgsList());
     Matcher exit = EXIT.matcher(String.join(" ", line));
@@ -68,7 +68,7 @@ final class FakeContainer {
   }
 
   /** Marks the container as exited. Does nothing if it has already exited. */
-  void end(int code, long nanos) {
+  void exit(int code, long nanos) {
     if (status.getState() == ContainerState.CONTAINER_EXITED) {
       return;
     }
@@ -83,7 +83,7 @@ final class FakeContainer {
     return status.build();
   }
 
-  Container listed() {
+  Container toListItem() {
     return Container.newBuilder()
         .setId(status.getId())
         .setPodSandboxId(sandboxId)

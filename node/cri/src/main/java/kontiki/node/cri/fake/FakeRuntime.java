@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * stopped (exit code 137) or {@link #exit} is called. Thread-safe.
  */
 public final class FakeRuntime implements CriRuntime {
-  private static final int KILLED = 137;
+  private static final int KILLED_EXIT_CODE = 137;
 
   private final InstantSource clock;
   private final Map<String, Image> images = new LinkedHashMap<>();
@@ -79,7 +79,7 @@ public final class FakeRuntime implements CriRuntime {
 
   /** Simulates the exit of a running container's process. */
   public synchronized void exit(String containerId, int code) {
-    container(containerId).end(code, nanos());
+    container(containerId).exit(code, nanos());
   }
 
   /** Kills a sandbox and all its containers, as a crash of its shim would. */
@@ -172,7 +172,7 @@ public final class FakeRuntime implements CriRuntime {
     sandbox.state = PodSandboxState.SANDBOX_NOTREADY;
     containers.values().stream()
         .filter(container -> container.sandboxId.equals(sandboxId))
-        .forEach(container -> container.end(KILLED, nanos()));
+        .forEach(container -> container.exit(KILLED_EXIT_CODE, nanos()));
   }
 
   @Override
@@ -191,7 +191,7 @@ public final class FakeRuntime implements CriRuntime {
   public synchronized List<PodSandbox> listPodSandboxes(PodSandboxFilter filter) {
     return sandboxes.values().stream()
         .filter(sandbox -> sandbox.matches(filter))
-        .map(FakeSandbox::listed)
+        .map(FakeSandbox::toListItem)
         .toList();
   }
 
@@ -203,7 +203,7 @@ public final class FakeRuntime implements CriRuntime {
     if (image == null) {
       image =
           images.values().stream()
-              .filter(some -> some.getId().equals(config.getImage().getImage()))
+              .filter(candidate -> candidate.getId().equals(config.getImage().getImage()))
               .findFirst()
               .orElseThrow(() ->
                   new CriException(
@@ -237,7 +237,7 @@ public final class FakeRuntime implements CriRuntime {
   public synchronized void stopContainer(String containerId, long timeoutSeconds) {
     FakeContainer container = containers.get(containerId);
     if (container != null) {
-      container.end(KILLED, nanos());
+      container.exit(KILLED_EXIT_CODE, nanos());
     }
   }
 
@@ -253,7 +253,7 @@ public final class FakeRuntime implements CriRuntime {
     Collections.rotate(all, ++containerLists);
     return all.stream()
         .filter(container -> container.matches(filter))
-        .map(FakeContainer::listed)
+        .map(FakeContainer::toListItem)
         .toList();
   }
 
@@ -270,13 +270,13 @@ public final class FakeRuntime implements CriRuntime {
 
   @Override
   public synchronized void reopenContainerLog(String containerId) {
-    running(containerId);
+    requireRunning(containerId);
   }
 
   @Override
   public synchronized ExecSyncResponse execSync(
       String containerId, List<String> command, long timeoutSeconds) {
-    running(containerId);
+    requireRunning(containerId);
     return ExecSyncResponse.newBuilder()
         .setExitCode(exitCodeOfCommands)
         .setStdout(ByteString.copyFromUtf8(String.join(" ", command) + "\n"))
@@ -285,13 +285,13 @@ public final class FakeRuntime implements CriRuntime {
 
   @Override
   public synchronized String exec(ExecRequest request) {
-    running(request.getContainerId());
+    requireRunning(request.getContainerId());
     throw noStreaming();
   }
 
   @Override
   public synchronized String attach(AttachRequest request) {
-    running(request.getContainerId());
+    requireRunning(request.getContainerId());
     throw noStreaming();
   }
 
@@ -324,7 +324,7 @@ public final class FakeRuntime implements CriRuntime {
     return Optional.ofNullable(images.get(image.getImage()))
         .or(() ->
             images.values().stream()
-                .filter(one -> one.getId().equals(image.getImage()))
+                .filter(candidate -> candidate.getId().equals(image.getImage()))
                 .findFirst());
   }
 
@@ -339,9 +339,9 @@ public final class FakeRuntime implements CriRuntime {
   public synchronized void removeImage(ImageSpec image) {
     images
         .values()
-        .removeIf(some ->
-            some.getId().equals(image.getImage())
-                || some.getRepoTagsList().contains(image.getImage()));
+        .removeIf(candidate ->
+            candidate.getId().equals(image.getImage())
+                || candidate.getRepoTagsList().contains(image.getImage()));
   }
 
   @Override
@@ -365,7 +365,7 @@ public final class FakeRuntime implements CriRuntime {
     return container;
   }
 
-  private void running(String id) {
+  private void requireRunning(String id) {
     if (!container(id).isRunning()) {
       throw new CriException(Reason.FAILED, "container \"" + id + "\" is not running");
     }

@@ -30,10 +30,10 @@ final class FakeSandbox {
   boolean matches(PodSandboxFilter filter) {
     return id.startsWith(filter.getId())
         && (!filter.hasState() || state == filter.getState().getState())
-        && selects(filter.getLabelSelectorMap(), config.getLabelsMap());
+        && matchesLabels(filter.getLabelSelectorMap(), config.getLabelsMap());
   }
 
-  static boolean selects(Map<String, String> selector, Map<String, String> labels) {
+  static boolean matchesLabels(Map<String, String> selector, Map<String, String> labels) {
     return labels.entrySet().containsAll(selector.entrySet());
   }
 
@@ -51,7 +51,7 @@ final class FakeSandbox {
         .build();
   }
 
-  PodSandbox listed() {
+  PodSandbox toListItem() {
     return PodSandbox.newBuilder()
         .setId(id)
         .setMetadata(config.getMetadata())

@@ -26,22 +26,22 @@ import kontiki.node.cri.pb.ViewSnapshotRequest;
  * A client for containerd's snapshots service, which shares the CRI socket and gives access to
  * image files. Other container runtimes do not have this service. Thread-safe.
  */
-final class Snapshots {
+final class ContainerdSnapshotClient {
   /** The containerd namespace that the CRI plugin uses. */
   private static final String NAMESPACE = "k8s.io";
 
   /** Protects a snapshot and its parents from garbage collection. */
-  private static final String KEPT = "containerd.io/gc.root";
+  private static final String GC_ROOT_LABEL = "containerd.io/gc.root";
 
   /** An image filesystem's directory name is this prefix followed by the snapshotter's name. */
-  private static final String FOLDER = "io.containerd.snapshotter.v1.";
+  private static final String SNAPSHOTTER_DIR_PREFIX = "io.containerd.snapshotter.v1.";
 
-  private static final Pattern TOP =
+  private static final Pattern CHAIN_ID =
       Pattern.compile("\"chainID\"\\s*:\\s*\"([a-z0-9]+:[0-9a-f]+)\"");
 
   private final SnapshotsGrpc.SnapshotsBlockingStub stub;
 
-  Snapshots(ManagedChannel channel) {
+  ContainerdSnapshotClient(ManagedChannel channel) {
     this.stub = SnapshotsGrpc.newBlockingStub(channel).withInterceptors(criNamespace());
   }
 
@@ -56,25 +56,25 @@ final class Snapshots {
   /**
    * Returns the snapshotter's name, derived from the image filesystems that the runtime reports.
    */
-  static String snapshotter(List<FilesystemUsage> disks) {
-    return disks.stream()
-        .map(disk -> Path.of(disk.getFsId().getMountpoint()).getFileName())
-        .filter(name -> name != null && name.toString().startsWith(FOLDER))
-        .map(name -> name.toString().substring(FOLDER.length()))
+  static String snapshotter(List<FilesystemUsage> filesystems) {
+    return filesystems.stream()
+        .map(filesystem -> Path.of(filesystem.getFsId().getMountpoint()).getFileName())
+        .filter(name -> name != null && name.toString().startsWith(SNAPSHOTTER_DIR_PREFIX))
+        .map(name -> name.toString().substring(SNAPSHOTTER_DIR_PREFIX.length()))
         .findFirst()
-        .orElseThrow(Snapshots::unknown);
+        .orElseThrow(ContainerdSnapshotClient::unsupported);
   }
 
   /** Returns the chain ID of an image's top layer, from containerd's verbose image info. */
-  static String top(String facts) {
-    Matcher found = TOP.matcher(facts);
+  static String chainId(String imageInfo) {
+    Matcher found = CHAIN_ID.matcher(imageInfo);
     if (!found.find()) {
-      throw unknown();
+      throw unsupported();
     }
     return found.group(1);
   }
 
-  private static CriException unknown() {
+  private static CriException unsupported() {
     return new CriException(
         CriException.Reason.UNIMPLEMENTED,
         "the container runtime does not support mounting images");
@@ -84,29 +84,29 @@ final class Snapshots {
    * Returns the mounts of a read-only view of a layer and its parents, creating the view if
    * necessary.
    */
-  List<ImageMount> hold(String snapshotter, String key, String layer) {
+  List<ImageMount> getOrCreateView(String snapshotter, String key, String layer) {
     try {
-      return mounts(now().mounts(request(snapshotter, key)));
+      return mounts(stubWithDeadline().mounts(request(snapshotter, key)));
     } catch (StatusRuntimeException failure) {
       if (failure.getStatus().getCode() != Status.Code.NOT_FOUND) {
         throw failure;
       }
     }
     return mounts(
-        now()
+        stubWithDeadline()
             .view(
                 ViewSnapshotRequest.newBuilder()
                     .setSnapshotter(snapshotter)
                     .setKey(key)
                     .setParent(layer)
-                    .putLabels(KEPT, "kontiki")
+                    .putLabels(GC_ROOT_LABEL, "kontiki")
                     .build()));
   }
 
   /** Returns the size of each layer that is being unpacked, by snapshot name. */
-  Map<String, SnapshotUsage> unpacking(String snapshotter) {
+  Map<String, SnapshotUsage> unpackingLayers(String snapshotter) {
     Map<String, SnapshotUsage> sizes = new HashMap<>();
-    now()
+    stubWithDeadline()
         .list(
             ListSnapshotsRequest.newBuilder()
                 .setSnapshotter(snapshotter)
@@ -114,26 +114,27 @@ final class Snapshots {
                 .build())
         .forEachRemaining(batch -> {
           for (SnapshotInfo layer : batch.getInfoList()) {
-            sizes.put(layer.getName(), now().usage(request(snapshotter, layer.getName())));
+            sizes.put(
+                layer.getName(), stubWithDeadline().usage(request(snapshotter, layer.getName())));
           }
         });
     return sizes;
   }
 
   void release(String snapshotter, String key) {
-    var unused = now().remove(request(snapshotter, key));
+    var unused = stubWithDeadline().remove(request(snapshotter, key));
   }
 
-  private SnapshotsGrpc.SnapshotsBlockingStub now() {
-    return stub.withDeadlineAfter(CriClient.QUERY_SECONDS, TimeUnit.SECONDS);
+  private SnapshotsGrpc.SnapshotsBlockingStub stubWithDeadline() {
+    return stub.withDeadlineAfter(CriClient.QUERY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private static SnapshotRequest request(String snapshotter, String key) {
     return SnapshotRequest.newBuilder().setSnapshotter(snapshotter).setKey(key).build();
   }
 
-  private static List<ImageMount> mounts(SnapshotMounts answer) {
-    return answer.getMountsList().stream()
+  private static List<ImageMount> mounts(SnapshotMounts response) {
+    return response.getMountsList().stream()
         .map(mount -> new ImageMount(mount.getType(), mount.getSource(), mount.getOptionsList()))
         .toList();
   }
