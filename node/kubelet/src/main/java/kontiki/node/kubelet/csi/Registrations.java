@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import kontiki.node.cri.UnixSockets;
-import kontiki.node.csi.RegistrationSocket;
-import kontiki.node.csi.SocketDriver;
+import kontiki.node.csi.CsiDriverClient;
+import kontiki.node.csi.PluginRegistrationClient;
 import kontiki.node.csi.pb.PluginInfo;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ final class Registrations implements AutoCloseable {
    */
   private record Known(String file, List<Registered> driver) {}
 
-  private record Registered(Driver driver, SocketDriver connection) {}
+  private record Registered(Driver driver, CsiDriverClient connection) {}
 
   Registrations(Home home, Drivers drivers, NodeDrivers node, StorageObjects objects) {
     this.home = home;
@@ -106,15 +106,15 @@ final class Registrations implements AutoCloseable {
   private List<Registered> register(Node self, Path socket) throws IOException {
     UnixSockets through = sockets == null ? new UnixSockets("csi") : sockets;
     sockets = through;
-    try (RegistrationSocket there = RegistrationSocket.open(through, socket)) {
+    try (PluginRegistrationClient there = PluginRegistrationClient.open(through, socket)) {
       PluginInfo info = there.info();
       if (!info.getType().equals(KIND)) {
-        there.answer("no handler registered for plugin type: " + info.getType());
+        there.notifyRegistrationStatus("no handler registered for plugin type: " + info.getType());
         return List.of();
       }
       Path endpoint = Path.of(info.getEndpoint());
       UnaryOperator<Path> seen = home.seenBy(endpoint);
-      SocketDriver connection = SocketDriver.open(through, home.here(endpoint));
+      CsiDriverClient connection = CsiDriverClient.open(through, home.here(endpoint));
       try {
         node.add(self, info.getName(), connection.info());
       } catch (IOException | RuntimeException failed) {
@@ -124,7 +124,7 @@ final class Registrations implements AutoCloseable {
       Driver driver =
           new Driver(info.getName(), connection, seen, () -> objects.rules(info.getName()));
       drivers.put(driver);
-      there.answer("");
+      there.notifyRegistrationStatus("");
       LOG.info("driver={} event=registered socket={}", info.getName(), endpoint);
       return List.of(new Registered(driver, connection));
     }

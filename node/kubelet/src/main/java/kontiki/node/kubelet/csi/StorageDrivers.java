@@ -9,7 +9,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import kontiki.node.csi.NodeService;
+import kontiki.node.csi.CsiNodeService;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.Rounds;
 import kontiki.node.kubelet.runtime.ClusterObjects;
@@ -53,7 +53,7 @@ public final class StorageDrivers implements AutoCloseable {
       ApiClient client,
       ClusterObjects objects,
       Mounts mounts,
-      NodeService disk,
+      CsiNodeService disk,
       Supplier<Optional<Node>> node,
       InstantSource clock) {}
 

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Set;
 import kontiki.node.csi.CsiException;
-import kontiki.node.csi.NodeService;
+import kontiki.node.csi.CsiNodeService;
 import kontiki.node.csi.pb.NodeExpandVolumeRequest;
 import kontiki.node.csi.pb.NodeGetInfoResponse;
 import kontiki.node.csi.pb.NodeGetVolumeStatsRequest;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * volume. A volume has a temporary name while it is created or deleted, so that a partial volume is
  * never mounted. Leftovers are deleted at the next start at the latest.
  */
-public final class NodeDisks implements NodeService {
+public final class NodeDisks implements CsiNodeService {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDisks.class);
   private static final String GONE = ".gone-";
   private static final String NEW = ".new-";

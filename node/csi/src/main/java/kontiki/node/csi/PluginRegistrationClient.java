@@ -10,21 +10,22 @@ import kontiki.node.csi.pb.RegistrationGrpc;
 import kontiki.node.csi.pb.RegistrationStatus;
 
 /** A client for the kubelet plugin registration service on a CSI driver's registration socket. */
-public final class RegistrationSocket implements AutoCloseable {
-  private static final int SECONDS = 10;
+public final class PluginRegistrationClient implements AutoCloseable {
+  private static final int TIMEOUT_SECONDS = 10;
 
   private final ManagedChannel channel;
 
-  private RegistrationSocket(ManagedChannel channel) {
+  private PluginRegistrationClient(ManagedChannel channel) {
     this.channel = channel;
   }
 
-  public static RegistrationSocket open(UnixSockets sockets, Path socket) {
-    return new RegistrationSocket(sockets.channel(socket));
+  public static PluginRegistrationClient open(UnixSockets sockets, Path socket) {
+    return new PluginRegistrationClient(sockets.channel(socket));
   }
 
   public PluginInfo info() throws CsiException {
-    return new SocketCall(channel).of(() -> stub().getInfo(InfoRequest.getDefaultInstance()));
+    return new CsiCallInvoker(channel)
+        .invoke(() -> stub().getInfo(InfoRequest.getDefaultInstance()));
   }
 
   /**
@@ -32,17 +33,18 @@ public final class RegistrationSocket implements AutoCloseable {
    *
    * @param error why registration failed, or empty on success
    */
-  public void answer(String error) throws CsiException {
+  public void notifyRegistrationStatus(String error) throws CsiException {
     RegistrationStatus status =
         RegistrationStatus.newBuilder()
             .setPluginRegistered(error.isEmpty())
             .setError(error)
             .build();
-    new SocketCall(channel).of(() -> stub().notifyRegistrationStatus(status));
+    new CsiCallInvoker(channel).invoke(() -> stub().notifyRegistrationStatus(status));
   }
 
   private RegistrationGrpc.RegistrationBlockingStub stub() {
-    return RegistrationGrpc.newBlockingStub(channel).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+    return RegistrationGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Override

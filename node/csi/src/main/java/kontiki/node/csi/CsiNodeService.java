@@ -15,7 +15,7 @@ import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
  * The CSI Node service, which makes volumes available to the pods on a node. All calls block and
  * are idempotent. Thread-safe.
  */
-public interface NodeService {
+public interface CsiNodeService {
   NodeGetInfoResponse info() throws CsiException;
 
   Set<NodeServiceCapability.RPC.Type> capabilities() throws CsiException;

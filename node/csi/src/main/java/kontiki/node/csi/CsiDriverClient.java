@@ -24,73 +24,74 @@ import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
  * A client for a CSI driver's Node service over a Unix socket. It reconnects automatically after
  * the driver restarts. Every call has a deadline.
  */
-public final class SocketDriver implements NodeService, AutoCloseable {
+public final class CsiDriverClient implements CsiNodeService, AutoCloseable {
   /** The timeout for read-only calls. */
-  static final int QUERY_SECONDS = 10;
+  static final int QUERY_TIMEOUT_SECONDS = 10;
 
   /** The timeout for mutating calls, the same as in Kubernetes. */
-  static final int CHANGE_SECONDS = 120;
+  static final int MUTATION_TIMEOUT_SECONDS = 120;
 
   private final ManagedChannel channel;
 
-  private SocketDriver(ManagedChannel channel) {
+  private CsiDriverClient(ManagedChannel channel) {
     this.channel = channel;
   }
 
   /** Opens a client, which connects on the first call. */
-  public static SocketDriver open(UnixSockets sockets, Path socket) {
-    return new SocketDriver(sockets.channel(socket));
+  public static CsiDriverClient open(UnixSockets sockets, Path socket) {
+    return new CsiDriverClient(sockets.channel(socket));
   }
 
   @Override
   public NodeGetInfoResponse info() throws CsiException {
-    return call(QUERY_SECONDS, stub -> stub.nodeGetInfo(NodeGetInfoRequest.getDefaultInstance()));
+    return call(
+        QUERY_TIMEOUT_SECONDS, stub -> stub.nodeGetInfo(NodeGetInfoRequest.getDefaultInstance()));
   }
 
   @Override
   public Set<NodeServiceCapability.RPC.Type> capabilities() throws CsiException {
     var all = EnumSet.noneOf(NodeServiceCapability.RPC.Type.class);
     call(
-            QUERY_SECONDS,
+            QUERY_TIMEOUT_SECONDS,
             stub -> stub.nodeGetCapabilities(NodeGetCapabilitiesRequest.getDefaultInstance()))
         .getCapabilitiesList()
-        .forEach(each -> all.add(each.getRpc().getType()));
+        .forEach(capability -> all.add(capability.getRpc().getType()));
     return all;
   }
 
   @Override
   public void stage(NodeStageVolumeRequest request) throws CsiException {
-    call(CHANGE_SECONDS, stub -> stub.nodeStageVolume(request));
+    call(MUTATION_TIMEOUT_SECONDS, stub -> stub.nodeStageVolume(request));
   }
 
   @Override
   public void unstage(NodeUnstageVolumeRequest request) throws CsiException {
-    call(CHANGE_SECONDS, stub -> stub.nodeUnstageVolume(request));
+    call(MUTATION_TIMEOUT_SECONDS, stub -> stub.nodeUnstageVolume(request));
   }
 
   @Override
   public void publish(NodePublishVolumeRequest request) throws CsiException {
-    call(CHANGE_SECONDS, stub -> stub.nodePublishVolume(request));
+    call(MUTATION_TIMEOUT_SECONDS, stub -> stub.nodePublishVolume(request));
   }
 
   @Override
   public void unpublish(NodeUnpublishVolumeRequest request) throws CsiException {
-    call(CHANGE_SECONDS, stub -> stub.nodeUnpublishVolume(request));
+    call(MUTATION_TIMEOUT_SECONDS, stub -> stub.nodeUnpublishVolume(request));
   }
 
   @Override
   public void expand(NodeExpandVolumeRequest request) throws CsiException {
-    call(CHANGE_SECONDS, stub -> stub.nodeExpandVolume(request));
+    call(MUTATION_TIMEOUT_SECONDS, stub -> stub.nodeExpandVolume(request));
   }
 
   @Override
   public NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) throws CsiException {
-    return call(QUERY_SECONDS, stub -> stub.nodeGetVolumeStats(request));
+    return call(QUERY_TIMEOUT_SECONDS, stub -> stub.nodeGetVolumeStats(request));
   }
 
   private <T> T call(int seconds, Function<NodeGrpc.NodeBlockingStub, T> call) throws CsiException {
-    return new SocketCall(channel)
-        .of(() ->
+    return new CsiCallInvoker(channel)
+        .invoke(() ->
             call.apply(
                 NodeGrpc.newBlockingStub(channel).withDeadlineAfter(seconds, TimeUnit.SECONDS)));
   }

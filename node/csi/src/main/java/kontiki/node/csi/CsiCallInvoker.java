@@ -5,8 +5,8 @@ import io.grpc.StatusRuntimeException;
 import java.util.function.Supplier;
 
 /** Invokes gRPC calls on a channel and translates their failures to {@link CsiException}. */
-record SocketCall(ManagedChannel channel) {
-  <T> T of(Supplier<T> call) throws CsiException {
+record CsiCallInvoker(ManagedChannel channel) {
+  <T> T invoke(Supplier<T> call) throws CsiException {
     try {
       return call.get();
     } catch (StatusRuntimeException failure) {
