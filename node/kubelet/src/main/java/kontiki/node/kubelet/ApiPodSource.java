@@ -1,31 +1,32 @@
 package kontiki.node.kubelet;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import kontiki.node.kubelet.manifest.MirrorPods;
-import kontiki.node.kubelet.plan.PodOrigin;
+import kontiki.node.kubelet.manifest.MirrorPodManager;
+import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.pod.PodCheckpointStore;
 import kontiki.node.kubelet.pod.PodWorkers;
-import kontiki.node.kubelet.pod.Told;
 import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.UnreadableObject;
 
 /** Forwards pod events from the API server to the pod workers. */
-record ApiPodSource(PodWorkers pods, MirrorPods mirrors, Told told, EventRecorder events)
+record ApiPodSource(
+    PodWorkers pods, MirrorPodManager mirrors, PodCheckpointStore checkpoints, EventRecorder events)
     implements ResourceHandler<Pod> {
   @Override
   public void added(Pod pod) {
-    if (PodOrigin.isMirror(pod)) {
-      mirrors.known(pod);
+    if (PodTypes.isMirror(pod)) {
+      mirrors.mirrorUpdated(pod);
       return;
     }
-    told.pod(pod);
+    checkpoints.savePod(pod);
     pods.put(pod);
   }
 
   @Override
   public void updated(Pod old, Pod pod) {
     if (!old.getMetadata().getUid().equals(pod.getMetadata().getUid())
-        || PodOrigin.isMirror(old) != PodOrigin.isMirror(pod)) {
+        || PodTypes.isMirror(old) != PodTypes.isMirror(pod)) {
       deleted(old);
     }
     added(pod);
@@ -41,8 +42,8 @@ record ApiPodSource(PodWorkers pods, MirrorPods mirrors, Told told, EventRecorde
 
   @Override
   public void deleted(Pod pod) {
-    if (PodOrigin.isMirror(pod)) {
-      mirrors.gone(pod);
+    if (PodTypes.isMirror(pod)) {
+      mirrors.mirrorDeleted(pod);
       return;
     }
     forget(pod.getMetadata().getUid());
@@ -50,7 +51,7 @@ record ApiPodSource(PodWorkers pods, MirrorPods mirrors, Told told, EventRecorde
 
   /** Handles a pod that no longer exists in the API server. */
   void forget(String uid) {
-    told.gone(uid);
+    checkpoints.removePod(uid);
     pods.remove(uid);
   }
 }

@@ -15,44 +15,44 @@ import java.util.Set;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.VersionResponse;
-import kontiki.node.kubelet.credential.CredentialPrograms;
-import kontiki.node.kubelet.csi.StorageDrivers;
-import kontiki.node.kubelet.manifest.MirrorPods;
-import kontiki.node.kubelet.manifest.StaticPods;
-import kontiki.node.kubelet.node.NodeFacts;
-import kontiki.node.kubelet.node.NodeLease;
-import kontiki.node.kubelet.node.NodeReporter;
-import kontiki.node.kubelet.node.NodeStrain;
-import kontiki.node.kubelet.node.OwnNode;
+import kontiki.node.kubelet.credential.CredentialProviderPlugins;
+import kontiki.node.kubelet.csi.CsiManager;
+import kontiki.node.kubelet.manifest.MirrorPodManager;
+import kontiki.node.kubelet.manifest.StaticPodSource;
+import kontiki.node.kubelet.node.MachineInfo;
+import kontiki.node.kubelet.node.NodeLeaseController;
+import kontiki.node.kubelet.node.NodePredicateAdmitHandler;
+import kontiki.node.kubelet.node.NodePressureState;
+import kontiki.node.kubelet.node.NodeStatusReporter;
 import kontiki.node.kubelet.node.ResolvConf;
-import kontiki.node.kubelet.plan.StatusFacts;
-import kontiki.node.kubelet.pod.ApiObjects;
-import kontiki.node.kubelet.pod.ApiPodEvents;
-import kontiki.node.kubelet.pod.ApiStatuses;
-import kontiki.node.kubelet.pod.EarlyEnd;
-import kontiki.node.kubelet.pod.ImageCollection;
-import kontiki.node.kubelet.pod.ImagePulls;
-import kontiki.node.kubelet.pod.LogRotation;
-import kontiki.node.kubelet.pod.PodParts;
+import kontiki.node.kubelet.plan.PodStatusInputs;
+import kontiki.node.kubelet.pod.CachingClusterObjects;
+import kontiki.node.kubelet.pod.ContainerLogRotator;
+import kontiki.node.kubelet.pod.ImageGarbageCollector;
+import kontiki.node.kubelet.pod.ImagePullManager;
+import kontiki.node.kubelet.pod.PodCheckpointStore;
+import kontiki.node.kubelet.pod.PodEventRecorder;
+import kontiki.node.kubelet.pod.PodKillRequest;
+import kontiki.node.kubelet.pod.PodStatusManager;
+import kontiki.node.kubelet.pod.PodWorkerDependencies;
 import kontiki.node.kubelet.pod.PodWorkers;
-import kontiki.node.kubelet.pod.PullSecrets;
-import kontiki.node.kubelet.pod.Told;
-import kontiki.node.kubelet.pressure.Evictor;
-import kontiki.node.kubelet.runtime.Cgroups;
+import kontiki.node.kubelet.pod.PullSecretCredentials;
+import kontiki.node.kubelet.pressure.EvictionManager;
+import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.PodPaths;
-import kontiki.node.kubelet.runtime.SandboxSpec;
+import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
+import kontiki.node.kubelet.server.ContainerLogsHandler;
+import kontiki.node.kubelet.server.KubeletAuthorizer;
 import kontiki.node.kubelet.server.KubeletServer;
-import kontiki.node.kubelet.server.LogRoute;
-import kontiki.node.kubelet.server.NodeAccess;
-import kontiki.node.kubelet.server.StreamRoutes;
+import kontiki.node.kubelet.server.StreamingHandler;
 import kontiki.node.kubelet.settings.NodeLimits;
-import kontiki.node.kubelet.shutdown.MachineEnd;
-import kontiki.node.kubelet.shutdown.NodeShutdown;
-import kontiki.node.kubelet.stats.PressureFigures;
-import kontiki.node.kubelet.stats.StatsRoutes;
-import kontiki.node.kubelet.volume.Mounts;
-import kontiki.node.kubelet.volume.NodeDisks;
-import kontiki.node.kubelet.volume.Recycler;
+import kontiki.node.kubelet.shutdown.HostShutdownDetector;
+import kontiki.node.kubelet.shutdown.NodeShutdownManager;
+import kontiki.node.kubelet.stats.EvictionStatsProvider;
+import kontiki.node.kubelet.stats.StatsHandler;
+import kontiki.node.kubelet.volume.Mounter;
+import kontiki.node.kubelet.volume.NodeDiskDriver;
+import kontiki.node.kubelet.volume.NodeVolumeRecycler;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.Informer;
@@ -71,93 +71,100 @@ public final class Kubelet implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Kubelet.class);
 
   /** How long to wait for the first response from the container runtime. */
-  private static final Duration ENGINE_PATIENCE = Duration.ofMinutes(2);
+  private static final Duration RUNTIME_STARTUP_TIMEOUT = Duration.ofMinutes(2);
 
   /**
    * How long a starting kubelet waits for the API server before it falls back to its checkpoints.
    */
-  private static final Duration SERVER_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration INITIAL_SYNC_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final Duration ENGINE_POLL = Duration.ofMillis(50);
+  private static final Duration RUNTIME_POLL_INTERVAL = Duration.ofMillis(50);
 
   private final PodWorkers pods;
-  private final ApiStatuses statuses;
-  private final MirrorPods mirrors;
-  private final Optional<StaticPods> statics;
+  private final PodStatusManager statuses;
+  private final MirrorPodManager mirrors;
+  private final Optional<StaticPodSource> staticPods;
   private final EventRecorder events;
-  private final Told told;
+  private final PodCheckpointStore checkpoints;
   private final ApiPodSource podSource;
   private final Informer<Pod> podInformer;
   private final Informer<Service> serviceInformer;
-  private final StorageDrivers drivers;
-  private final LogRotation logs;
-  private final ImageCollection images;
-  private final Evictor evictor;
-  private final NodeShutdown shutdown;
-  private final NodeReporter node;
-  private final OwnNode own;
-  private final NodeLease lease;
-  private final StreamRoutes streams;
+  private final CsiManager drivers;
+  private final ContainerLogRotator logs;
+  private final ImageGarbageCollector images;
+  private final EvictionManager evictor;
+  private final NodeShutdownManager shutdown;
+  private final NodeStatusReporter node;
+  private final NodePredicateAdmitHandler nodeAdmitter;
+  private final NodeLeaseController lease;
+  private final StreamingHandler streams;
   private final KubeletServer server;
-  private final Thread sources = Thread.ofVirtual().name("sources").unstarted(this::followPods);
+  private final Thread sources = Thread.ofVirtual().name("sources").unstarted(this::watchPods);
 
   /**
    * The kubelet's dependencies. The caller owns and closes them.
    *
    * @param streams the TLS identity that trusts the container runtime's streaming server
    */
-  public record Surroundings(
+  public record Dependencies(
       CriRuntime runtime,
       ApiClient client,
       TlsIdentity identity,
       TlsIdentity streams,
-      Mounts mounts,
-      Cgroups cgroups,
+      Mounter mounts,
+      CgroupManager cgroups,
       InstantSource clock) {}
 
-  private Kubelet(KubeletConfig config, Surroundings around) throws IOException {
-    InstantSource clock = around.clock();
-    ApiClient client = around.client();
+  private Kubelet(KubeletConfig config, Dependencies deps) throws IOException {
+    InstantSource clock = deps.clock();
+    ApiClient client = deps.client();
     PodPaths paths = new PodPaths(config.rootDir(), config.logDir());
     Files.createDirectories(paths.pods());
     Files.createDirectories(paths.logRoot());
-    VersionResponse version = awaitEngine(around.runtime(), clock);
-    NodeFacts facts = NodeFacts.read(config, version);
-    limitPods(around.cgroups(), SandboxSpec.cgroupOfAll(config), facts);
+    VersionResponse version = awaitRuntime(deps.runtime(), clock);
+    MachineInfo machineInfo = MachineInfo.read(config, version);
+    limitPods(deps.cgroups(), SandboxConfigBuilder.kubepodsCgroup(config), machineInfo);
 
     events = new EventRecorder(client, "kubelet", config.nodeName(), clock);
     serviceInformer = Informer.of(client.resource(Service.class)).within(ObjectBudget.OF_PROCESS);
-    statuses = new ApiStatuses(client, new ApiPodEvents(events));
-    mirrors = new MirrorPods(client, statuses, this::workingPods, this::registered);
-    told = new Told(config.rootDir().resolve("told"), around.mounts());
-    ApiObjects objects = new ApiObjects(client, serviceInformer, told, clock);
-    NodeDisks disks = NodeDisks.open(paths.disks(), around.mounts());
+    statuses = new PodStatusManager(client, new PodEventRecorder(events));
+    mirrors = new MirrorPodManager(client, statuses, this::activePods, this::registeredNode);
+    checkpoints = new PodCheckpointStore(config.rootDir().resolve("told"), deps.mounts());
+    CachingClusterObjects objects =
+        new CachingClusterObjects(client, serviceInformer, checkpoints, clock);
+    NodeDiskDriver disks = NodeDiskDriver.open(paths.disks(), deps.mounts());
     drivers =
-        new StorageDrivers(
+        new CsiManager(
             config,
-            new StorageDrivers.Surroundings(
-                client, objects, around.mounts(), disks, this::registered, clock));
-    own = new OwnNode(config.nodeName(), client, this::refusal);
+            new CsiManager.Dependencies(
+                client, objects, deps.mounts(), disks, this::registeredNode, clock));
+    nodeAdmitter = new NodePredicateAdmitHandler(config.nodeName(), client, this::admissionFailure);
     pods =
         new PodWorkers(
             config,
-            new PodParts(
-                around.runtime(),
+            new PodWorkerDependencies(
+                deps.runtime(),
                 objects,
-                credentials(config, new PullSecrets(objects, new ApiPodEvents(events)), clock),
-                around.cgroups(),
-                around.mounts(),
+                credentials(
+                    config,
+                    new PullSecretCredentials(objects, new PodEventRecorder(events)),
+                    clock),
+                deps.cgroups(),
+                deps.mounts(),
                 drivers.volumes(),
                 ResolvConf.of(config.settings().resolvConf()),
-                new ApiPodEvents(events),
+                new PodEventRecorder(events),
                 mirrors,
-                own,
-                facts.allocatable(),
-                facts.memoryBytes(),
+                nodeAdmitter,
+                machineInfo.allocatable(),
+                machineInfo.memoryBytes(),
                 clock));
-    statics =
-        config.settings().staticPods().map(place -> new StaticPods(place, config.nodeName(), pods));
-    podSource = new ApiPodSource(pods, mirrors, told, events);
+    staticPods =
+        config
+            .settings()
+            .staticPods()
+            .map(manifestPath -> new StaticPodSource(manifestPath, config.nodeName(), pods));
+    podSource = new ApiPodSource(pods, mirrors, checkpoints, events);
     podInformer =
         Informer.of(
                 client.resource(Pod.class),
@@ -165,38 +172,42 @@ public final class Kubelet implements AutoCloseable {
             .within(ObjectBudget.OF_PROCESS)
             .handler(podSource);
     NodeLimits limits = config.settings().limits();
-    logs = new LogRotation(around.runtime(), limits, clock);
-    images = new ImageCollection(around.runtime(), config.pauseImage(), limits, pods::pods, clock);
+    logs = new ContainerLogRotator(deps.runtime(), limits, clock);
+    images =
+        new ImageGarbageCollector(deps.runtime(), config.pauseImage(), limits, pods::pods, clock);
     evictor =
-        new Evictor(
+        new EvictionManager(
             config.settings().pressure(),
-            new PressureFigures(config, around.runtime(), pods::pods, facts.memoryBytes(), clock),
-            new Relief(),
+            new EvictionStatsProvider(
+                config, deps.runtime(), pods::pods, machineInfo.memoryBytes(), clock),
+            new ResourceReclaimer(),
             clock);
-    shutdown = new NodeShutdown(config.settings().shutdown(), pods, clock);
-    node = new NodeReporter(config, facts, around.runtime(), client, events, this::strain, clock);
-    lease = new NodeLease(config.nodeName(), client, node::node, clock);
-    streams = new StreamRoutes(pods, around.runtime(), around.streams());
+    shutdown = new NodeShutdownManager(config.settings().shutdown(), pods, clock);
+    node =
+        new NodeStatusReporter(
+            config, machineInfo, deps.runtime(), client, events, this::pressureState, clock);
+    lease = new NodeLeaseController(config.nodeName(), client, node::node, clock);
+    streams = new StreamingHandler(pods, deps.runtime(), deps.streams());
     server =
         new KubeletServer(
             List.of(new InetSocketAddress(config.nodeIp(), config.port())),
-            around.identity(),
+            deps.identity(),
             pods,
             new KubeletServer.Routes(
-                new NodeAccess(client, config.nodeName(), clock),
-                new LogRoute(pods, paths, clock),
+                new KubeletAuthorizer(client, config.nodeName(), clock),
+                new ContainerLogsHandler(pods, paths, clock),
                 streams,
-                new StatsRoutes(
+                new StatsHandler(
                     config,
-                    new StatsRoutes.Sources(
-                        around.runtime(),
+                    new StatsHandler.Sources(
+                        deps.runtime(),
                         pods::pods,
                         pods.probeCounts(),
-                        drivers.figures(),
-                        facts.memoryBytes()),
+                        drivers.stats(),
+                        machineInfo.memoryBytes()),
                     clock),
                 disks,
-                new Recycler(config.rootDir(), around.mounts())));
+                new NodeVolumeRecycler(config.rootDir(), deps.mounts())));
   }
 
   /**
@@ -205,29 +216,29 @@ public final class Kubelet implements AutoCloseable {
    * @throws IOException if the container runtime does not respond, a directory is unusable or the
    *     port is in use
    */
-  public static Kubelet start(KubeletConfig config, Surroundings around) throws IOException {
-    return new Kubelet(config, around).start(config);
+  public static Kubelet start(KubeletConfig config, Dependencies deps) throws IOException {
+    return new Kubelet(config, deps).start(config);
   }
 
   /**
    * Like {@link #start}, but first waits briefly for the API server while already serving /healthz.
    */
-  static Kubelet startAfterServer(KubeletConfig config, Surroundings around)
+  static Kubelet startAfterServer(KubeletConfig config, Dependencies deps)
       throws IOException, InterruptedException {
-    Kubelet kubelet = new Kubelet(config, around);
-    around.client().awaitServer();
+    Kubelet kubelet = new Kubelet(config, deps);
+    deps.client().awaitServer();
     return kubelet.start(config);
   }
 
   private Kubelet start(KubeletConfig config) {
     evictor.start();
     node.start();
-    own.start(node::seen);
+    nodeAdmitter.start(node::nodeUpdated);
     lease.start();
     serviceInformer.start();
     drivers.start();
     pods.start();
-    statics.ifPresent(StaticPods::start);
+    staticPods.ifPresent(StaticPodSource::start);
     mirrors.start();
     logs.start();
     images.start();
@@ -236,19 +247,19 @@ public final class Kubelet implements AutoCloseable {
     return this;
   }
 
-  private List<Pod> workingPods() {
+  private List<Pod> activePods() {
     return pods.pods();
   }
 
-  private Optional<StatusFacts.Waiting> refusal(Pod pod) {
-    return shutdown.and(evictor).refusal(pod);
+  private Optional<PodStatusInputs.StatusReason> admissionFailure(Pod pod) {
+    return shutdown.and(evictor).admissionFailure(pod);
   }
 
-  private NodeStrain strain() {
-    return new NodeStrain(evictor.pressures(), shutdown.closing());
+  private NodePressureState pressureState() {
+    return new NodePressureState(evictor.pressures(), shutdown.shutdownMessage());
   }
 
-  private Optional<Node> registered() {
+  private Optional<Node> registeredNode() {
     return node.node();
   }
 
@@ -256,28 +267,28 @@ public final class Kubelet implements AutoCloseable {
    * Watches the node's pods. Runs the checkpointed pods if the API server is unreachable at
    * startup.
    */
-  private void followPods() {
+  private void watchPods() {
     try {
       // Sync Services first: containers get environment variables for them.
-      boolean there = serviceInformer.awaitSync(SERVER_PATIENCE);
+      boolean servicesSynced = serviceInformer.awaitSync(INITIAL_SYNC_TIMEOUT);
       podInformer.start();
-      if (!there || !podInformer.awaitSync(SERVER_PATIENCE)) {
-        List<Pod> before = told.pods();
-        LOG.warn("event=apiserver-unreachable knownPods={}", before.size());
-        before.forEach(pods::put);
+      if (!servicesSynced || !podInformer.awaitSync(INITIAL_SYNC_TIMEOUT)) {
+        List<Pod> checkpointed = checkpoints.pods();
+        LOG.warn("event=apiserver-unreachable knownPods={}", checkpointed.size());
+        checkpointed.forEach(pods::put);
       }
       while (!podInformer.awaitSync(Duration.ofMinutes(1))) {
         LOG.warn("event=waiting-for-pods");
       }
-      Set<String> now = new LinkedHashSet<>();
-      podInformer.store().list().forEach(pod -> now.add(pod.getMetadata().getUid()));
+      Set<String> currentUids = new LinkedHashSet<>();
+      podInformer.store().list().forEach(pod -> currentUids.add(pod.getMetadata().getUid()));
       podInformer
           .store()
           .unreadable()
-          .forEach(pod -> now.add(pod.metadata().getMetadata().getUid()));
-      told.pods().stream()
+          .forEach(pod -> currentUids.add(pod.metadata().getMetadata().getUid()));
+      checkpoints.pods().stream()
           .map(pod -> pod.getMetadata().getUid())
-          .filter(uid -> !now.contains(uid))
+          .filter(uid -> !currentUids.contains(uid))
           .forEach(podSource::forget);
       pods.sourcesComplete();
     } catch (InterruptedException closed) {
@@ -294,7 +305,7 @@ public final class Kubelet implements AutoCloseable {
    * Handles a termination signal. If the host is shutting down and graceful node shutdown is
    * configured, stops the pods and waits for them. Otherwise the pods keep running.
    */
-  public void shutDown(MachineEnd machine) {
+  public void shutDown(HostShutdownDetector machine) {
     shutdown.run(machine);
   }
 
@@ -306,12 +317,12 @@ public final class Kubelet implements AutoCloseable {
     podInformer.close();
     serviceInformer.close();
     node.close();
-    own.close();
+    nodeAdmitter.close();
     lease.close();
     logs.close();
     images.close();
     evictor.close();
-    statics.ifPresent(StaticPods::close);
+    staticPods.ifPresent(StaticPodSource::close);
     mirrors.close();
     pods.close();
     drivers.close();
@@ -319,41 +330,42 @@ public final class Kubelet implements AutoCloseable {
     events.close();
   }
 
-  private static ImagePulls.Credentials credentials(
-      KubeletConfig config, PullSecrets secrets, InstantSource clock) throws IOException {
-    Optional<CredentialPrograms.Place> programs = config.settings().credentialPrograms();
-    return programs.isEmpty()
+  private static ImagePullManager.Credentials credentials(
+      KubeletConfig config, PullSecretCredentials secrets, InstantSource clock) throws IOException {
+    Optional<CredentialProviderPlugins.PluginPaths> pluginPaths =
+        config.settings().credentialProviders();
+    return pluginPaths.isEmpty()
         ? secrets
-        : secrets.and(CredentialPrograms.open(programs.get(), clock));
+        : secrets.and(CredentialProviderPlugins.open(pluginPaths.get(), clock));
   }
 
-  private static void limitPods(Cgroups cgroups, String cgroup, NodeFacts facts) {
+  private static void limitPods(CgroupManager cgroups, String cgroup, MachineInfo machineInfo) {
     try {
-      cgroups.make(cgroup, facts.pods());
+      cgroups.create(cgroup, machineInfo.podLimits());
     } catch (IOException busy) {
       // Pods that are already running may exceed the limit.
       LOG.warn("cgroup={} event=pods-not-limited error={}", cgroup, busy.toString());
     }
   }
 
-  private static VersionResponse awaitEngine(CriRuntime runtime, InstantSource clock)
+  private static VersionResponse awaitRuntime(CriRuntime runtime, InstantSource clock)
       throws IOException {
-    var deadline = clock.instant().plus(ENGINE_PATIENCE);
+    var deadline = clock.instant().plus(RUNTIME_STARTUP_TIMEOUT);
     while (true) {
       try {
         return runtime.version();
-      } catch (CriException notYet) {
+      } catch (CriException notReady) {
         if (clock.instant().isAfter(deadline)) {
           throw new IOException(
               "the container runtime is not responding ("
-                  + notYet.getMessage()
+                  + notReady.getMessage()
                   + "): check that it is running and that --container-runtime-endpoint is its"
                   + " socket",
-              notYet);
+              notReady);
         }
       }
       try {
-        Thread.sleep(ENGINE_POLL);
+        Thread.sleep(RUNTIME_POLL_INTERVAL);
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
         throw new IOException("interrupted while waiting for the container runtime", interrupted);
@@ -362,17 +374,18 @@ public final class Kubelet implements AutoCloseable {
   }
 
   /** Reclaims node resources for the eviction manager. */
-  private final class Relief implements Evictor.Relief {
+  private final class ResourceReclaimer implements EvictionManager.ResourceReclaimer {
     @Override
     public void removeUnused() {
-      pods.removeEnded();
+      pods.removeTerminatedContainers();
       images.removeUnused();
     }
 
     @Override
-    public void end(Pod pod, EarlyEnd end) {
-      new ApiPodEvents(events).warning(pod, null, end.why().reason(), end.why().message());
-      pods.end(pod.getMetadata().getUid(), end);
+    public void evict(Pod pod, PodKillRequest end) {
+      new PodEventRecorder(events)
+          .warning(pod, null, end.reason().reason(), end.reason().message());
+      pods.requestKill(pod.getMetadata().getUid(), end);
     }
   }
 }

@@ -8,11 +8,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import kontiki.node.cri.CriClient;
 import kontiki.node.kubelet.image.ImageArchive;
-import kontiki.node.kubelet.runtime.Cgroups;
-import kontiki.node.kubelet.settings.Choice;
-import kontiki.node.kubelet.settings.SettingsFlags;
-import kontiki.node.kubelet.shutdown.MachineEnd;
-import kontiki.node.kubelet.volume.LinuxMounts;
+import kontiki.node.kubelet.runtime.CgroupManager;
+import kontiki.node.kubelet.settings.KubeletConfigFlags;
+import kontiki.node.kubelet.settings.SettingResolver;
+import kontiki.node.kubelet.shutdown.HostShutdownDetector;
+import kontiki.node.kubelet.volume.LinuxMounter;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
@@ -110,7 +110,7 @@ public final class KubeletCommand implements Callable<Integer> {
       names = "--container-runtime-ca-file",
       paramLabel = "FILE",
       description = "CA of the runtime's streaming server; --client-ca-file is trusted too.")
-  private @Nullable Path engineCa;
+  private @Nullable Path runtimeCa;
 
   @Option(
       names = "--cluster-dns",
@@ -148,65 +148,70 @@ public final class KubeletCommand implements Callable<Integer> {
           "This process's OOM score adjustment, -1000 to 1000 (default: ${DEFAULT-VALUE}).")
   private String oomScoreAdj = "";
 
-  @Mixin private SettingsFlags settings = new SettingsFlags();
+  @Mixin private KubeletConfigFlags settings = new KubeletConfigFlags();
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     Path root = rootDir.toAbsolutePath().normalize();
-    JsonObject file = settings.files();
-    Choice choice = new Choice(spec.commandLine().getParseResult()::hasMatchedOption, file);
+    JsonObject file = settings.loadFiles();
+    SettingResolver resolver =
+        new SettingResolver(spec.commandLine().getParseResult()::hasMatchedOption, file);
     String logs =
-        choice.text("--pod-logs-dir", logDir == null ? "" : logDir.toString(), "podLogsDir");
-    Path clients =
-        needed(choice, "--client-ca-file", clientCa, "authentication", "x509", "clientCAFile");
+        resolver.text("--pod-logs-dir", logDir == null ? "" : logDir.toString(), "podLogsDir");
+    Path clientCaFile =
+        requiredPath(
+            resolver, "--client-ca-file", clientCa, "authentication", "x509", "clientCAFile");
     TlsIdentity identity =
         TlsIdentity.load(
-            needed(choice, "--tls-cert-file", certificate, "tlsCertFile"),
-            needed(choice, "--tls-private-key-file", key, "tlsPrivateKeyFile"),
-            clients);
+            requiredPath(resolver, "--tls-cert-file", certificate, "tlsCertFile"),
+            requiredPath(resolver, "--tls-private-key-file", key, "tlsPrivateKeyFile"),
+            clientCaFile);
     // A container runtime started by an earlier version presents a node certificate.
     TlsIdentity streams =
-        engineCa == null ? TlsIdentity.trusting(clients) : TlsIdentity.trusting(engineCa, clients);
-    String engine =
-        choice.text("--container-runtime-endpoint", endpoint, "containerRuntimeEndpoint");
-    OomScoreAdj.apply(choice.text("--oom-score-adj", oomScoreAdj, "oomScoreAdj"));
+        runtimeCa == null
+            ? TlsIdentity.trusting(clientCaFile)
+            : TlsIdentity.trusting(runtimeCa, clientCaFile);
+    String runtimeEndpoint =
+        resolver.text("--container-runtime-endpoint", endpoint, "containerRuntimeEndpoint");
+    OomScoreAdj.apply(resolver.text("--oom-score-adj", oomScoreAdj, "oomScoreAdj"));
     KubeletConfig config =
         new KubeletConfig(
             nodeName,
             nodeIps,
             root,
             logs.isEmpty() ? root.resolve("log").resolve("pods") : Path.of(logs).toAbsolutePath(),
-            Integer.parseInt(choice.text("--port", Integer.toString(port), "port")),
-            choice.texts("--cluster-dns", clusterDns, "clusterDNS"),
-            choice.text("--cluster-domain", clusterDomain, "clusterDomain"),
+            Integer.parseInt(resolver.text("--port", Integer.toString(port), "port")),
+            resolver.texts("--cluster-dns", clusterDns, "clusterDNS"),
+            resolver.text("--cluster-domain", clusterDomain, "clusterDomain"),
             pauseImage,
-            choice.text("--cgroup-root", cgroupRoot, "cgroupRoot"),
+            resolver.text("--cgroup-root", cgroupRoot, "cgroupRoot"),
             settings.read(file));
-    try (CriClient runtime = CriClient.open(engine);
+    try (CriClient runtime = CriClient.open(runtimeEndpoint);
         ApiClient client = ApiClient.connect(KubeConfig.load(kubeconfig), "kubelet")) {
-      Kubelet.Surroundings around =
-          new Kubelet.Surroundings(
+      Kubelet.Dependencies deps =
+          new Kubelet.Dependencies(
               runtime,
               client,
               identity,
               streams,
-              new LinuxMounts(),
-              new Cgroups(Path.of("/sys/fs/cgroup")),
+              new LinuxMounter(),
+              new CgroupManager(Path.of("/sys/fs/cgroup")),
               InstantSource.system());
-      try (Kubelet kubelet = Kubelet.startAfterServer(config, around)) {
+      try (Kubelet kubelet = Kubelet.startAfterServer(config, deps)) {
         Runtime.getRuntime()
             .addShutdownHook(
-                Thread.ofPlatform().unstarted(() -> kubelet.shutDown(MachineEnd.OF_SYSTEMD)));
+                Thread.ofPlatform()
+                    .unstarted(() -> kubelet.shutDown(HostShutdownDetector.SYSTEMD)));
         new CountDownLatch(1).await();
         return kubelet.addresses().size();
       }
     }
   }
 
-  private Path needed(Choice choice, String flag, String value, String... field) {
-    String path = choice.text(flag, value, field);
+  private Path requiredPath(SettingResolver resolver, String flag, String value, String... field) {
+    String path = resolver.text(flag, value, field);
     if (path.isEmpty()) {
       throw new ParameterException(
           spec.commandLine(),

@@ -3,7 +3,7 @@ package kontiki.node.kubelet;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import kontiki.node.kubelet.settings.NodeSettings;
+import kontiki.node.kubelet.settings.KubeletSettings;
 
 /**
  * The validated configuration of a kubelet.
@@ -29,21 +29,21 @@ public record KubeletConfig(
     String clusterDomain,
     String pauseImage,
     String cgroupRoot,
-    NodeSettings settings) {
+    KubeletSettings settings) {
   /** The maximum number of pods on the node. */
   public static final int MAX_PODS = 110;
 
   /** How often containers are listed from the runtime to detect changes. */
-  public static final Duration RELIST = Duration.ofSeconds(1);
+  public static final Duration RELIST_PERIOD = Duration.ofSeconds(1);
 
   /** How often each pod is synced even if nothing changed. */
-  public static final Duration RESYNC = Duration.ofSeconds(30);
+  public static final Duration RESYNC_PERIOD = Duration.ofSeconds(30);
 
   /** The Kubernetes version that this kubelet implements. */
   public static final String VERSION = "v1.33.0";
 
   /** How often the node lease is renewed. The lease duration is four times this. */
-  public static final Duration LEASE_RENEWAL = Duration.ofSeconds(10);
+  public static final Duration LEASE_RENEW_INTERVAL = Duration.ofSeconds(10);
 
   /** How often an unchanged node status is reported. */
   public static final Duration STATUS_HEARTBEAT = Duration.ofMinutes(5);
@@ -69,7 +69,7 @@ public record KubeletConfig(
         clusterDomain,
         pauseImage,
         cgroupRoot,
-        NodeSettings.DEFAULT);
+        KubeletSettings.DEFAULT);
   }
 
   /** Returns the node's primary IP address. */
@@ -78,7 +78,7 @@ public record KubeletConfig(
   }
 
   /** Returns a copy with different settings. */
-  public KubeletConfig with(NodeSettings other) {
+  public KubeletConfig with(KubeletSettings other) {
     return new KubeletConfig(
         nodeName,
         nodeIps,

@@ -8,14 +8,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import kontiki.node.cri.fake.FakeRuntime;
-import kontiki.node.kubelet.runtime.Cgroups;
-import kontiki.node.kubelet.settings.NodeSettings;
-import kontiki.node.kubelet.volume.LinuxMounts;
+import kontiki.node.kubelet.runtime.CgroupManager;
+import kontiki.node.kubelet.settings.KubeletSettings;
+import kontiki.node.kubelet.volume.LinuxMounter;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** A kubelet with an in-memory container runtime and an in-memory API server. */
 public record FakeNode(
-    Path directory, FakeRuntime engine, RuntimeCalls calls, KubeletUnderTest kubelet)
+    Path directory, FakeRuntime runtime, RuntimeCallRecorder calls, KubeletUnderTest kubelet)
     implements AutoCloseable {
   /** The name of the preloaded image. */
   public static final String IMAGE = "docker.io/kontiki/kubia:latest";
@@ -31,23 +31,23 @@ public record FakeNode(
   /** Starts a node that uses the given clock. */
   public static FakeNode startWith(InstantSource clock, Path directory, Object... fields)
       throws IOException {
-    FakeRuntime engine = new FakeRuntime(clock);
-    engine.addImage(IMAGE);
+    FakeRuntime runtime = new FakeRuntime(clock);
+    runtime.addImage(IMAGE);
     JsonObject configuration = JsonObject.of(fields);
     if (!configuration.has("evictionHard")) {
       configuration.put("evictionHard", new JsonObject());
     }
-    RuntimeCalls calls = new RuntimeCalls(engine);
+    RuntimeCallRecorder calls = new RuntimeCallRecorder(runtime);
     return new FakeNode(
         directory,
-        engine,
+        runtime,
         calls,
         new KubeletUnderTest(
             directory,
             KubeletUnderTest.certificates(directory.resolve("pki"), "127.0.0.1"),
             CGROUP,
             calls.runtime(),
-            NodeSettings.of(configuration),
+            KubeletSettings.of(configuration),
             clock));
   }
 
@@ -65,7 +65,7 @@ public record FakeNode(
   @Override
   public void close() throws IOException {
     kubelet.close();
-    new LinuxMounts().unmountBelow(directory);
-    new Cgroups(Path.of("/sys/fs/cgroup")).remove(CGROUP);
+    new LinuxMounter().unmountBelow(directory);
+    new CgroupManager(Path.of("/sys/fs/cgroup")).remove(CGROUP);
   }
 }

@@ -27,10 +27,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import kontiki.node.cri.CriRuntime;
-import kontiki.node.kubelet.runtime.Cgroups;
-import kontiki.node.kubelet.settings.NodeSettings;
-import kontiki.node.kubelet.shutdown.MachineEnd;
-import kontiki.node.kubelet.volume.LinuxMounts;
+import kontiki.node.kubelet.runtime.CgroupManager;
+import kontiki.node.kubelet.settings.KubeletSettings;
+import kontiki.node.kubelet.shutdown.HostShutdownDetector;
+import kontiki.node.kubelet.volume.LinuxMounter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
@@ -45,11 +45,11 @@ import kontiki.pki.transport.TlsIdentity;
  * A kubelet with an in-memory API server, its own certificates, and a client for the kubelet API.
  */
 public final class KubeletUnderTest implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   public static final String NODE = "n1";
 
   private final KubeletConfig config;
-  private final Kubelet.Surroundings around;
+  private final Kubelet.Dependencies around;
   private final MemoryApi api;
   private final ApiClient client;
   private final TlsIdentity apiServer;
@@ -60,12 +60,12 @@ public final class KubeletUnderTest implements AutoCloseable {
   /**
    * Creates the certificates of a single-node cluster whose container runtime has its own address.
    */
-  public static PkiDirectory certificates(Path directory, String engine) {
+  public static PkiDirectory certificates(Path directory, String runtime) {
     return PkiDirectory.create(
         directory,
         ClusterPlan.of(
             List.of(new ClusterPlan.Member("m1", List.of())),
-            List.of(new ClusterPlan.NodePlan(NODE, List.of(engine))),
+            List.of(new ClusterPlan.NodePlan(NODE, List.of(runtime))),
             List.of()),
         InstantSource.system());
   }
@@ -73,7 +73,7 @@ public final class KubeletUnderTest implements AutoCloseable {
   /** Prepares everything and starts the kubelet. */
   public KubeletUnderTest(Path directory, PkiDirectory pki, String cgroupRoot, CriRuntime runtime)
       throws IOException {
-    this(directory, pki, cgroupRoot, runtime, NodeSettings.DEFAULT);
+    this(directory, pki, cgroupRoot, runtime, KubeletSettings.DEFAULT);
   }
 
   /** Starts a kubelet with custom settings. */
@@ -82,7 +82,7 @@ public final class KubeletUnderTest implements AutoCloseable {
       PkiDirectory pki,
       String cgroupRoot,
       CriRuntime runtime,
-      NodeSettings settings)
+      KubeletSettings settings)
       throws IOException {
     this(directory, pki, cgroupRoot, runtime, settings, InstantSource.system());
   }
@@ -92,7 +92,7 @@ public final class KubeletUnderTest implements AutoCloseable {
       PkiDirectory pki,
       String cgroupRoot,
       CriRuntime runtime,
-      NodeSettings settings,
+      KubeletSettings settings,
       InstantSource clock)
       throws IOException {
     CertificateSet set = CertificateSet.API_SERVER_NODE;
@@ -112,13 +112,13 @@ public final class KubeletUnderTest implements AutoCloseable {
     api.permit("kube-apiserver-kubelet-client");
     client = new ApiClient(api);
     around =
-        new Kubelet.Surroundings(
+        new Kubelet.Dependencies(
             runtime,
             client,
             TlsIdentity.load(pki.certificate(set, NODE), pki.key(set, NODE), pki.authority(set)),
             TlsIdentity.trusting(pki.authority(set)),
-            new LinuxMounts(),
-            new Cgroups(Path.of("/sys/fs/cgroup")),
+            new LinuxMounter(),
+            new CgroupManager(Path.of("/sys/fs/cgroup")),
             clock);
     apiServer = identity(pki, "apiserver");
     node = identity(pki, NODE + "-client");
@@ -137,7 +137,7 @@ public final class KubeletUnderTest implements AutoCloseable {
   }
 
   /** Returns a node's identity, which is valid only for the API server. */
-  public TlsIdentity aNode() {
+  public TlsIdentity nodeIdentity() {
     return node;
   }
 
@@ -156,13 +156,13 @@ public final class KubeletUnderTest implements AutoCloseable {
   }
 
   /** Sets whether the API server is unreachable. */
-  public void serverAway(boolean away) {
+  public void setApiServerUnreachable(boolean away) {
     api.faults(away ? (method, path) -> MemoryApi.Fault.LOST_REQUEST : MemoryApi.Faults.NONE);
   }
 
   /** Simulates SIGTERM while systemd reports the given system state. */
   public void shutDown(String state) {
-    kubelet.shutDown(new MachineEnd(List.of("echo", state)));
+    kubelet.shutDown(new HostShutdownDetector(List.of("echo", state)));
   }
 
   public void stop() {
@@ -271,7 +271,7 @@ public final class KubeletUnderTest implements AutoCloseable {
 
   /** Waits until the condition holds, and fails with the message on timeout. */
   public static void await(Supplier<String> message, Condition condition) {
-    Instant deadline = Instant.now().plus(PATIENCE);
+    Instant deadline = Instant.now().plus(TIMEOUT);
     CountDownLatch never = new CountDownLatch(1);
     try {
       while (!condition.holds()) {

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.node.kubelet.settings.SettingsFlags;
+import kontiki.node.kubelet.settings.KubeletConfigFlags;
 import kontiki.node.kubelet.shutdown.ShutdownSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
@@ -97,11 +97,11 @@ public final class KubeletFolder {
     if (!Files.isDirectory(dropIns())) {
       return Duration.ZERO;
     }
-    SettingsFlags settings =
-        CommandLine.populateCommand(new SettingsFlags(), "--config-dir=" + dropIns());
+    KubeletConfigFlags settings =
+        CommandLine.populateCommand(new KubeletConfigFlags(), "--config-dir=" + dropIns());
     try {
-      return ShutdownSettings.of(settings.files()).groups().stream()
-          .map(ShutdownSettings.Group::time)
+      return ShutdownSettings.of(settings.loadFiles()).groups().stream()
+          .map(ShutdownSettings.PriorityGroup::gracePeriod)
           .reduce(Duration.ZERO, Duration::plus);
     } catch (IllegalArgumentException wrong) {
       throw new IOException(dropIns() + ": " + wrong.getMessage(), wrong);

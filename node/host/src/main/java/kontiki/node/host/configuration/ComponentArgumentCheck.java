@@ -11,7 +11,7 @@ import kontiki.kvstore.server.EtcdFlagCheck;
 import kontiki.kvstore.server.StartException;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ComponentArguments;
-import kontiki.node.kubelet.settings.SettingsFlags;
+import kontiki.node.kubelet.settings.KubeletConfigFlags;
 import kontiki.orchestrator.apiserver.audit.AuditPolicy;
 import kontiki.orchestrator.apiserver.options.AuditOptions;
 import kontiki.orchestrator.apiserver.options.AuthenticationOptions;
@@ -117,8 +117,8 @@ public final class ComponentArgumentCheck {
       case AuthorizationOptions options -> {
         var _ = options.authorizers();
       }
-      case SettingsFlags options -> {
-        var _ = options.read(options.files());
+      case KubeletConfigFlags options -> {
+        var _ = options.read(options.loadFiles());
       }
       default -> {}
     }

@@ -3,7 +3,7 @@ package kontiki.node.host.configuration;
 import java.util.List;
 import java.util.Set;
 import kontiki.node.host.cluster.KubeletFolder;
-import kontiki.node.kubelet.settings.NodeSettings;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
@@ -30,7 +30,7 @@ final class KubeletDocument {
     });
     JsonObject rest = chosen.deepCopy();
     try {
-      NodeSettings unused = NodeSettings.of(rest);
+      KubeletSettings unused = KubeletSettings.of(rest);
     } catch (IllegalArgumentException wrong) {
       translation.withoutMeaning().add("all of " + KIND + " (" + wrong.getMessage() + ")");
       return;

@@ -50,8 +50,8 @@ public final class Cgroups {
    */
   public static void setCpuWeight() throws IOException {
     long shares = Math.min(1024L * Runtime.getRuntime().availableProcessors(), 262_144);
-    new kontiki.node.kubelet.runtime.Cgroups(MOUNT)
-        .make("/" + ROOT, new PodLimits(shares, null, null));
+    new kontiki.node.kubelet.runtime.CgroupManager(MOUNT)
+        .create("/" + ROOT, new PodLimits(shares, null, null));
   }
 
   /**

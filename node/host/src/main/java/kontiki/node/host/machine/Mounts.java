@@ -18,7 +18,7 @@ public final class Mounts {
   /** Returns the mount points at or below a directory, deepest first. */
   public static List<String> below(Path named) throws IOException {
     FileName folder = FileName.of(real(named));
-    return MountTable.read(MountTable.OWN).stream()
+    return MountTable.read(MountTable.SELF_MOUNTINFO).stream()
         .map(MountTable.Entry::point)
         .filter(point -> point.isIn(folder))
         .map(FileName::text)

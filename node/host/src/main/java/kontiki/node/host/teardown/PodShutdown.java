@@ -19,8 +19,8 @@ import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.ContainerState;
 import kontiki.node.kubelet.probe.HandlerResult;
-import kontiki.node.kubelet.probe.Handlers;
-import kontiki.node.kubelet.runtime.Labels;
+import kontiki.node.kubelet.probe.HandlerRunner;
+import kontiki.node.kubelet.runtime.CriLabels;
 import kontiki.orchestrator.client.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +71,7 @@ final class PodShutdown {
   }
 
   private long graceSeconds(List<Container> pod) {
-    String seconds = pod.getFirst().getAnnotationsOrDefault(Labels.GRACE_PERIOD, "");
+    String seconds = pod.getFirst().getAnnotationsOrDefault(CriLabels.GRACE_PERIOD, "");
     return Math.min(
         limitSeconds,
         seconds.matches("\\d{1,18}") ? Long.parseLong(seconds) : DEFAULT_GRACE_SECONDS);
@@ -93,7 +93,7 @@ final class PodShutdown {
   }
 
   private static int sidecarIndex(Container container) {
-    return Integer.parseInt(container.getAnnotationsOrDefault(Labels.SIDECAR_INDEX, "-1"));
+    return Integer.parseInt(container.getAnnotationsOrDefault(CriLabels.SIDECAR_INDEX, "-1"));
   }
 
   private void stop(Container container, LongSupplier secondsLeft) {
@@ -113,17 +113,19 @@ final class PodShutdown {
   }
 
   private void runPreStopHook(Container container, long seconds) {
-    String text = container.getAnnotationsOrDefault(Labels.PRE_STOP, "");
+    String text = container.getAnnotationsOrDefault(CriLabels.PRE_STOP, "");
     if (text.isEmpty() || seconds == 0) {
       return;
     }
     LifecycleHandler hook =
         Json.read(text.getBytes(StandardCharsets.UTF_8), LifecycleHandler.class);
     // The kubelet has already replaced a port's name by its number, so no container spec is needed.
-    Handlers.Target target =
-        new Handlers.Target(new ContainerBuilder().build(), container.getId(), podIp(container));
-    HandlerResult result = new Handlers(runtime).hook(hook, target, Duration.ofSeconds(seconds));
-    if (!result.equals(HandlerResult.GOOD)) {
+    HandlerRunner.Target target =
+        new HandlerRunner.Target(
+            new ContainerBuilder().build(), container.getId(), podIp(container));
+    HandlerResult result =
+        new HandlerRunner(runtime).runHook(hook, target, Duration.ofSeconds(seconds));
+    if (!result.equals(HandlerResult.SUCCESS)) {
       LOG.warn("preStop hook failed: id={} result={}", container.getId(), result);
     }
   }

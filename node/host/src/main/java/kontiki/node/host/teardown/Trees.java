@@ -7,7 +7,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import kontiki.node.host.machine.Mounts;
-import kontiki.node.kubelet.files.TreeDeletion;
+import kontiki.node.kubelet.files.TreeDeleter;
 
 /** Deletes and inspects directory trees. */
 public final class Trees {
@@ -24,7 +24,7 @@ public final class Trees {
       throw new IOException(
           Mounts.below(root).getFirst() + " is still mounted: nothing was deleted in " + root);
     }
-    TreeDeletion.delete(root);
+    TreeDeleter.delete(root);
   }
 
   /** Deletes the contents of a directory, except for one subtree at any depth. */

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.node.host.bringup.Clusters;
 import kontiki.node.host.supervise.Topology;
-import kontiki.node.kubelet.pressure.Signal;
-import kontiki.node.kubelet.settings.NodeSettings;
-import kontiki.node.kubelet.settings.SettingsFlags;
+import kontiki.node.kubelet.pressure.EvictionSignal;
+import kontiki.node.kubelet.settings.KubeletConfigFlags;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class KubeletFolderTest {
   /**
    * Parses the settings as the kubelet does, from the command line that the supervisor gives it.
    */
-  private static NodeSettings settings(ClusterSpec spec) throws IOException {
+  private static KubeletSettings settings(ClusterSpec spec) throws IOException {
     List<String> command =
         new Topology(spec, PkiDirectory.empty(spec.layout().pki()))
             .processes().stream()
@@ -33,11 +33,11 @@ class KubeletFolderTest {
                 .findFirst()
                 .orElseThrow()
                 .command();
-    SettingsFlags flags = new SettingsFlags();
+    KubeletConfigFlags flags = new KubeletConfigFlags();
     new CommandLine(flags)
         .setUnmatchedArgumentsAllowed(true)
         .parseArgs(command.toArray(String[]::new));
-    return flags.read(flags.files());
+    return flags.read(flags.loadFiles());
   }
 
   @Test
@@ -48,10 +48,11 @@ class KubeletFolderTest {
     Path own = folder.resolve("node-settings/kn1");
     kubelet.prepare();
     Clusters.checkFolder(folder);
-    NodeSettings plain = settings(spec);
+    KubeletSettings plain = settings(spec);
     assertThat(plain.staticPods()).contains(own.resolve("manifests"));
-    assertThat(plain.pressure().hardLeast(Signal.NODE_DISK, 1L << 40)).isEqualTo(1L << 30);
-    assertThat(plain.credentialPrograms()).isEmpty();
+    assertThat(plain.pressure().hardThreshold(EvictionSignal.NODE_DISK, 1L << 40))
+        .isEqualTo(1L << 30);
+    assertThat(plain.credentialProviders()).isEmpty();
 
     kubelet.takeOver(
         KubeletFolder.document(
@@ -61,9 +62,9 @@ class KubeletFolderTest {
         KubeletFolder.document(JsonObject.of("evictionPressureTransitionPeriod", "2m")));
     Files.createFile(own.resolve("credential-providers.yaml"));
     kubelet.prepare();
-    NodeSettings changed = settings(spec);
-    assertThat(changed.pressure().transition()).hasMinutes(2);
-    assertThat(changed.credentialPrograms()).isPresent();
+    KubeletSettings changed = settings(spec);
+    assertThat(changed.pressure().transitionPeriod()).hasMinutes(2);
+    assertThat(changed.credentialProviders()).isPresent();
     assertThat(kubelet.shutdownTime()).hasSeconds(40);
   }
 }

@@ -14,7 +14,7 @@ import kontiki.node.cri.pb.ContainerState;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.cri.pb.NamespaceMode;
 import kontiki.node.cri.pb.PodSandboxConfig;
-import kontiki.node.kubelet.runtime.Labels;
+import kontiki.node.kubelet.runtime.CriLabels;
 import org.junit.jupiter.api.Test;
 
 class PodShutdownTest {
@@ -56,7 +56,7 @@ class PodShutdownTest {
     ContainerConfig container =
         ContainerConfig.newBuilder()
             .setImage(ImageSpec.newBuilder().setImage("image"))
-            .putAnnotations(Labels.PRE_STOP, hook)
+            .putAnnotations(CriLabels.PRE_STOP, hook)
             .build();
     String id =
         runtime.createContainer(

@@ -28,30 +28,30 @@ import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.Int64Value;
 import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.kubelet.KubeletConfig;
-import kontiki.node.kubelet.plan.ContainerRun;
-import kontiki.node.kubelet.plan.Containers;
-import kontiki.node.kubelet.plan.Health;
+import kontiki.node.kubelet.plan.ContainerInstance;
+import kontiki.node.kubelet.plan.ContainerSpecHash;
+import kontiki.node.kubelet.plan.PodActionPlanner;
 import kontiki.node.kubelet.plan.PodActions;
-import kontiki.node.kubelet.plan.PodAdmission;
-import kontiki.node.kubelet.plan.PodNeeds;
-import kontiki.node.kubelet.plan.PodPlan;
-import kontiki.node.kubelet.plan.PodRuns;
-import kontiki.node.kubelet.plan.PodSize;
-import kontiki.node.kubelet.plan.SandboxRun;
-import kontiki.node.kubelet.plan.SpecHash;
-import kontiki.node.kubelet.plan.StatusFacts;
-import kontiki.node.kubelet.plan.StatusPlan;
-import kontiki.node.kubelet.pod.PullSecrets;
-import kontiki.node.kubelet.runtime.ClusterObjects;
+import kontiki.node.kubelet.plan.PodAdmissionChecks;
+import kontiki.node.kubelet.plan.PodResourceRequests;
+import kontiki.node.kubelet.plan.PodRuntimeState;
+import kontiki.node.kubelet.plan.PodSizeLimits;
+import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.plan.PodStatusGenerator;
+import kontiki.node.kubelet.plan.PodStatusInputs;
+import kontiki.node.kubelet.plan.ProbeResults;
+import kontiki.node.kubelet.plan.SandboxInstance;
+import kontiki.node.kubelet.pod.PullSecretCredentials;
+import kontiki.node.kubelet.runtime.ApiObjectLookup;
+import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
-import kontiki.node.kubelet.runtime.ContainerSpec;
-import kontiki.node.kubelet.runtime.Fields;
+import kontiki.node.kubelet.runtime.DownwardApiResolver;
 import kontiki.node.kubelet.runtime.HostsFile;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.PodResources;
-import kontiki.node.kubelet.runtime.ProbeCommands;
-import kontiki.node.kubelet.runtime.SandboxSpec;
-import kontiki.node.kubelet.runtime.VolumeParts;
+import kontiki.node.kubelet.runtime.ProbeCommandExpander;
+import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
+import kontiki.node.kubelet.runtime.SubPathAccessor;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.Json;
 import org.junit.jupiter.api.io.TempDir;
@@ -192,19 +192,23 @@ class KubeletIsolationTest extends IsolationProperty {
   Object plan(Snapshot objects) {
     // The bystander's pods are older, so the node has admitted them first.
     List<Pod> pods = new ArrayList<>(objects.of(Pod.class).reversed());
-    List<PodNeeds> admitted = new ArrayList<>();
+    List<PodResourceRequests> admitted = new ArrayList<>();
     List<Object> bystander = new ArrayList<>();
     for (Pod pod : pods) {
-      PodNeeds needs = PodNeeds.of(pod.getSpec());
-      Optional<StatusFacts.Waiting> refusal =
-          PodAdmission.misfit(pod, NODE)
-              .or(() -> PodAdmission.refusal(pod, new PodAdmission.Abilities(true, true, true)))
+      PodResourceRequests needs = PodResourceRequests.of(pod.getSpec());
+      Optional<PodStatusInputs.StatusReason> refusal =
+          PodAdmissionChecks.checkNodePredicates(pod, NODE)
               .or(() ->
-                  PodAdmission.noRoom(
-                      needs, admitted, needs.offered(PodNeeds.amounts(ALLOCATABLE))));
+                  PodAdmissionChecks.check(
+                      pod, new PodAdmissionChecks.NodeFeatures(true, true, true)))
+              .or(() ->
+                  PodAdmissionChecks.checkResources(
+                      needs,
+                      admitted,
+                      needs.effectiveAllocatable(PodResourceRequests.amounts(ALLOCATABLE))));
       // The shared loops also see rejected pods.
       List<Object> results = new ArrayList<>(List.of(PodResources.qos(pod.getSpec()), limits(pod)));
-      results.add(status(pod, PodRuns.NONE, Map.of(), refusal));
+      results.add(status(pod, PodRuntimeState.NONE, Map.of(), refusal));
       if (refusal.isEmpty()) {
         admitted.add(needs);
         run(pod, new StoredObjects(objects), results);
@@ -225,7 +229,7 @@ class KubeletIsolationTest extends IsolationProperty {
   }
 
   /** Adds the sandbox, the containers and the last status to the results. */
-  private void run(Pod pod, ClusterObjects objects, List<Object> results) {
+  private void run(Pod pod, ApiObjectLookup objects, List<Object> results) {
     KubeletConfig config =
         new KubeletConfig(
             "n1",
@@ -240,7 +244,7 @@ class KubeletIsolationTest extends IsolationProperty {
     PodPaths paths = new PodPaths(folder, folder);
     PodSandboxConfig sandbox;
     try {
-      sandbox = new SandboxSpec(config, paths, DNSConfig::getDefaultInstance).of(pod, 0);
+      sandbox = new SandboxConfigBuilder(config, paths, DNSConfig::getDefaultInstance).of(pod, 0);
     } catch (IllegalArgumentException documented) {
       // A subclass of the documented exception would be unintended.
       assertThat(documented).isExactlyInstanceOf(IllegalArgumentException.class);
@@ -253,66 +257,81 @@ class KubeletIsolationTest extends IsolationProperty {
                 .clearPortMappings()
                 .build()
                 .getSerializedSize())
-        .isLessThan(2 * PodSize.MAX_METADATA_BYTES);
+        .isLessThan(2 * PodSizeLimits.MAX_METADATA_BYTES);
     results.add(sandbox);
     results.add(HostsFile.of(pod, POD_IPS, "", config.clusterDomain()));
-    ContainerSpec spec =
-        new ContainerSpec(
-            paths, objects, new EmptyVolumes(), new ContainerSpec.Node(folder, 64L << 30, true));
-    List<SandboxRun> sandboxes =
+    ContainerConfigBuilder spec =
+        new ContainerConfigBuilder(
+            paths,
+            objects,
+            new EmptyVolumes(),
+            new ContainerConfigBuilder.NodeInfo(folder, 64L << 30, true));
+    List<SandboxInstance> sandboxes =
         List.of(
-            new SandboxRun(
+            new SandboxInstance(
                 "s", 0, true, Boolean.TRUE.equals(pod.getSpec().getHostNetwork()), NOW, POD_IPS));
-    List<ContainerRun> runs = new ArrayList<>();
-    Map<String, StatusFacts.Waiting> waiting = new HashMap<>();
+    List<ContainerInstance> runs = new ArrayList<>();
+    Map<String, PodStatusInputs.StatusReason> waiting = new HashMap<>();
     List<PodActions.Start> starts;
     do {
       starts =
-          PodPlan.decide(
-                  new PodPlan.Input(
-                      pod.getSpec(), new PodRuns(sandboxes, runs), Health.GOOD, Map.of(), NOW))
+          PodActionPlanner.decide(
+                  new PodActionPlanner.Input(
+                      pod.getSpec(),
+                      new PodRuntimeState(sandboxes, runs),
+                      ProbeResults.HEALTHY,
+                      Map.of(),
+                      NOW))
               .starts();
       for (PodActions.Start start : starts) {
-        Container container = Containers.named(pod.getSpec(), start.name());
+        Container container = PodSpecContainers.named(pod.getSpec(), start.name());
         try {
-          results.add(new PullSecrets(objects).of(pod, container.getImage()));
+          results.add(new PullSecretCredentials(objects).of(pod, container.getImage()));
           results.add(configure(spec, pod, container));
           runs.add(started(pod, container));
         } catch (ContainerConfigException documented) {
           waiting.put(
               start.name(),
-              new StatusFacts.Waiting("CreateContainerConfigError", documented.getMessage()));
+              new PodStatusInputs.StatusReason(
+                  "CreateContainerConfigError", documented.getMessage()));
         }
       }
     } while (!starts.isEmpty() && waiting.isEmpty());
-    results.add(status(pod, new PodRuns(sandboxes, runs), waiting, Optional.empty()));
+    results.add(status(pod, new PodRuntimeState(sandboxes, runs), waiting, Optional.empty()));
   }
 
-  private ContainerConfig configure(ContainerSpec spec, Pod pod, Container container) {
+  private ContainerConfig configure(ContainerConfigBuilder spec, Pod pod, Container container) {
     if (container.getLivenessProbe() != null && container.getLivenessProbe().getExec() != null) {
       assertThat(
-              ProbeCommands.expand(container, container.getLivenessProbe().getExec().getCommand()))
+              ProbeCommandExpander.expand(
+                  container, container.getLivenessProbe().getExec().getCommand()))
           .isNotEmpty();
     }
     Map<String, Path> volumes =
         pod.getSpec().getVolumes().stream().collect(Collectors.toMap(Volume::getName, _ -> folder));
     var around =
-        new ContainerSpec.Surroundings(
-            new Fields(POD_IPS, NODE_IPS, ALLOCATABLE), volumes, IMAGE, 0, null, () -> true);
+        new ContainerConfigBuilder.RunContext(
+            new DownwardApiResolver(POD_IPS, NODE_IPS, ALLOCATABLE),
+            volumes,
+            IMAGE,
+            0,
+            null,
+            () -> true);
     return spec.build(
-        pod, PodAdmission.withAppArmorAnnotation(pod, container), around, config -> config);
+        pod, PodAdmissionChecks.withAppArmorAnnotation(pod, container), around, config -> config);
   }
 
   /** Init containers have succeeded, and all others are running. */
-  private static ContainerRun started(Pod pod, Container container) {
+  private static ContainerInstance started(Pod pod, Container container) {
     boolean done =
-        !Containers.sidecar(container) && pod.getSpec().getInitContainers().contains(container);
-    return new ContainerRun(
+        !PodSpecContainers.isSidecar(container)
+            && pod.getSpec().getInitContainers().contains(container);
+    return new ContainerInstance(
         container.getName(),
         "s",
         container.getName(),
         0,
-        done ? ContainerRun.State.EXITED : ContainerRun.State.RUNNING,
+        done ? ContainerInstance.State.EXITED : ContainerInstance.State.RUNNING,
         NOW,
         NOW,
         done ? NOW : null,
@@ -321,21 +340,21 @@ class KubeletIsolationTest extends IsolationProperty {
         "",
         "image",
         IMAGE.getId(),
-        SpecHash.of(container),
+        ContainerSpecHash.of(container),
         null);
   }
 
   private static PodStatus status(
       Pod pod,
-      PodRuns runs,
-      Map<String, StatusFacts.Waiting> waiting,
-      Optional<StatusFacts.Waiting> refusal) {
+      PodRuntimeState runs,
+      Map<String, PodStatusInputs.StatusReason> waiting,
+      Optional<PodStatusInputs.StatusReason> refusal) {
     PodStatus status =
-        StatusPlan.of(
-            new StatusFacts(
+        PodStatusGenerator.of(
+            new PodStatusInputs(
                 pod,
                 runs,
-                Health.GOOD,
+                ProbeResults.HEALTHY,
                 waiting,
                 Map.of(),
                 Map.of(),
@@ -348,7 +367,7 @@ class KubeletIsolationTest extends IsolationProperty {
     return status;
   }
 
-  private record StoredObjects(Snapshot all) implements ClusterObjects {
+  private record StoredObjects(Snapshot all) implements ApiObjectLookup {
     private <T extends HasMetadata> Optional<T> find(Class<T> kind, String namespace, String name) {
       List<JsonObject> named =
           all.all().stream()
@@ -360,7 +379,7 @@ class KubeletIsolationTest extends IsolationProperty {
     }
 
     @Override
-    public void outdate(String namespace) {}
+    public void invalidate(String namespace) {}
 
     @Override
     public Optional<ConfigMap> configMap(String namespace, String name) {
@@ -398,15 +417,15 @@ class KubeletIsolationTest extends IsolationProperty {
     }
   }
 
-  private static final class EmptyVolumes implements VolumeParts {
+  private static final class EmptyVolumes implements SubPathAccessor {
     @Override
-    public void show(Path volume, String relative, Path place) {}
+    public void bindSubPath(Path volume, String relative, Path place) {}
 
     @Override
     public void createMountPoint(Path volume, String relative, Path source) {}
 
     @Override
-    public Optional<String> text(Path volume, String relative) {
+    public Optional<String> readText(Path volume, String relative) {
       return Optional.empty();
     }
   }

@@ -26,14 +26,14 @@ public final class ConfinedPath {
   }
 
   private final Path volume;
-  private final OpenPath root;
+  private final PathHandle root;
   private final IfMissing ifMissing;
   private final Deque<FileName> remaining = new ArrayDeque<>();
   private final List<FileName> resolved = new ArrayList<>();
-  private OpenPath current;
+  private PathHandle current;
   private int steps;
 
-  private ConfinedPath(Path volume, OpenPath root, IfMissing ifMissing) throws IOException {
+  private ConfinedPath(Path volume, PathHandle root, IfMissing ifMissing) throws IOException {
     this.volume = volume;
     this.root = root;
     this.ifMissing = ifMissing;
@@ -45,10 +45,10 @@ public final class ConfinedPath {
    *
    * @throws IOException also if the path leaves the volume
    */
-  public static @Nullable OpenPath open(Path volume, String relative, IfMissing ifMissing)
+  public static @Nullable PathHandle open(Path volume, String relative, IfMissing ifMissing)
       throws IOException {
     Path real = volume.toRealPath();
-    try (OpenPath root = OpenPath.of(real)) {
+    try (PathHandle root = PathHandle.of(real)) {
       ConfinedPath path = new ConfinedPath(real, root, ifMissing);
       boolean found = false;
       try {
@@ -73,7 +73,7 @@ public final class ConfinedPath {
         restartAt(List.copyOf(resolved.subList(0, resolved.size() - 1)));
         continue;
       }
-      OpenPath next = child(name);
+      PathHandle next = child(name);
       if (next == null) {
         return false;
       }
@@ -89,8 +89,8 @@ public final class ConfinedPath {
     return true;
   }
 
-  private @Nullable OpenPath child(FileName name) throws IOException {
-    OpenPath child = current.child(name);
+  private @Nullable PathHandle child(FileName name) throws IOException {
+    PathHandle child = current.child(name);
     if (child != null || ifMissing == IfMissing.RETURN_NULL) {
       return child;
     }
@@ -129,8 +129,8 @@ public final class ConfinedPath {
     elements.reversed().forEach(remaining::addFirst);
   }
 
-  private void moveTo(OpenPath next) throws IOException {
-    OpenPath previous = current;
+  private void moveTo(PathHandle next) throws IOException {
+    PathHandle previous = current;
     current = next;
     previous.close();
   }

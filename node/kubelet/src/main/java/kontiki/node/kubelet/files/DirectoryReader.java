@@ -28,15 +28,15 @@ public final class DirectoryReader implements AutoCloseable {
   private int filled;
   private long position;
 
-  public DirectoryReader(OpenPath directory) throws IOException {
+  public DirectoryReader(PathHandle directory) throws IOException {
     this(directory, 0);
   }
 
   /** Resumes at the {@link #position} of an earlier reader of the same directory. */
-  DirectoryReader(OpenPath directory, long position) throws IOException {
+  DirectoryReader(PathHandle directory, long position) throws IOException {
     try {
       this.descriptor =
-          SystemCall.OPENAT.call(directory.descriptor(), new FileName("."), OpenPath.O_CLOEXEC);
+          SystemCall.OPENAT.call(directory.descriptor(), new FileName("."), PathHandle.O_CLOEXEC);
     } catch (IOException failure) {
       arena.close();
       throw failure;
@@ -46,7 +46,7 @@ public final class DirectoryReader implements AutoCloseable {
 
   /** Returns the next entry, in no particular order, or null after the last one. */
   public @Nullable FileName next() throws IOException {
-    CarrierSharing.pauseSometimes();
+    VirtualThreadYielder.maybeYield();
     while (offset < filled || fill()) {
       FileName name =
           new FileName(buffer.getString(offset + (long) NAME, StandardCharsets.ISO_8859_1));

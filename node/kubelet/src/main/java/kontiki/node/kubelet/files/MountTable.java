@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * mounts, so a line can have any length and any bytes.
  */
 public final class MountTable {
-  public static final Path OWN = Path.of("/proc/self/mountinfo");
+  public static final Path SELF_MOUNTINFO = Path.of("/proc/self/mountinfo");
 
   /** Enough for PATH_MAX bytes that are all escaped. Longer fields are truncated. */
   private static final int MAX_FIELD_BYTES = 4 * 4096;

@@ -55,14 +55,14 @@ enum SystemCall {
   private final long number;
 
   SystemCall(int amd64, int arm64) {
-    String processor = System.getProperty("os.arch");
+    String arch = System.getProperty("os.arch");
     number =
-        switch (processor) {
+        switch (arch) {
           case "amd64" -> amd64;
           case "aarch64" -> arm64;
           default ->
               throw new IllegalStateException(
-                  "the kubelet runs only on amd64 and arm64, not on " + processor);
+                  "the kubelet runs only on amd64 and arm64, not on " + arch);
         };
   }
 

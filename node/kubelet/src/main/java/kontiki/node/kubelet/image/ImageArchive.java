@@ -129,7 +129,7 @@ public record ImageArchive(String name, byte[] tar) {
    * #SANDBOX}.
    */
   public static ImageArchive pause(Architecture architecture) {
-    Tar layer = new Tar().file("pause", 0755, PauseProgram.elf(architecture));
+    TarBuilder layer = new TarBuilder().file("pause", 0755, PauseBinary.elf(architecture));
     return archive(
         List.of(PAUSE, SANDBOX),
         architecture,
@@ -153,8 +153,8 @@ public record ImageArchive(String name, byte[] tar) {
           busybox + " not found: install the package busybox-static to build the sample image",
           absent);
     }
-    Tar layer =
-        new Tar()
+    TarBuilder layer =
+        new TarBuilder()
             .directory("app", 0755)
             .file("app/answer", 0755, script("answer.sh"))
             .file("app/kubia", 0755, script("kubia.sh"))
@@ -222,7 +222,7 @@ public record ImageArchive(String name, byte[] tar) {
                 .formatted(
                     descriptor("application/vnd.oci.image.config.v1+json", config),
                     descriptor("application/vnd.oci.image.layer.v1.tar", layer)));
-    String described = descriptor("application/vnd.oci.image.manifest.v1+json", manifest);
+    String manifestDescriptor = descriptor("application/vnd.oci.image.manifest.v1+json", manifest);
     StringJoiner entries = new StringJoiner(",");
     StringJoiner tags = new StringJoiner("\",\"");
     for (String name : names) {
@@ -232,7 +232,7 @@ public record ImageArchive(String name, byte[] tar) {
           "annotations":{"io.containerd.image.name":"%s","org.opencontainers.image.ref.name":"%s"}}\
           """
               .formatted(
-                  described.substring(0, described.length() - 1),
+                  manifestDescriptor.substring(0, manifestDescriptor.length() - 1),
                   architecture.oci(),
                   name,
                   name.substring(name.lastIndexOf(':') + 1)));
@@ -249,8 +249,8 @@ public record ImageArchive(String name, byte[] tar) {
         text(
             "[{\"Config\":\"blobs/sha256/%s\",\"RepoTags\":[\"%s\"],\"Layers\":[\"blobs/sha256/%s\"]}]"
                 .formatted(Sha256.hex(config), tags, layerDigest));
-    Tar tar =
-        new Tar()
+    TarBuilder tar =
+        new TarBuilder()
             .file("oci-layout", 0644, text("{\"imageLayoutVersion\":\"1.0.0\"}"))
             .file("index.json", 0644, index)
             .file("manifest.json", 0644, docker)

@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import kontiki.node.cri.pb.DNSConfig;
-import kontiki.node.kubelet.runtime.SandboxSpec;
+import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the node's resolver settings from a resolv.conf(5) file on each call. */
-public record ResolvConf(Path file) implements SandboxSpec.NodeResolver {
+public record ResolvConf(Path file) implements SandboxConfigBuilder.NodeDnsConfigSource {
   private static final Logger LOG = LoggerFactory.getLogger(ResolvConf.class);
 
   /** The addresses of the systemd-resolved stub. In a pod, they would be the pod's own loopback. */
@@ -24,7 +24,7 @@ public record ResolvConf(Path file) implements SandboxSpec.NodeResolver {
    *
    * @param resolvConf the kubelet's setting, if given: a file, or the empty string for none
    */
-  public static SandboxSpec.NodeResolver of(Optional<String> resolvConf) {
+  public static SandboxConfigBuilder.NodeDnsConfigSource of(Optional<String> resolvConf) {
     if (resolvConf.isEmpty()) {
       return ofHost(Path.of("/etc/resolv.conf"), Path.of("/run/systemd/resolve/resolv.conf"));
     }
@@ -36,7 +36,7 @@ public record ResolvConf(Path file) implements SandboxSpec.NodeResolver {
   /**
    * Uses the host's file, or systemd-resolved's upstream servers if that file lists only the stub.
    */
-  static SandboxSpec.NodeResolver ofHost(Path host, Path upstream) {
+  static SandboxConfigBuilder.NodeDnsConfigSource ofHost(Path host, Path upstream) {
     return () -> {
       DNSConfig config = new ResolvConf(host).read();
       boolean onlyStub = config.getServersCount() > 0 && STUBS.containsAll(config.getServersList());

@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
  * @param starts the containers to create and start in the newest sandbox
  * @param crashLoops the backoff states after the starts
  * @param backingOff the containers in restart backoff, with their delays
- * @param wakeAt when to sync again even without an event, or null
+ * @param requeueAt when to sync again even without an event, or null
  */
 public record PodActions(
     boolean stopPod,
     @Nullable Integer sandboxAttempt,
     List<Kill> kills,
     List<Start> starts,
-    Map<String, CrashLoop> crashLoops,
+    Map<String, CrashLoopBackoff> crashLoops,
     Map<String, Duration> backingOff,
-    @Nullable Instant wakeAt) {
+    @Nullable Instant requeueAt) {
 
   public PodActions {
     kills = List.copyOf(kills);
@@ -55,7 +55,7 @@ public record PodActions(
   }
 
   /** Returns whether there is nothing to do now. */
-  public boolean idle() {
+  public boolean isEmpty() {
     return !stopPod && sandboxAttempt == null && kills.isEmpty() && starts.isEmpty();
   }
 }

@@ -16,15 +16,15 @@ public final class PodPhase {
   private PodPhase() {}
 
   /** Returns whether the phase is Succeeded or Failed. */
-  public static boolean over(String phase) {
+  public static boolean isTerminal(String phase) {
     return phase.equals(SUCCEEDED) || phase.equals(FAILED);
   }
 
   /** Returns whether the pod's status has a terminal phase. */
-  public static boolean isOver(Pod pod) {
+  public static boolean hasTerminalPhase(Pod pod) {
     return pod.getStatus() != null
         && pod.getStatus().getPhase() != null
-        && over(pod.getStatus().getPhase());
+        && isTerminal(pod.getStatus().getPhase());
   }
 
   /**
@@ -34,16 +34,16 @@ public final class PodPhase {
    */
   static String of(
       PodSpec spec, List<ContainerStatus> inits, List<ContainerStatus> mains, boolean stopping) {
-    boolean never = Containers.policy(spec) == RestartPolicy.NEVER;
+    boolean neverRestarts = PodSpecContainers.restartPolicy(spec) == RestartPolicy.NEVER;
     if (!stopping || mains.stream().allMatch(status -> status.getState().getWaiting() != null)) {
       for (int i = 0; i < inits.size(); i++) {
-        Container init = Containers.inits(spec).get(i);
+        Container init = PodSpecContainers.initContainers(spec).get(i);
         ContainerStatus status = inits.get(i);
-        if (Containers.sidecar(init) ? status.getStarted() : status.getReady()) {
+        if (PodSpecContainers.isSidecar(init) ? status.getStarted() : status.getReady()) {
           continue;
         }
-        boolean failed = exitedBadly(status) && !Containers.sidecar(init);
-        if (failed && (never || stopping)) {
+        boolean failed = exitedWithError(status) && !PodSpecContainers.isSidecar(init);
+        if (failed && (neverRestarts || stopping)) {
           return FAILED;
         }
         boolean mainRan = mains.stream().anyMatch(PodPhase::everRan);
@@ -57,16 +57,16 @@ public final class PodPhase {
 
   private static String ofMains(PodSpec spec, List<ContainerStatus> mains, boolean stopping) {
     int running = 0;
-    int ended = 0;
+    int exited = 0;
     int succeeded = 0;
     for (ContainerStatus status : mains) {
       if (status.getState().getRunning() != null) {
         running++;
       } else if (status.getState().getTerminated() != null) {
-        ended++;
+        exited++;
         succeeded += status.getState().getTerminated().getExitCode() == 0 ? 1 : 0;
       } else if (status.getLastState().getTerminated() != null) {
-        ended++;
+        exited++;
       } else {
         return PENDING;
       }
@@ -74,14 +74,14 @@ public final class PodPhase {
     if (running > 0) {
       return RUNNING;
     }
-    boolean allGood = succeeded == ended;
+    boolean allSucceeded = succeeded == exited;
     if (stopping) {
-      return allGood ? SUCCEEDED : FAILED;
+      return allSucceeded ? SUCCEEDED : FAILED;
     }
-    return switch (Containers.policy(spec)) {
+    return switch (PodSpecContainers.restartPolicy(spec)) {
       case ALWAYS -> RUNNING;
-      case ON_FAILURE -> allGood ? SUCCEEDED : RUNNING;
-      case NEVER -> allGood ? SUCCEEDED : FAILED;
+      case ON_FAILURE -> allSucceeded ? SUCCEEDED : RUNNING;
+      case NEVER -> allSucceeded ? SUCCEEDED : FAILED;
     };
   }
 
@@ -89,7 +89,7 @@ public final class PodPhase {
     return status.getState().getWaiting() == null || status.getLastState().getTerminated() != null;
   }
 
-  private static boolean exitedBadly(ContainerStatus status) {
+  private static boolean exitedWithError(ContainerStatus status) {
     return status.getState().getTerminated() != null
         && status.getState().getTerminated().getExitCode() != 0;
   }

@@ -16,12 +16,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import kontiki.node.cri.CriRuntime;
-import kontiki.node.kubelet.plan.ContainerRun;
-import kontiki.node.kubelet.plan.Containers;
+import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodActions;
-import kontiki.node.kubelet.plan.PodRuns;
+import kontiki.node.kubelet.plan.PodRuntimeState;
+import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.probe.HandlerResult;
-import kontiki.node.kubelet.probe.Handlers;
+import kontiki.node.kubelet.probe.HandlerRunner;
 
 /**
  * Runs lifecycle hooks and stops containers (docs: "Termination of Pods"). A tenant's container can
@@ -39,11 +39,12 @@ final class ContainerLifecycle {
   private static final CountDownLatch NO_WAIT = new CountDownLatch(0);
 
   private final CriRuntime runtime;
-  private final Handlers handlers;
-  private final PodEvents events;
+  private final HandlerRunner handlers;
+  private final PodEventSink events;
   private final InstantSource clock;
 
-  ContainerLifecycle(CriRuntime runtime, Handlers handlers, PodEvents events, InstantSource clock) {
+  ContainerLifecycle(
+      CriRuntime runtime, HandlerRunner handlers, PodEventSink events, InstantSource clock) {
     this.runtime = runtime;
     this.handlers = handlers;
     this.events = events;
@@ -66,20 +67,21 @@ final class ContainerLifecycle {
   /**
    * Runs a container's postStart hook.
    *
-   * @throws PodExecutor.StartFailure if the hook failed; the container has then been stopped
+   * @throws PodRuntimeManager.StartFailure if the hook failed; the container has then been stopped
    */
-  void postStart(Pod pod, Handlers.Target target) {
+  void postStart(Pod pod, HandlerRunner.Target target) {
     String name = target.container().getName();
-    HandlerResult result = handlers.hook(target.container().getLifecycle().getPostStart(), target);
-    PodExecutor.checkInterrupted("running the postStart hook of " + name);
-    if (!result.good()) {
+    HandlerResult result =
+        handlers.runHook(target.container().getLifecycle().getPostStart(), target);
+    PodRuntimeManager.checkInterrupted("running the postStart hook of " + name);
+    if (!result.isSuccess()) {
       // A hook's output may hold secrets, and events are often exported.
       events.warning(pod, name, "FailedPostStartHook", "PostStartHook failed");
       kill(
           pod,
           new PodActions.Kill(target.containerId(), name, "FailedPostStartHook", null),
           target.podIp());
-      throw new PodExecutor.StartFailure(
+      throw new PodRuntimeManager.StartFailure(
           "PostStartHookError", "PostStartHook failed: " + result.message());
     }
   }
@@ -95,39 +97,39 @@ final class ContainerLifecycle {
   /**
    * Delays the stop signal until {@code predecessors} have exited, for at most the grace period.
    */
-  private void kill(Pod pod, PodActions.Kill kill, String podIp, CountDownLatch turn) {
+  private void kill(Pod pod, PodActions.Kill kill, String podIp, CountDownLatch predecessors) {
     events.normal(pod, kill.name(), "Killing", kill.message());
-    long asked = Objects.requireNonNullElse(kill.graceSeconds(), gracePeriod(pod));
-    long grace = asked < 0 ? 1 : Math.min(asked, MAX_GRACE_SECONDS);
-    Instant began = clock.instant();
-    Container container = Containers.named(pod.getSpec(), kill.name());
+    long requested = Objects.requireNonNullElse(kill.graceSeconds(), gracePeriod(pod));
+    long grace = requested < 0 ? 1 : Math.min(requested, MAX_GRACE_SECONDS);
+    Instant startedAt = clock.instant();
+    Container container = PodSpecContainers.named(pod.getSpec(), kill.name());
     if (container != null && grace > 0) {
-      preStop(pod, new Handlers.Target(container, kill.containerId(), podIp), grace);
+      preStop(pod, new HandlerRunner.Target(container, kill.containerId(), podIp), grace);
     }
     try {
-      boolean unused = turn.await(grace - secondsSince(began), TimeUnit.SECONDS);
+      boolean unused = predecessors.await(grace - secondsSince(startedAt), TimeUnit.SECONDS);
     } catch (InterruptedException cancelled) {
       Thread.currentThread().interrupt();
     }
-    PodExecutor.checkInterrupted("stopping " + kill.name());
+    PodRuntimeManager.checkInterrupted("stopping " + kill.name());
     runtime.stopContainer(
-        kill.containerId(), Math.max(MIN_STOP_SECONDS, grace - secondsSince(began)));
+        kill.containerId(), Math.max(MIN_STOP_SECONDS, grace - secondsSince(startedAt)));
   }
 
   private long secondsSince(Instant time) {
     return Duration.between(time, clock.instant()).toSeconds();
   }
 
-  private void preStop(Pod pod, Handlers.Target target, long graceSeconds) {
+  private void preStop(Pod pod, HandlerRunner.Target target, long graceSeconds) {
     Container container = target.container();
     if (container.getLifecycle() == null || container.getLifecycle().getPreStop() == null) {
       return;
     }
     HandlerResult result =
-        handlers.hook(
+        handlers.runHook(
             container.getLifecycle().getPreStop(), target, Duration.ofSeconds(graceSeconds));
-    PodExecutor.checkInterrupted("running the preStop hook of " + container.getName());
-    if (!result.good()) {
+    PodRuntimeManager.checkInterrupted("running the preStop hook of " + container.getName());
+    if (!result.isSuccess()) {
       events.warning(pod, container.getName(), "FailedPreStopHook", "PreStopHook failed");
     }
   }
@@ -136,22 +138,22 @@ final class ContainerLifecycle {
    * Stops all containers and then the sandboxes. All preStop hooks start at once; sidecars get
    * their signal after the other containers have exited, in reverse order (KEP-753).
    */
-  void stopPod(Pod pod, PodRuns runs, long graceSeconds, String podIp) {
+  void stopPod(Pod pod, PodRuntimeState runs, long graceSeconds, String podIp) {
     List<Future<?>> stops = new ArrayList<>();
     // Closing the executor waits for all tasks and passes an interrupt on to each.
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       CountDownLatch before = NO_WAIT;
-      for (List<ContainerRun> group : stopOrder(pod, runs)) {
-        CountDownLatch turn = before;
+      for (List<ContainerInstance> group : stopOrder(pod, runs)) {
+        CountDownLatch predecessors = before;
         CountDownLatch done = new CountDownLatch(group.size());
-        for (ContainerRun run : group) {
+        for (ContainerInstance run : group) {
           var kill =
               new PodActions.Kill(
                   run.id(), run.name(), "Stopping container " + run.name(), graceSeconds);
           stops.add(
               threads.submit(() -> {
                 try {
-                  kill(pod, kill, podIp, turn);
+                  kill(pod, kill, podIp, predecessors);
                 } finally {
                   done.countDown();
                 }
@@ -160,21 +162,21 @@ final class ContainerLifecycle {
         before = done;
       }
     }
-    PodExecutor.checkInterrupted("stopping");
-    stops.forEach(BackgroundTasks::throwIfFailed);
+    PodRuntimeManager.checkInterrupted("stopping");
+    stops.forEach(PodTaskRunner::throwIfFailed);
     runs.sandboxes().forEach(sandbox -> runtime.stopPodSandbox(sandbox.id()));
   }
 
   /** Returns the non-empty groups of containers that stop together, in order. */
-  private static List<List<ContainerRun>> stopOrder(Pod pod, PodRuns runs) {
+  private static List<List<ContainerInstance>> stopOrder(Pod pod, PodRuntimeState runs) {
     List<String> sidecars =
-        Containers.inits(pod.getSpec()).reversed().stream()
-            .filter(Containers::sidecar)
+        PodSpecContainers.initContainers(pod.getSpec()).reversed().stream()
+            .filter(PodSpecContainers::isSidecar)
             .map(Container::getName)
             .toList();
     return List.copyOf(
         runs.containers().stream()
-            .filter(run -> run.running() || run.state() == ContainerRun.State.UNKNOWN)
+            .filter(run -> run.running() || run.state() == ContainerInstance.State.UNKNOWN)
             .collect(
                 Collectors.groupingBy(
                     run -> sidecars.indexOf(run.name()), TreeMap::new, Collectors.toList()))

@@ -24,7 +24,7 @@ final class ImageNames {
   private ImageNames() {}
 
   /** Returns whether the name is a valid image reference. */
-  static boolean wellFormed(String name) {
+  static boolean isValid(String name) {
     return name.length() <= MAX_LENGTH && NAME.matcher(name).matches();
   }
 

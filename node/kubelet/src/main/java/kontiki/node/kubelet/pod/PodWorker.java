@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 import kontiki.node.kubelet.KubeletConfig;
-import kontiki.node.kubelet.plan.Health;
+import kontiki.node.kubelet.plan.PodActionPlanner;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodPhase;
-import kontiki.node.kubelet.plan.PodPlan;
-import kontiki.node.kubelet.plan.PodRuns;
-import kontiki.node.kubelet.plan.SandboxRun;
-import kontiki.node.kubelet.plan.StatusFacts;
-import kontiki.node.kubelet.probe.Probes;
+import kontiki.node.kubelet.plan.PodRuntimeState;
+import kontiki.node.kubelet.plan.PodStatusInputs;
+import kontiki.node.kubelet.plan.ProbeResults;
+import kontiki.node.kubelet.plan.SandboxInstance;
+import kontiki.node.kubelet.probe.PodProbeManager;
 import kontiki.node.kubelet.volume.VolumeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,54 +27,54 @@ import org.slf4j.LoggerFactory;
  */
 final class PodWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodWorker.class);
-  private static final StatusFacts.Waiting DEADLINE_EXCEEDED =
-      new StatusFacts.Waiting(
+  private static final PodStatusInputs.StatusReason DEADLINE_EXCEEDED =
+      new PodStatusInputs.StatusReason(
           "DeadlineExceeded", "Pod was active on the node longer than the specified deadline");
 
-  private final PodTools tools;
+  private final PodWorkerServices services;
   private final String uid;
   private final Thread thread;
-  private final Runnable gone;
-  private final Probes probes;
-  private final ContainerStarts starts;
-  private final PodResizes resizes;
-  private final PodReports reports;
-  private final PodFiles files;
-  private final PodEnd end;
-  private final PodStops stops;
-  private final PodSignals signals;
+  private final Runnable onCleanedUp;
+  private final PodProbeManager probes;
+  private final ContainerStarter starter;
+  private final PodResizeManager resizer;
+  private final PodStatusReporter reporter;
+  private final PodFileManager files;
+  private final PodTerminator end;
+  private final PodStopper stopper;
+  private final PodWorkerMailbox mailbox;
 
   // Confined to the worker thread.
-  private final Retries retries = new Retries();
+  private final PodSyncBackoff backoff = new PodSyncBackoff();
   private boolean deadlineReported;
-  private int ephemeralSeen = -1;
+  private int ephemeralContainerCount = -1;
 
   /**
    * Creates a worker.
    *
-   * @param gone called once, when the pod is fully cleaned up
+   * @param onCleanedUp called once, when the pod is fully cleaned up
    */
-  PodWorker(Pod pod, PodTools tools, Runnable gone) {
-    this.signals = new PodSignals(pod, tools.clock());
+  PodWorker(Pod pod, PodWorkerServices services, Runnable onCleanedUp) {
+    this.mailbox = new PodWorkerMailbox(pod, services.clock());
     this.uid = pod.getMetadata().getUid();
-    this.tools = tools;
-    this.gone = gone;
+    this.services = services;
+    this.onCleanedUp = onCleanedUp;
     this.probes =
-        new Probes(
-            tools.handlers(),
+        new PodProbeManager(
+            services.handlers(),
             this::wake,
             unhealthy ->
-                tools
+                services
                     .events()
                     .warning(pod(), unhealthy.container(), unhealthy.reason(), unhealthy.message()),
-            tools.probeCounts(),
+            services.probeCounts(),
             pod.getMetadata());
-    this.starts = new ContainerStarts(tools, this::wake);
-    this.resizes = new PodResizes(tools, uid, this::wake);
-    this.reports = new PodReports(tools, probes, starts, resizes);
-    this.files = new PodFiles(tools);
-    this.stops = new PodStops(tools.lifecycle(), this::wake);
-    this.end = new PodEnd(tools, probes, reports, files, stops);
+    this.starter = new ContainerStarter(services, this::wake);
+    this.resizer = new PodResizeManager(services, uid, this::wake);
+    this.reporter = new PodStatusReporter(services, probes, starter, resizer);
+    this.files = new PodFileManager(services);
+    this.stopper = new PodStopper(services.lifecycle(), this::wake);
+    this.end = new PodTerminator(services, probes, reporter, files, stopper);
     this.thread =
         Thread.ofVirtual().name("pod-" + pod.getMetadata().getName()).unstarted(this::run);
   }
@@ -85,50 +85,50 @@ final class PodWorker implements AutoCloseable {
 
   /** Returns the latest known pod, with its allocated resources. */
   Pod pod() {
-    return resizes.granted(signals.desired().pod());
+    return resizer.withAllocatedResources(mailbox.desired().pod());
   }
 
   /** Handles an update from the pod's source. */
   void update(Pod pod) {
-    signals.update(pod);
+    mailbox.update(pod);
   }
 
   /** Stops the pod because it was removed from its source. */
   void remove() {
-    signals.remove();
+    mailbox.remove();
   }
 
   /** Terminates the pod permanently, for an eviction or a node shutdown. */
-  void end(EarlyEnd end) {
-    signals.end(end);
+  void requestKill(PodKillRequest end) {
+    mailbox.requestKill(end);
   }
 
   /** Triggers a sync. */
   void wake() {
-    signals.wake();
+    mailbox.wake();
   }
 
   /** Stops the worker thread without waiting for it. The pod's containers keep running. */
   @Override
   public void close() {
-    signals.close();
+    mailbox.close();
     thread.interrupt();
     probes.close();
   }
 
   /** Waits for the worker thread to exit, and returns whether it did within the timeout. */
-  boolean awaitEnd(Duration patience) throws InterruptedException {
-    return thread.join(patience);
+  boolean awaitTermination(Duration timeout) throws InterruptedException {
+    return thread.join(timeout);
   }
 
   private void run() {
     Instant next = Instant.MIN;
     try {
-      while (signals.awaitUntil(next)) {
+      while (mailbox.awaitUntil(next)) {
         try {
-          next = round();
+          next = sync();
           if (next == null) {
-            gone.run();
+            onCleanedUp.run();
             return;
           }
         } catch (RuntimeException | StackOverflowError failure) {
@@ -140,133 +140,137 @@ final class PodWorker implements AutoCloseable {
       }
     } finally {
       probes.close();
-      starts.close();
-      stops.close();
+      starter.close();
+      stopper.close();
     }
   }
 
   /** Reports a failed sync and returns the time of the retry. */
   private Instant retryAfter(Throwable failure) {
-    Instant now = tools.clock().instant();
-    Duration retry = retries.failed(now);
-    Throwable defect = Defects.in(failure);
-    if (defect != null) {
-      tools.events().warning(pod(), null, "FailedSync", "Error syncing pod: " + failure);
+    Instant now = services.clock().instant();
+    Duration retry = backoff.recordFailure(now);
+    Throwable unexpected = UnexpectedErrors.filter(failure);
+    if (unexpected != null) {
+      services.events().warning(pod(), null, "FailedSync", "Error syncing pod: " + failure);
     }
     LOG.atWarn()
-        .setCause(defect)
+        .setCause(unexpected)
         .log(
             "pod={} event=sync-failed retryMillis={} error={}",
-            PodExecutor.name(pod()),
+            PodRuntimeManager.name(pod()),
             retry.toMillis(),
             // Log only the reason: the message quotes the pod's spec, and is in the pod's status
             // and events.
-            failure instanceof PodExecutor.StartFailure start
+            failure instanceof PodRuntimeManager.StartFailure start
                 ? start.reason()
                 : failure.toString());
     return now.plus(retry);
   }
 
   /** Syncs the pod once. Returns when to sync again, or null if the pod is fully cleaned up. */
-  private @Nullable Instant round() {
-    stops.removeFinished();
-    Set<String> failedHooks = starts.removeFinishedHooks();
+  private @Nullable Instant sync() {
+    stopper.removeFinished();
+    Set<String> failedHooks = starter.removeFinishedHooks();
     if (!failedHooks.isEmpty()) {
-      retries.hold(failedHooks);
-      Duration unused = retries.failed(tools.clock().instant());
+      backoff.hold(failedHooks);
+      Duration unused = backoff.recordFailure(services.clock().instant());
     }
-    PodRuns runs = tools.reader().read(uid);
-    PodSignals.Desired desired = signals.desired();
+    PodRuntimeState runs = services.reader().read(uid);
+    PodWorkerMailbox.DesiredState desired = mailbox.desired();
     Pod pod = desired.pod();
-    boolean over = desired.deleted() || PodPhase.isOver(pod);
-    StatusFacts.Waiting failure = desired.early() == null || over ? null : desired.early().why();
-    failure = over || failure != null ? failure : tools.admissions().refusal(pod, runs);
+    boolean terminating = desired.deleted() || PodPhase.hasTerminalPhase(pod);
+    PodStatusInputs.StatusReason failure =
+        desired.killRequest() == null || terminating ? null : desired.killRequest().reason();
+    failure = terminating || failure != null ? failure : services.admissions().admit(pod, runs);
     failure = failure == null ? deadlineExceeded(pod) : failure;
-    if (over || failure != null) {
-      starts.cancelHooks();
+    if (terminating || failure != null) {
+      starter.cancelHooks();
       Instant next = end.advance(desired, runs, failure);
-      if (!stops.stoppingPod()) {
-        retries.reset();
+      if (!stopper.isStoppingPod()) {
+        backoff.reset();
       }
       return next;
     }
-    if (pod.getSpec().getEphemeralContainers().size() != ephemeralSeen) {
-      tools.admissions().warnOfIgnored(pod);
-      ephemeralSeen = pod.getSpec().getEphemeralContainers().size();
+    if (pod.getSpec().getEphemeralContainers().size() != ephemeralContainerCount) {
+      services.admissions().warnAboutIgnoredFields(pod);
+      ephemeralContainerCount = pod.getSpec().getEphemeralContainers().size();
     }
-    Instant next = run(resizes.allocated(pod, runs), runs);
+    Instant next = run(resizer.allocated(pod, runs), runs);
     return earliest(deadline(pod), next);
   }
 
-  private Instant run(Pod pod, PodRuns runs) {
+  private Instant run(Pod pod, PodRuntimeState runs) {
     String podIp = files.podIp(pod, runs.newestSandbox());
-    reports.updateProbes(pod, runs, podIp);
-    Instant now = tools.clock().instant();
-    Health health = probes.health().withStarting(starts.awaitingHook());
+    reporter.updateProbes(pod, runs, podIp);
+    Instant now = services.clock().instant();
+    ProbeResults probeResults = probes.health().withStarting(starter.awaitingHook());
     PodActions planned =
-        PodPlan.decide(new PodPlan.Input(pod.getSpec(), runs, health, starts.crashLoops(), now));
-    if (planned.stopPod() || stops.stoppingPod()) {
-      starts.cancelHooks();
+        PodActionPlanner.decide(
+            new PodActionPlanner.Input(
+                pod.getSpec(), runs, probeResults, starter.crashLoops(), now));
+    if (planned.stopPod() || stopper.isStoppingPod()) {
+      starter.cancelHooks();
 
-      stops.stopPod(pod, runs, ContainerLifecycle.gracePeriod(pod), podIp);
+      stopper.stopPod(pod, runs, ContainerLifecycle.gracePeriod(pod), podIp);
       if (runs.anyRunning()) {
-        reports.report(pod, runs, planned, false, null);
+        reporter.report(pod, runs, planned, false, null);
       }
-      return now.plus(KubeletConfig.RESYNC);
+      return now.plus(KubeletConfig.RESYNC_PERIOD);
     }
-    PodActions actions = planned.idle() ? resizes.apply(pod, runs, planned) : planned;
-    stops.stopContainers(pod, actions.kills(), podIp);
-    starts.backOff(actions.backingOff().keySet());
-    if (actions.sandboxAttempt() == null && (actions.starts().isEmpty() || starts.hookRunning())) {
-      Instant next = idle(pod, runs, actions, now);
-      if (actions.idle() && !starts.hookRunning()) {
-        retries.reset();
+    PodActions actions = planned.isEmpty() ? resizer.apply(pod, runs, planned) : planned;
+    stopper.stopContainers(pod, actions.kills(), podIp);
+    starter.markBackingOff(actions.backingOff().keySet());
+    if (actions.sandboxAttempt() == null && (actions.starts().isEmpty() || starter.hookRunning())) {
+      Instant next = syncIdle(pod, runs, actions, now);
+      if (actions.isEmpty() && !starter.hookRunning()) {
+        backoff.reset();
       }
       return next;
     }
-    return pursue(pod, runs, retries.due(pod.getSpec(), actions, now), podIp);
+    return executeAndReport(pod, runs, backoff.dueActions(pod.getSpec(), actions, now), podIp);
   }
 
   /** Performs the actions, reports the status and returns when to sync again. */
-  private Instant pursue(Pod pod, PodRuns runs, PodActions actions, String podIp) {
+  private Instant executeAndReport(
+      Pod pod, PodRuntimeState runs, PodActions actions, String podIp) {
     try {
-      if (signals.unlessEnding(() -> execute(pod, runs, actions, podIp))) {
-        retries.progressed();
+      if (mailbox.runUnlessTerminating(() -> execute(pod, runs, actions, podIp))) {
+        backoff.recordProgress();
         return Instant.MIN;
       }
-    } catch (PodExecutor.StartFailure failure) {
-      retries.hold(starts.failed());
+    } catch (PodRuntimeManager.StartFailure failure) {
+      backoff.hold(starter.failed());
       reportAndCollect(pod, actions, podIp);
       throw failure;
     } catch (RuntimeException failure) {
       if (failure instanceof VolumeException) {
-        tools.events().warning(pod, null, "FailedMount", String.valueOf(failure.getMessage()));
+        services.events().warning(pod, null, "FailedMount", String.valueOf(failure.getMessage()));
       }
-      retries.hold(Retries.startsOf(actions));
-      reports.report(pod, runs, actions, false, null);
+      backoff.hold(PodSyncBackoff.startsOf(actions));
+      reporter.report(pod, runs, actions, false, null);
       throw failure;
     }
     reportAndCollect(pod, actions, podIp);
-    Instant askAt = earliest(actions.wakeAt(), tools.pulls().askAt(uid));
-    return earliest(askAt, tools.clock().instant().plus(KubeletConfig.RESYNC));
+    Instant retryAt = earliest(actions.requeueAt(), services.pulls().nextRetryTime(uid));
+    return earliest(retryAt, services.clock().instant().plus(KubeletConfig.RESYNC_PERIOD));
   }
 
   /**
    * Updates the probes first, so that a new container is not reported ready before they succeed.
    */
   private void reportAndCollect(Pod pod, PodActions actions, String podIp) {
-    PodRuns runs = tools.reader().read(uid);
-    reports.updateProbes(pod, runs, podIp);
-    reports.report(pod, runs, actions, false, null);
-    tools.executor().collect(runs);
+    PodRuntimeState runs = services.reader().read(uid);
+    reporter.updateProbes(pod, runs, podIp);
+    reporter.report(pod, runs, actions, false, null);
+    services.executor().removeOldInstances(runs);
   }
 
-  private Instant idle(Pod pod, PodRuns runs, PodActions actions, Instant now) {
-    reports.report(pod, runs, actions, false, null);
+  private Instant syncIdle(Pod pod, PodRuntimeState runs, PodActions actions, Instant now) {
+    reporter.report(pod, runs, actions, false, null);
     actions
         .backingOff()
         .forEach((name, delay) ->
-            tools
+            services
                 .events()
                 .warning(
                     pod,
@@ -278,30 +282,30 @@ final class PodWorker implements AutoCloseable {
                             pod.getMetadata().getName(),
                             pod.getMetadata().getNamespace(),
                             uid)));
-    tools.executor().collect(runs);
-    if (runs.anyRunning() && files.preparedBefore(now.minus(KubeletConfig.RESYNC))) {
+    services.executor().removeOldInstances(runs);
+    if (runs.anyRunning() && files.preparedBefore(now.minus(KubeletConfig.RESYNC_PERIOD))) {
       files.prepare(pod, runs.newestSandbox());
     }
-    return earliest(actions.wakeAt(), now.plus(KubeletConfig.RESYNC));
+    return earliest(actions.requeueAt(), now.plus(KubeletConfig.RESYNC_PERIOD));
   }
 
   /** Creates the sandbox or starts containers. Returns whether to sync again immediately. */
-  private boolean execute(Pod pod, PodRuns runs, PodActions actions, String podIp) {
+  private boolean execute(Pod pod, PodRuntimeState runs, PodActions actions, String podIp) {
     if (actions.sandboxAttempt() != null) {
-      tools.admissions().requireNetwork(pod);
+      services.admissions().requireNetwork(pod);
       files.prepare(pod, null);
-      tools
+      services
           .executor()
-          .createSandbox(pod, actions.sandboxAttempt(), tools.config().settings().limits());
+          .createSandbox(pod, actions.sandboxAttempt(), services.config().settings().limits());
     }
     boolean progress = actions.sandboxAttempt() != null;
-    SandboxRun sandbox = runs.newestSandbox();
+    SandboxInstance sandbox = runs.newestSandbox();
     if (!actions.starts().isEmpty() && sandbox != null) {
       files.prepareStart(pod, sandbox);
       progress |=
-          starts.start(
+          starter.start(
               actions,
-              new ContainerStarts.Place(
+              new ContainerStarter.StartContext(
                   pod, sandbox, podIp, files.fields(pod, sandbox), files.volumes()));
     }
     return progress;
@@ -310,23 +314,23 @@ final class PodWorker implements AutoCloseable {
   /** Returns the pod's active deadline, or null if it has none. */
   private @Nullable Instant deadline(Pod pod) {
     Long seconds = pod.getSpec().getActiveDeadlineSeconds();
-    PodStatus status = reports.newest(pod);
+    PodStatus status = reporter.latestStatus(pod);
     return seconds == null
             || status == null
             || status.getStartTime() == null
-            || PodPhase.isOver(pod)
+            || PodPhase.hasTerminalPhase(pod)
         ? null
         : Instant.parse(status.getStartTime()).plusSeconds(seconds);
   }
 
-  private StatusFacts.@Nullable Waiting deadlineExceeded(Pod pod) {
+  private PodStatusInputs.@Nullable StatusReason deadlineExceeded(Pod pod) {
     Instant end = deadline(pod);
-    if (end == null || tools.clock().instant().isBefore(end)) {
+    if (end == null || services.clock().instant().isBefore(end)) {
       return null;
     }
     if (!deadlineReported) {
       deadlineReported = true;
-      tools.events().normal(pod, null, DEADLINE_EXCEEDED.reason(), DEADLINE_EXCEEDED.message());
+      services.events().normal(pod, null, DEADLINE_EXCEEDED.reason(), DEADLINE_EXCEEDED.message());
     }
     return DEADLINE_EXCEEDED;
   }

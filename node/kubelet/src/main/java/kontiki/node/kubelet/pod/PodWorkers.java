@@ -18,18 +18,19 @@ import java.util.Set;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.PodPhase;
-import kontiki.node.kubelet.plan.PodRuns;
-import kontiki.node.kubelet.probe.ProbeCounts;
-import kontiki.node.kubelet.runtime.QosCgroups;
-import kontiki.node.kubelet.runtime.RuntimeReader.PodIdentity;
-import kontiki.node.kubelet.runtime.SandboxSpec;
+import kontiki.node.kubelet.plan.PodRuntimeState;
+import kontiki.node.kubelet.probe.ProbeMetrics;
+import kontiki.node.kubelet.runtime.QosCgroupManager;
+import kontiki.node.kubelet.runtime.RuntimeStateReader.PodIdentity;
+import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Manages one {@link PodWorker} per pod. The container runtime is relisted every {@link
- * KubeletConfig#RELIST}, and a worker is woken when its pod's state changes. Once all sources have
- * synced, pods that exist in the runtime but in no source are stopped and removed. Thread-safe.
+ * KubeletConfig#RELIST_PERIOD}, and a worker is woken when its pod's state changes. Once all
+ * sources have synced, pods that exist in the runtime but in no source are stopped and removed.
+ * Thread-safe.
  */
 public final class PodWorkers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodWorkers.class);
@@ -38,13 +39,13 @@ public final class PodWorkers implements AutoCloseable {
   private static final long ORPHAN_GRACE_SECONDS = 30;
 
   /** How long {@link #close} waits for interrupted runtime calls. */
-  private static final Duration CLOSING = Duration.ofSeconds(5);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   /** How often orphaned pod directories are cleaned up. */
-  private static final Duration SWEEP = Duration.ofSeconds(30);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
 
-  private final PodTools tools;
-  private final QosCgroups qos;
+  private final PodWorkerServices services;
+  private final QosCgroupManager qos;
   private final Map<String, PodWorker> workers = new LinkedHashMap<>();
   private final Set<String> orphans = new LinkedHashSet<>();
   private Map<PodIdentity, String> states = Map.of();
@@ -52,9 +53,9 @@ public final class PodWorkers implements AutoCloseable {
   private volatile boolean sourcesComplete;
   private final Thread relist;
 
-  public PodWorkers(KubeletConfig config, PodParts parts) {
-    this.tools = PodTools.of(config, parts);
-    this.qos = new QosCgroups(parts.cgroups(), SandboxSpec.cgroupOfAll(config));
+  public PodWorkers(KubeletConfig config, PodWorkerDependencies deps) {
+    this.services = PodWorkerServices.of(config, deps);
+    this.qos = new QosCgroupManager(deps.cgroups(), SandboxConfigBuilder.kubepodsCgroup(config));
     this.relist = Thread.ofVirtual().name("relist").unstarted(this::relistUntilClosed);
   }
 
@@ -73,11 +74,11 @@ public final class PodWorkers implements AutoCloseable {
         return;
       }
       // A new pod must see current ConfigMaps and Secrets, not those cached for other pods.
-      tools.objects().outdate(pod.getMetadata().getNamespace());
-      tools.admissions().known(pod);
-      PodWorker fresh = new PodWorker(pod, tools, () -> forget(uid));
-      workers.put(uid, fresh);
-      fresh.start();
+      services.objects().invalidate(pod.getMetadata().getNamespace());
+      services.admissions().restore(pod);
+      PodWorker newWorker = new PodWorker(pod, services, () -> forget(uid));
+      workers.put(uid, newWorker);
+      newWorker.start();
     }
   }
 
@@ -88,26 +89,26 @@ public final class PodWorkers implements AutoCloseable {
       worker = workers.get(uid);
     }
     if (worker != null) {
-      tools.admissions().release(uid);
+      services.admissions().release(uid);
       worker.remove();
     }
   }
 
   /** Terminates a pod for an eviction or a node shutdown. */
-  public void end(String uid, EarlyEnd end) {
+  public void requestKill(String uid, PodKillRequest request) {
     PodWorker worker;
     synchronized (workers) {
       worker = workers.get(uid);
     }
     if (worker != null) {
-      worker.end(end);
+      worker.requestKill(request);
     }
   }
 
   /** Signals that all sources have synced, so any other pod in the runtime is an orphan. */
   public void sourcesComplete() {
     sourcesComplete = true;
-    tools.admissions().allKnown();
+    services.admissions().markSourcesReady();
   }
 
   /** Returns the pods that have a worker. */
@@ -126,26 +127,26 @@ public final class PodWorkers implements AutoCloseable {
   }
 
   /** Removes the containers of terminated pods, including their files. Logs are kept. */
-  public void removeEnded() {
+  public void removeTerminatedContainers() {
     for (Pod pod : pods()) {
       String uid = pod.getMetadata().getUid();
-      if (PodPhase.isOver(pod) && tools.statuses().settled(uid)) {
-        PodRuns runs = tools.reader().read(uid);
-        if (runs.stopped()) {
-          tools.executor().removeFromEngine(pod, runs);
+      if (PodPhase.hasTerminalPhase(pod) && services.statuses().settled(uid)) {
+        PodRuntimeState runs = services.reader().read(uid);
+        if (runs.isStopped()) {
+          services.executor().removeFromRuntime(pod, runs);
         }
       }
     }
   }
 
   /** Returns the probe metrics of all pods. */
-  public ProbeCounts probeCounts() {
-    return tools.probeCounts();
+  public ProbeMetrics probeCounts() {
+    return services.probeCounts();
   }
 
   /** Reads a pod's state from the container runtime. */
-  public PodRuns runs(String uid) {
-    return tools.reader().read(uid);
+  public PodRuntimeState runtimeState(String uid) {
+    return services.reader().read(uid);
   }
 
   /** Stops all threads and waits for their runtime calls to finish. The containers keep running. */
@@ -157,14 +158,14 @@ public final class PodWorkers implements AutoCloseable {
       closing = List.copyOf(workers.values());
     }
     closing.forEach(PodWorker::close);
-    Instant deadline = tools.clock().instant().plus(CLOSING);
+    Instant deadline = services.clock().instant().plus(CLOSE_TIMEOUT);
     try {
-      if (relist.isAlive() && !relist.join(CLOSING)) {
+      if (relist.isAlive() && !relist.join(CLOSE_TIMEOUT)) {
         LOG.warn("event=still-relisting");
       }
       for (PodWorker worker : closing) {
-        if (!worker.awaitEnd(Duration.between(tools.clock().instant(), deadline))) {
-          LOG.warn("pod={} event=worker-still-running", PodExecutor.name(worker.pod()));
+        if (!worker.awaitTermination(Duration.between(services.clock().instant(), deadline))) {
+          LOG.warn("pod={} event=worker-still-running", PodRuntimeManager.name(worker.pod()));
         }
       }
     } catch (InterruptedException interrupted) {
@@ -181,15 +182,15 @@ public final class PodWorkers implements AutoCloseable {
   private void relistUntilClosed() {
     try {
       while (!Thread.currentThread().isInterrupted()) {
-        Thread.sleep(KubeletConfig.RELIST);
+        Thread.sleep(KubeletConfig.RELIST_PERIOD);
         try {
           relistOnce();
           qos.update(pods());
         } catch (CriException | IOException unreachable) {
           LOG.warn("event=relist-failed error={}", unreachable.getMessage());
-        } catch (RuntimeException defect) {
+        } catch (RuntimeException unexpected) {
           // Keep the thread alive, or container state changes would no longer be detected.
-          LOG.error("event=relist-failed", defect);
+          LOG.error("event=relist-failed", unexpected);
         }
       }
     } catch (InterruptedException closed) {
@@ -198,7 +199,7 @@ public final class PodWorkers implements AutoCloseable {
   }
 
   private void relistOnce() throws IOException {
-    Map<PodIdentity, String> now = tools.reader().states();
+    Map<PodIdentity, String> now = services.reader().states();
     Map<PodIdentity, String> before = states;
     states = now;
     Set<PodIdentity> all = new LinkedHashSet<>(before.keySet());
@@ -209,9 +210,9 @@ public final class PodWorkers implements AutoCloseable {
       }
     }
     if (sourcesComplete) {
-      now.keySet().stream().filter(pod -> !known(pod.uid())).forEach(this::stopOrphan);
-      Instant time = tools.clock().instant();
-      if (sweptAt.plus(SWEEP).isBefore(time)) {
+      now.keySet().stream().filter(pod -> !hasWorker(pod.uid())).forEach(this::stopOrphan);
+      Instant time = services.clock().instant();
+      if (sweptAt.plus(SWEEP_INTERVAL).isBefore(time)) {
         sweptAt = time;
         sweepDirectories(now.keySet());
       }
@@ -227,7 +228,7 @@ public final class PodWorkers implements AutoCloseable {
     }
   }
 
-  private boolean known(String uid) {
+  private boolean hasWorker(String uid) {
     synchronized (workers) {
       return workers.containsKey(uid);
     }
@@ -257,16 +258,16 @@ public final class PodWorkers implements AutoCloseable {
         .name("orphan-" + orphan.name())
         .start(() -> {
           try {
-            PodRuns runs = tools.reader().read(orphan.uid());
+            PodRuntimeState runs = services.reader().read(orphan.uid());
             long grace =
-                tools.reader().gracePeriodSeconds(orphan.uid()).orElse(ORPHAN_GRACE_SECONDS);
-            tools.lifecycle().stopPod(pod, runs, grace, "");
-            tools.executor().removeFromEngine(pod, tools.reader().read(orphan.uid()));
-            tools.volumes().remove(orphan.uid());
-            tools.removeLogs(pod.getMetadata());
+                services.reader().gracePeriodSeconds(orphan.uid()).orElse(ORPHAN_GRACE_SECONDS);
+            services.lifecycle().stopPod(pod, runs, grace, "");
+            services.executor().removeFromRuntime(pod, services.reader().read(orphan.uid()));
+            services.volumes().remove(orphan.uid());
+            services.removeLogs(pod.getMetadata());
           } catch (RuntimeException | IOException failure) {
             LOG.atWarn()
-                .setCause(Defects.in(failure))
+                .setCause(UnexpectedErrors.filter(failure))
                 .log(
                     "pod={}/{} event=orphan-not-removed error={}",
                     orphan.namespace(),
@@ -281,20 +282,22 @@ public final class PodWorkers implements AutoCloseable {
   }
 
   /** Removes the directories and logs of pods that are in neither a source nor the runtime. */
-  private void sweepDirectories(Set<PodIdentity> inEngine) throws IOException {
+  private void sweepDirectories(Set<PodIdentity> inRuntime) throws IOException {
     Set<String> uids = new LinkedHashSet<>();
-    inEngine.forEach(pod -> uids.add(pod.uid()));
-    for (Path directory : children(tools.paths().pods())) {
+    inRuntime.forEach(pod -> uids.add(pod.uid()));
+    for (Path directory : children(services.paths().pods())) {
       String uid = directory.getFileName().toString();
-      if (!uids.contains(uid) && !known(uid)) {
+      if (!uids.contains(uid) && !hasWorker(uid)) {
         removeVolumes(uid);
       }
     }
-    for (Path directory : children(tools.paths().logRoot())) {
+    for (Path directory : children(services.paths().logRoot())) {
       String name = directory.getFileName().toString();
       String uid = name.substring(name.lastIndexOf('_') + 1);
-      if (name.chars().filter(c -> c == '_').count() == 2 && !uids.contains(uid) && !known(uid)) {
-        PodTools.removeTree(directory);
+      if (name.chars().filter(c -> c == '_').count() == 2
+          && !uids.contains(uid)
+          && !hasWorker(uid)) {
+        PodWorkerServices.removeTree(directory);
       }
     }
   }
@@ -312,10 +315,10 @@ public final class PodWorkers implements AutoCloseable {
         .name("volumes-" + uid)
         .start(() -> {
           try {
-            tools.volumes().remove(uid);
+            services.volumes().remove(uid);
           } catch (RuntimeException | IOException failure) {
             LOG.atWarn()
-                .setCause(Defects.in(failure))
+                .setCause(UnexpectedErrors.filter(failure))
                 .log("uid={} event=volumes-not-removed error={}", uid, failure.toString());
           } finally {
             synchronized (orphans) {

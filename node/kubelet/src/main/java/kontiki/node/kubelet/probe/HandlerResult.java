@@ -10,7 +10,7 @@ public record HandlerResult(Outcome outcome, String message) {
    */
   static final int MAX_MESSAGE = 1024;
 
-  public static final HandlerResult GOOD = new HandlerResult(Outcome.SUCCESS, "");
+  public static final HandlerResult SUCCESS = new HandlerResult(Outcome.SUCCESS, "");
 
   /** The results of "Probe outcome" in the Pod lifecycle documentation. */
   public enum Outcome {
@@ -26,7 +26,7 @@ public record HandlerResult(Outcome outcome, String message) {
     message = message.substring(0, Math.min(message.length(), MAX_MESSAGE));
   }
 
-  public static HandlerResult bad(String message) {
+  public static HandlerResult failure(String message) {
     return new HandlerResult(Outcome.FAILURE, message);
   }
 
@@ -34,7 +34,7 @@ public record HandlerResult(Outcome outcome, String message) {
     return new HandlerResult(Outcome.UNKNOWN, message);
   }
 
-  public boolean good() {
+  public boolean isSuccess() {
     return outcome == Outcome.SUCCESS || outcome == Outcome.WARNING;
   }
 }

@@ -30,9 +30,9 @@ public final class HostsFile {
           fe00::1\tip6-allnodes
           fe00::2\tip6-allrouters
           """);
-      boolean overridden = SandboxSpec.overridden(pod);
+      boolean overridden = SandboxConfigBuilder.hasHostnameOverride(pod);
       String hostname =
-          overridden ? pod.getSpec().getHostnameOverride() : SandboxSpec.hostname(pod);
+          overridden ? pod.getSpec().getHostnameOverride() : SandboxConfigBuilder.hostname(pod);
       String subdomain = overridden ? null : pod.getSpec().getSubdomain();
       for (String ip : podIps) {
         text.append(ip).append('\t');
@@ -40,17 +40,20 @@ public final class HostsFile {
           text.append(
               "%s.%s.%s.svc.%s\t"
                   .formatted(
-                      hostname, word(subdomain), pod.getMetadata().getNamespace(), clusterDomain));
+                      hostname,
+                      requireValidField(subdomain),
+                      pod.getMetadata().getNamespace(),
+                      clusterDomain));
         }
-        text.append(word(hostname)).append('\n');
+        text.append(requireValidField(hostname)).append('\n');
       }
     }
     List<HostAlias> aliases = Objects.requireNonNullElse(pod.getSpec().getHostAliases(), List.of());
     if (!aliases.isEmpty()) {
       text.append("\n# Entries added by HostAliases.\n");
       for (HostAlias alias : aliases) {
-        text.append(word(alias.getIp()));
-        alias.getHostnames().forEach(name -> text.append('\t').append(word(name)));
+        text.append(requireValidField(alias.getIp()));
+        alias.getHostnames().forEach(name -> text.append('\t').append(requireValidField(name)));
         text.append('\n');
       }
     }
@@ -58,14 +61,14 @@ public final class HostsFile {
   }
 
   /** Returns whether the text is valid as a single field in /etc/hosts or resolv.conf. */
-  static boolean isWord(@Nullable String text) {
+  static boolean isValidField(@Nullable String text) {
     return text != null
         && !text.isEmpty()
         && text.chars().allMatch(each -> each > ' ' && each < 127 && each != '#' && each != ';');
   }
 
-  private static String word(String text) {
-    if (!isWord(text)) {
+  private static String requireValidField(String text) {
+    if (!isValidField(text)) {
       throw new ContainerConfigException(
           "a host name or address of the pod is empty, or contains whitespace or special"
               + " characters: correct hostAliases, hostname or subdomain");

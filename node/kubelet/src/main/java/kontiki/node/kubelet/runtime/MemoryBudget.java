@@ -35,7 +35,7 @@ public final class MemoryBudget {
     this.limit = limit;
   }
 
-  private static final class Exceeded extends RuntimeException {
+  private static final class BudgetExceededException extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
@@ -48,7 +48,7 @@ public final class MemoryBudget {
   public static <T> T run(String namespace, String subject, Function<MemoryBudget, T> task) {
     try {
       return task.apply(new MemoryBudget(SMALL_BYTES));
-    } catch (Exceeded large) {
+    } catch (BudgetExceededException large) {
       return runLarge(namespace, subject, task);
     }
   }
@@ -57,7 +57,7 @@ public final class MemoryBudget {
   static <T> T runSmall(String tooLarge, Function<MemoryBudget, T> task) {
     try {
       return task.apply(new MemoryBudget(SMALL_BYTES));
-    } catch (Exceeded exceeded) {
+    } catch (BudgetExceededException exceeded) {
       throw new ContainerConfigException(tooLarge);
     }
   }
@@ -71,7 +71,7 @@ public final class MemoryBudget {
     }
     try {
       return task.apply(new MemoryBudget(MAX_BYTES));
-    } catch (Exceeded tooLarge) {
+    } catch (BudgetExceededException tooLarge) {
       throw new ContainerConfigException(
           "%s needs more than %d MiB of data: refer to fewer or smaller objects"
               .formatted(subject, MAX_BYTES >> 20));
@@ -108,7 +108,7 @@ public final class MemoryBudget {
   public void charge(long bytes) {
     used += bytes;
     if (used > limit) {
-      throw new Exceeded();
+      throw new BudgetExceededException();
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import kontiki.node.cri.pb.LinuxContainerResources;
-import kontiki.node.kubelet.plan.Containers;
+import kontiki.node.kubelet.plan.PodSpecContainers;
 import org.jspecify.annotations.Nullable;
 
 /** Computes cgroup values, QoS classes and OOM score adjustments from requests and limits. */
@@ -57,7 +57,7 @@ public final class PodResources {
   public record PodLimits(
       long cpuShares, @Nullable Long cpuQuotaMicros, @Nullable Long memoryBytes) {
     /** Returns the limits of the cgroup that contains all pods. */
-    public static PodLimits ofAll(long cpuMillis, long memoryBytes) {
+    public static PodLimits forAllPods(long cpuMillis, long memoryBytes) {
       return new PodLimits(shares(cpuMillis), null, memoryBytes);
     }
 
@@ -77,17 +77,17 @@ public final class PodResources {
    * Returns the QoS class. Pod-level resources take precedence over those of containers (KEP-2837).
    */
   public static Qos qos(PodSpec spec) {
-    boolean anything = false;
+    boolean hasAny = false;
     boolean guaranteed = true;
     List<ResourceRequirements> counted =
-        statesItsOwn(spec)
+        hasPodLevelResources(spec)
             ? List.of(spec.getResources())
-            : Containers.all(spec).stream().map(PodResources::requirements).toList();
+            : PodSpecContainers.all(spec).stream().map(PodResources::requirements).toList();
     for (ResourceRequirements one : counted) {
       for (String resource : List.of("cpu", "memory")) {
         Quantity request = of(one.getRequests(), resource);
         Quantity limit = of(one.getLimits(), resource);
-        anything |= nonZero(request) || nonZero(limit);
+        hasAny |= nonZero(request) || nonZero(limit);
         guaranteed &=
             limit != null
                 && nonZero(limit)
@@ -95,24 +95,26 @@ public final class PodResources {
                     || request.getNumericalAmount().compareTo(limit.getNumericalAmount()) == 0);
       }
     }
-    if (!anything) {
+    if (!hasAny) {
       return Qos.BEST_EFFORT;
     }
     return guaranteed ? Qos.GUARANTEED : Qos.BURSTABLE;
   }
 
-  private static boolean statesItsOwn(PodSpec spec) {
-    ResourceRequirements own = spec.getResources();
-    return own != null
-        && Stream.of(own.getRequests(), own.getLimits())
+  private static boolean hasPodLevelResources(PodSpec spec) {
+    ResourceRequirements podLevel = spec.getResources();
+    return podLevel != null
+        && Stream.of(podLevel.getRequests(), podLevel.getLimits())
             .anyMatch(amounts -> amounts != null && !amounts.isEmpty());
   }
 
   /** Returns a container's CRI resources. Unset limits default to the pod-level limits. */
-  static LinuxContainerResources of(PodSpec spec, Container container, ContainerSpec.Node node) {
-    Quantity cpuLimit = orElse(unlessZero(limit(container, "cpu")), ownLimit(spec, "cpu"));
+  static LinuxContainerResources of(
+      PodSpec spec, Container container, ContainerConfigBuilder.NodeInfo node) {
+    Quantity cpuLimit = orElse(unlessZero(limit(container, "cpu")), podLevelLimit(spec, "cpu"));
     Quantity cpuRequest = request(container, "cpu");
-    Quantity memoryLimit = orElse(unlessZero(limit(container, "memory")), ownLimit(spec, "memory"));
+    Quantity memoryLimit =
+        orElse(unlessZero(limit(container, "memory")), podLevelLimit(spec, "memory"));
     LinuxContainerResources.Builder resources =
         LinuxContainerResources.newBuilder()
             .setCpuPeriod(CPU_PERIOD_MICROS)
@@ -136,20 +138,20 @@ public final class PodResources {
    * a limit.
    */
   public static PodLimits ofPod(PodSpec spec) {
-    Long cpu = wholeLimit(spec, "cpu", PodResources::millis);
+    Long cpu = effectivePodLimit(spec, "cpu", PodResources::millis);
     return new PodLimits(
         shares(cpuRequestMillis(spec)),
         cpu == null ? null : quota(cpu),
-        wholeLimit(spec, "memory", PodResources::bytes));
+        effectivePodLimit(spec, "memory", PodResources::bytes));
   }
 
   /** Returns the CPU request of the whole pod. */
   static long cpuRequestMillis(PodSpec spec) {
-    Quantity own =
+    Quantity podLevel =
         spec.getResources() == null ? null : of(spec.getResources().getRequests(), "cpu");
     long millis =
-        own != null
-            ? millis(own)
+        podLevel != null
+            ? millis(podLevel)
             : sum(spec, one -> millis(orElse(request(one, "cpu"), limit(one, "cpu"))));
     return Math.min(MAX_MILLIS, millis + millis(of(spec.getOverhead(), "cpu")));
   }
@@ -159,23 +161,25 @@ public final class PodResources {
    * enforces.
    */
   public static List<String> limitedByPod(PodSpec spec) {
-    return Stream.of("cpu", "memory").filter(resource -> ownLimit(spec, resource) != null).toList();
+    return Stream.of("cpu", "memory")
+        .filter(resource -> podLevelLimit(spec, resource) != null)
+        .toList();
   }
 
-  private static @Nullable Long wholeLimit(
+  private static @Nullable Long effectivePodLimit(
       PodSpec spec, String resource, Function<@Nullable Quantity, Long> amount) {
-    Quantity own = ownLimit(spec, resource);
+    Quantity podLevel = podLevelLimit(spec, resource);
     long overhead = amount.apply(of(spec.getOverhead(), resource));
-    if (own != null) {
-      return amount.apply(own) + overhead;
+    if (podLevel != null) {
+      return amount.apply(podLevel) + overhead;
     }
-    return Containers.all(spec).stream().allMatch(one -> nonZero(limit(one, resource)))
+    return PodSpecContainers.all(spec).stream().allMatch(one -> nonZero(limit(one, resource)))
         ? sum(spec, container -> amount.apply(limit(container, resource))) + overhead
         : null;
   }
 
   /** Returns the pod-level limit, or null if there is none. */
-  private static @Nullable Quantity ownLimit(PodSpec spec, String resource) {
+  private static @Nullable Quantity podLevelLimit(PodSpec spec, String resource) {
     return spec.getResources() == null
         ? null
         : unlessZero(of(spec.getResources().getLimits(), resource));
@@ -202,13 +206,13 @@ public final class PodResources {
 
   /** A sidecar is not killed before the app containers that it serves. */
   private static long scoredMemory(PodSpec spec, Container container) {
-    long own = bytes(request(container, "memory"));
+    long podLevel = bytes(request(container, "memory"));
     long smallest =
         spec.getContainers().stream()
             .mapToLong(app -> bytes(request(app, "memory")))
             .min()
             .orElse(0);
-    return Containers.sidecar(container) ? Math.max(own, smallest) : own;
+    return PodSpecContainers.isSidecar(container) ? Math.max(podLevel, smallest) : podLevel;
   }
 
   /**
@@ -216,16 +220,18 @@ public final class PodResources {
    * containers' requests.
    */
   private static long unclaimedMemory(PodSpec spec) {
-    Quantity own =
+    Quantity podLevel =
         spec.getResources() == null ? null : of(spec.getResources().getRequests(), "memory");
-    if (own == null) {
+    if (podLevel == null) {
       return 0;
     }
     long claimed = sum(spec, container -> bytes(request(container, "memory")));
-    long together =
+    long total =
         spec.getContainers().size()
-            + Containers.inits(spec).stream().filter(Containers::sidecar).count();
-    return Math.max(0, bytes(own) - claimed) / together;
+            + PodSpecContainers.initContainers(spec).stream()
+                .filter(PodSpecContainers::isSidecar)
+                .count();
+    return Math.max(0, bytes(podLevel) - claimed) / total;
   }
 
   /**
@@ -233,19 +239,19 @@ public final class PodResources {
    * time.
    */
   private static long sum(PodSpec spec, Function<Container, Long> amount) {
-    long together = 0;
+    long total = 0;
     long peak = 0;
-    for (Container init : Containers.inits(spec)) {
-      if (Containers.sidecar(init)) {
-        together = Math.min(MAX_BYTES, together + amount.apply(init));
+    for (Container init : PodSpecContainers.initContainers(spec)) {
+      if (PodSpecContainers.isSidecar(init)) {
+        total = Math.min(MAX_BYTES, total + amount.apply(init));
       } else {
-        peak = Math.max(peak, together + amount.apply(init));
+        peak = Math.max(peak, total + amount.apply(init));
       }
     }
     for (Container container : spec.getContainers()) {
-      together = Math.min(MAX_BYTES, together + amount.apply(container));
+      total = Math.min(MAX_BYTES, total + amount.apply(container));
     }
-    return Math.max(together, peak);
+    return Math.max(total, peak);
   }
 
   private static ResourceRequirements requirements(Container container) {

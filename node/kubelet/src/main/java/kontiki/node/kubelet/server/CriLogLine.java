@@ -25,7 +25,7 @@ public record CriLogLine(String timestamp, String stream, boolean partial, Strin
   }
 
   /** Returns the text, followed by a newline unless the line is partial. */
-  public String textWithEnd() {
+  public String textWithNewline() {
     return partial ? text : text + "\n";
   }
 
@@ -33,7 +33,7 @@ public record CriLogLine(String timestamp, String stream, boolean partial, Strin
   public Optional<Instant> time() {
     try {
       return Optional.of(OffsetDateTime.parse(timestamp).toInstant());
-    } catch (DateTimeException broken) {
+    } catch (DateTimeException invalid) {
       return Optional.empty();
     }
   }

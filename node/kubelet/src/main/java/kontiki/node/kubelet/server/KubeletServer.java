@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import kontiki.node.kubelet.pod.PodWorkers;
-import kontiki.node.kubelet.stats.StatsRoutes;
-import kontiki.node.kubelet.volume.NodeDisks;
-import kontiki.node.kubelet.volume.Recycler;
+import kontiki.node.kubelet.stats.StatsHandler;
+import kontiki.node.kubelet.volume.NodeDiskDriver;
+import kontiki.node.kubelet.volume.NodeVolumeRecycler;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.pki.transport.Headers;
@@ -19,26 +19,26 @@ import kontiki.pki.transport.TlsServer;
 
 /**
  * The kubelet's HTTPS API: logs, exec, port forwarding, pods, health and stats, for clients that
- * {@link NodeAccess} authorizes. Clients authenticate with a certificate from the API servers' CA
- * or with a bearer token. The health endpoints are open to every such certificate. Each request
- * runs on its own thread.
+ * {@link KubeletAuthorizer} authorizes. Clients authenticate with a certificate from the API
+ * servers' CA or with a bearer token. The health endpoints are open to every such certificate. Each
+ * request runs on its own thread.
  */
 public final class KubeletServer implements AutoCloseable {
   private static final int MAX_VOLUME_BYTES = 1 << 20;
 
   private final PodWorkers pods;
   private final Routes routes;
-  private final StreamLimit streamLimit = new StreamLimit();
+  private final StreamLimiter streamLimit = new StreamLimiter();
   private final TlsServer server;
 
   /** The authorizer and the handlers that the server delegates to. */
   public record Routes(
-      NodeAccess access,
-      LogRoute logs,
-      StreamRoutes streams,
-      StatsRoutes stats,
-      NodeDisks disks,
-      Recycler recycler) {}
+      KubeletAuthorizer access,
+      ContainerLogsHandler logs,
+      StreamingHandler streams,
+      StatsHandler stats,
+      NodeDiskDriver disks,
+      NodeVolumeRecycler recycler) {}
 
   /**
    * Starts listening on the addresses.
@@ -71,12 +71,13 @@ public final class KubeletServer implements AutoCloseable {
   private void handle(HttpExchange exchange) throws IOException, InterruptedException {
     String[] path = exchange.path().substring(1).split("/", -1);
     try {
-      NodeAccess access = routes.access();
-      Caller caller =
-          access.caller(exchange.peerCertificates(), exchange.header("authorization").orElse(""));
+      KubeletAuthorizer access = routes.access();
+      AuthenticatedUser caller =
+          access.authenticate(
+              exchange.peerCertificates(), exchange.header("authorization").orElse(""));
       boolean health = List.of("/healthz", "/livez", "/readyz").contains(exchange.path());
       if (!health || exchange.peerCertificates().isEmpty()) {
-        access.check(caller, exchange.method(), path[0]);
+        access.authorize(caller, exchange.method(), path[0]);
       }
       if (health) {
         exchange.respond(200, "ok");
@@ -91,15 +92,15 @@ public final class KubeletServer implements AutoCloseable {
         case "run" -> routes.streams().run(exchange, path);
         default -> throw notFound(exchange);
       }
-    } catch (Refusal refusal) {
-      exchange.respond(refusal.status(), refusal.getMessage() + "\n");
+    } catch (KubeletHttpException error) {
+      exchange.respond(error.status(), error.getMessage() + "\n");
     }
   }
 
   private void stream(HttpExchange exchange, String[] path)
       throws IOException, InterruptedException {
     String namespace = path.length > 1 ? path[1] : "";
-    streamLimit.begin(namespace);
+    streamLimit.acquire(namespace);
     try {
       switch (path[0]) {
         case "containerLogs" -> routes.logs().logs(exchange, path);
@@ -109,7 +110,7 @@ public final class KubeletServer implements AutoCloseable {
         default -> throw notFound(exchange);
       }
     } finally {
-      streamLimit.end(namespace);
+      streamLimit.release(namespace);
     }
   }
 
@@ -126,15 +127,15 @@ public final class KubeletServer implements AutoCloseable {
    * controller that provisions volumes on this node's disk.
    */
   private void disk(HttpExchange exchange, String[] path) throws IOException, InterruptedException {
-    boolean copies = exchange.method().equals("PUT");
-    if (copies && exchange.path().equals("/disks/recycle")) {
+    boolean isCopy = exchange.method().equals("PUT");
+    if (isCopy && exchange.path().equals("/disks/recycle")) {
       recycle(exchange);
       return;
     }
-    if (path.length != (copies ? 4 : 2) || !NodeDisk.isHandle(path[1])) {
+    if (path.length != (isCopy ? 4 : 2) || !NodeDisk.isHandle(path[1])) {
       throw notFound(exchange);
     }
-    if (!copies) {
+    if (!isCopy) {
       routes.disks().delete(path[1]);
     } else if (path[2].equals("from") && NodeDisk.isHandle(path[3])) {
       copy(path[3], path[1]);
@@ -152,10 +153,10 @@ public final class KubeletServer implements AutoCloseable {
         Json.read(exchange.body().readNBytes(MAX_VOLUME_BYTES), PersistentVolume.class);
     try {
       if (!routes.recycler().recycle(volume)) {
-        throw new Refusal(409, "the volume is not empty yet: retry later");
+        throw new KubeletHttpException(409, "the volume is not empty yet: retry later");
       }
     } catch (IOException failed) {
-      throw new Refusal(422, String.valueOf(failed.getMessage()));
+      throw new KubeletHttpException(422, String.valueOf(failed.getMessage()));
     }
     exchange.respond(200, "ok");
   }
@@ -163,10 +164,10 @@ public final class KubeletServer implements AutoCloseable {
   private void copy(String source, String handle) throws InterruptedException {
     try {
       if (!routes.disks().copy(source, handle)) {
-        throw new Refusal(409, "the copy is not complete yet: retry later");
+        throw new KubeletHttpException(409, "the copy is not complete yet: retry later");
       }
     } catch (IOException failed) {
-      throw new Refusal(422, String.valueOf(failed.getMessage()));
+      throw new KubeletHttpException(422, String.valueOf(failed.getMessage()));
     }
   }
 
@@ -174,9 +175,12 @@ public final class KubeletServer implements AutoCloseable {
     if (!exchange.path().equals("/stats/summary")) {
       throw notFound(exchange);
     }
-    boolean brief = exchange.query("only_cpu_and_memory").map("true"::equals).orElse(false);
+    boolean onlyCpuAndMemory =
+        exchange.query("only_cpu_and_memory").map("true"::equals).orElse(false);
     exchange.respond(
-        200, Headers.of("content-type", "application/json"), routes.stats().summary(brief));
+        200,
+        Headers.of("content-type", "application/json"),
+        routes.stats().summary(onlyCpuAndMemory));
   }
 
   private void metrics(HttpExchange exchange) {
@@ -185,7 +189,7 @@ public final class KubeletServer implements AutoCloseable {
         200, Headers.of("content-type", "text/plain; version=0.0.4; charset=utf-8"), page);
   }
 
-  private static Refusal notFound(HttpExchange exchange) {
-    return new Refusal(404, "404 page not found: " + exchange.path());
+  private static KubeletHttpException notFound(HttpExchange exchange) {
+    return new KubeletHttpException(404, "404 page not found: " + exchange.path());
   }
 }

@@ -9,22 +9,22 @@ import kontiki.orchestrator.api.value.Quantity;
 /**
  * The limits for PIDs, container logs and image garbage collection.
  *
- * @param podProcesses the maximum number of processes and threads per pod; less than 1 for no limit
+ * @param podPidsLimit the maximum number of processes and threads per pod; less than 1 for no limit
  * @param logBytes the size above which a container log is rotated
  * @param logFiles the number of log files kept per container run, including the current one
  * @param imagesHighPercent the disk usage at which image garbage collection starts; 100 disables it
  * @param imagesLowPercent the disk usage at which it stops
- * @param imageLeastAge how long an image must be unused before it is removed
+ * @param imageMinimumGcAge how long an image must be unused before it is removed
  */
 public record NodeLimits(
-    long podProcesses,
+    long podPidsLimit,
     long logBytes,
     long logFiles,
     long imagesHighPercent,
     long imagesLowPercent,
-    Duration imageLeastAge) {
+    Duration imageMinimumGcAge) {
   /** The highest limit that the kernel accepts. */
-  private static final long MOST_PROCESSES = 1 << 22;
+  private static final long MAX_PIDS = 1 << 22;
 
   /** Kubernetes' defaults. */
   public static final NodeLimits DEFAULT = of(new JsonObject());
@@ -39,46 +39,45 @@ public record NodeLimits(
               .formatted(low, high));
     }
     return new NodeLimits(
-        number(fields, "podPidsLimit", -1, -1, MOST_PROCESSES),
+        number(fields, "podPidsLimit", -1, -1, MAX_PIDS),
         logBytes(fields),
         number(fields, "containerLogMaxFiles", 5, 2, Integer.MAX_VALUE),
         high,
         low,
-        imageLeastAge(fields));
+        imageMinimumGcAge(fields));
   }
 
-  private static String take(JsonObject fields, String name, Object usual) {
-    return Objects.requireNonNullElse(fields.remove(name), usual).toString();
+  private static String take(JsonObject fields, String name, Object defaultValue) {
+    return Objects.requireNonNullElse(fields.remove(name), defaultValue).toString();
   }
 
-  private static long number(JsonObject fields, String name, long usual, long least, long most) {
-    String text = take(fields, name, usual);
-    if (!text.matches("-?\\d{1,18}")
-        || Long.parseLong(text) < least
-        || Long.parseLong(text) > most) {
+  private static long number(
+      JsonObject fields, String name, long defaultValue, long min, long max) {
+    String text = take(fields, name, defaultValue);
+    if (!text.matches("-?\\d{1,18}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
       throw new IllegalArgumentException(
-          "%s: must be a number from %d to %d, got \"%s\"".formatted(name, least, most, text));
+          "%s: must be a number from %d to %d, got \"%s\"".formatted(name, min, max, text));
     }
     return Long.parseLong(text);
   }
 
   private static long logBytes(JsonObject fields) {
     String text = take(fields, "containerLogMaxSize", "10Mi");
-    String advice = "containerLogMaxSize: must be a size such as 10Mi, got \"" + text + "\"";
+    String message = "containerLogMaxSize: must be a size such as 10Mi, got \"" + text + "\"";
     long bytes;
     try {
       bytes = Quantity.parse(text).units();
-    } catch (IllegalArgumentException wrong) {
-      throw new IllegalArgumentException(advice, wrong);
+    } catch (IllegalArgumentException invalid) {
+      throw new IllegalArgumentException(message, invalid);
     }
     if (bytes <= 0) {
-      throw new IllegalArgumentException(advice);
+      throw new IllegalArgumentException(message);
     }
     return bytes;
   }
 
   /** kubeadm writes {@code 0s} to mean the default. */
-  private static Duration imageLeastAge(JsonObject fields) {
+  private static Duration imageMinimumGcAge(JsonObject fields) {
     String text = take(fields, "imageMinimumGCAge", "0s");
     Long nanos = GoDuration.parse(text);
     if (nanos == null || nanos < 0) {

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.node.kubelet.plan.PodOrigin;
+import kontiki.node.kubelet.plan.PodTypes;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.GoDuration;
 
@@ -17,18 +17,18 @@ import kontiki.orchestrator.api.value.GoDuration;
  * @param groups terminated one after another, by ascending priority; empty if graceful shutdown is
  *     disabled
  */
-public record ShutdownSettings(List<Group> groups) {
-  private static final int CRITICAL = 2_000_000_000;
+public record ShutdownSettings(List<PriorityGroup> groups) {
+  private static final int CRITICAL_PRIORITY = 2_000_000_000;
 
   /**
    * Pods that are terminated together.
    *
    * @param priority the lowest priority in the group
    */
-  public record Group(int priority, Duration time) {}
+  public record PriorityGroup(int priority, Duration gracePeriod) {}
 
   public ShutdownSettings {
-    groups = groups.stream().sorted(Comparator.comparing(Group::priority)).toList();
+    groups = groups.stream().sorted(Comparator.comparing(PriorityGroup::priority)).toList();
   }
 
   /**
@@ -37,26 +37,26 @@ public record ShutdownSettings(List<Group> groups) {
    * @throws IllegalArgumentException naming the invalid field
    */
   public static ShutdownSettings of(JsonObject fields) {
-    Duration whole = duration(fields, "shutdownGracePeriod");
+    Duration total = duration(fields, "shutdownGracePeriod");
     Duration critical = duration(fields, "shutdownGracePeriodCriticalPods");
-    List<JsonObject> each = fields.objects("shutdownGracePeriodByPodPriority");
+    List<JsonObject> byPriority = fields.objects("shutdownGracePeriodByPodPriority");
     fields.remove("shutdownGracePeriodByPodPriority");
-    if (!each.isEmpty() && !whole.isZero()) {
+    if (!byPriority.isEmpty() && !total.isZero()) {
       throw new IllegalArgumentException(
           "shutdownGracePeriodByPodPriority: cannot be set together with shutdownGracePeriod");
     }
-    if (critical.compareTo(whole) > 0) {
+    if (critical.compareTo(total) > 0) {
       throw new IllegalArgumentException(
           "shutdownGracePeriodCriticalPods: must not be longer than shutdownGracePeriod");
     }
-    List<Group> groups = new ArrayList<>();
-    if (!whole.isZero()) {
-      groups.add(new Group(0, whole.minus(critical)));
-      groups.add(new Group(CRITICAL, critical));
+    List<PriorityGroup> groups = new ArrayList<>();
+    if (!total.isZero()) {
+      groups.add(new PriorityGroup(0, total.minus(critical)));
+      groups.add(new PriorityGroup(CRITICAL_PRIORITY, critical));
     }
-    for (JsonObject one : each) {
+    for (JsonObject one : byPriority) {
       groups.add(
-          new Group(
+          new PriorityGroup(
               (int) one.integer("priority", 0),
               Duration.ofSeconds(one.integer("shutdownGracePeriodSeconds", 0))));
     }
@@ -73,20 +73,20 @@ public record ShutdownSettings(List<Group> groups) {
   }
 
   /** Assigns pods to groups. Pods below the lowest priority go into the lowest group. */
-  Map<Group, List<Pod>> grouped(List<Pod> pods) {
-    Map<Group, List<Pod>> grouped = new LinkedHashMap<>();
+  Map<PriorityGroup, List<Pod>> grouped(List<Pod> pods) {
+    Map<PriorityGroup, List<Pod>> grouped = new LinkedHashMap<>();
     groups.forEach(group -> grouped.put(group, new ArrayList<>()));
     for (Pod pod : pods) {
       int priority =
-          PodOrigin.isCritical(pod)
-              ? Math.max(CRITICAL, PodOrigin.priority(pod))
-              : PodOrigin.priority(pod);
-      Group its =
+          PodTypes.isCritical(pod)
+              ? Math.max(CRITICAL_PRIORITY, PodTypes.priority(pod))
+              : PodTypes.priority(pod);
+      PriorityGroup podGroup =
           groups.reversed().stream()
               .filter(group -> group.priority <= priority)
               .findFirst()
               .orElse(groups.getFirst());
-      grouped.getOrDefault(its, new ArrayList<>()).add(pod);
+      grouped.getOrDefault(podGroup, new ArrayList<>()).add(pod);
     }
     return grouped;
   }

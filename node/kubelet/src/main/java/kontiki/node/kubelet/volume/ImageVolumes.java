@@ -20,10 +20,10 @@ public final class ImageVolumes {
   private static final String PLUGIN = "kubernetes.io/image";
 
   private final PodPaths paths;
-  private final Mounts mounts;
+  private final Mounter mounts;
   private final CriRuntime runtime;
 
-  public ImageVolumes(PodPaths paths, Mounts mounts, CriRuntime runtime) {
+  public ImageVolumes(PodPaths paths, Mounter mounts, CriRuntime runtime) {
     this.paths = paths;
     this.mounts = mounts;
     this.runtime = runtime;
@@ -35,29 +35,29 @@ public final class ImageVolumes {
    * @return the mount point
    * @throws VolumeException also if the container runtime does not support image mounts
    */
-  public Path show(Pod pod, String volume, Image image) {
+  public Path mount(Pod pod, String volume, Image image) {
     String uid = pod.getMetadata().getUid();
-    Path place = paths.volume(uid, PLUGIN, volume);
+    Path target = paths.volume(uid, PLUGIN, volume);
     try {
-      if (!mounts.isMounted(place)) {
+      if (!mounts.isMounted(target)) {
         ImageSpec spec = ImageSpec.newBuilder().setImage(image.getId()).build();
-        Files.createDirectories(place);
+        Files.createDirectories(target);
         for (ImageMount mount : runtime.holdFiles(key(uid, volume), spec)) {
-          mounts.readOnly(mount, place);
+          mounts.mountImage(mount, target);
         }
       }
-      return place;
-    } catch (CriException refused) {
-      if (refused.reason() != CriException.Reason.UNIMPLEMENTED) {
-        throw refused;
+      return target;
+    } catch (CriException failure) {
+      if (failure.reason() != CriException.Reason.UNIMPLEMENTED) {
+        throw failure;
       }
       throw new VolumeException(
           volume,
           "this node cannot mount images as volumes: its container runtime "
               + runtime.version().getRuntimeName()
               + " does not support image mounts");
-    } catch (IOException unusable) {
-      throw new VolumeException(volume, unusable.toString());
+    } catch (IOException failure) {
+      throw new VolumeException(volume, failure.toString());
     }
   }
 

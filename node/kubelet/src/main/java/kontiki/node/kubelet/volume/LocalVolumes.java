@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import kontiki.node.kubelet.files.TreeDeletion;
+import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.runtime.PodPaths;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * is changed only once per pod.
  */
 record LocalVolumes(PodPaths paths) {
-  private static final String TAKEN = "local-volumes";
+  private static final String MARKER_DIRECTORY = "local-volumes";
 
   /**
    * Returns the directory or device to mount into the pod's containers.
@@ -25,57 +25,59 @@ record LocalVolumes(PodPaths paths) {
    */
   Path prepare(Pod pod, String name, PersistentVolume volume, @Nullable Long group)
       throws IOException {
-    Path place = Path.of(volume.getSpec().getLocal().getPath());
+    Path path = Path.of(volume.getSpec().getLocal().getPath());
     boolean block = "Block".equals(volume.getSpec().getVolumeMode());
-    String problem = problem(place, block);
-    if (!problem.isEmpty()) {
-      throw new VolumeException(name, "path \"" + place + "\" " + problem);
+    String error = validationError(path, block);
+    if (!error.isEmpty()) {
+      throw new VolumeException(name, "path \"" + path + "\" " + error);
     }
     if (block) {
-      return place.toRealPath();
+      return path.toRealPath();
     }
-    Path own = paths.pod(pod.getMetadata().getUid());
-    Path mark = Path.of(TAKEN, volume.getMetadata().getName());
-    if (Files.notExists(own.resolve(mark))) {
-      Files.createDirectories(own.resolve(TAKEN));
+    Path podDirectory = paths.pod(pod.getMetadata().getUid());
+    Path marker = Path.of(MARKER_DIRECTORY, volume.getMetadata().getName());
+    if (Files.notExists(podDirectory.resolve(marker))) {
+      Files.createDirectories(podDirectory.resolve(MARKER_DIRECTORY));
       // The pod may have started under an older kubelet, which wrote no markers.
-      boolean inUse = hasStarted(pod) || anyPodHas(mark);
-      GroupPolicy policy =
-          inUse ? GroupPolicy.ON_ROOT_MISMATCH : GroupPolicy.of(pod, GroupPolicy.ALWAYS);
-      policy.give(place, group);
-      Files.createFile(own.resolve(mark));
+      boolean inUse = hasStarted(pod) || anyPodHasMarker(marker);
+      FsGroupChangePolicy policy =
+          inUse
+              ? FsGroupChangePolicy.ON_ROOT_MISMATCH
+              : FsGroupChangePolicy.of(pod, FsGroupChangePolicy.ALWAYS);
+      policy.apply(path, group);
+      Files.createFile(podDirectory.resolve(marker));
     }
-    return place;
+    return path;
   }
 
-  private static String problem(Path place, boolean block) throws IOException {
-    if (!Files.exists(place)) {
+  private static String validationError(Path path, boolean block) throws IOException {
+    if (!Files.exists(path)) {
       return "does not exist on this node";
     }
-    if (HostPaths.is(place, "BlockDevice")) {
+    if (HostPathVolumes.hasType(path, "BlockDevice")) {
       return block
           ? ""
           : "is a block device, which this node neither formats nor mounts: mount it and specify"
-                + " the directory, or set volumeMode to Block";
+              + " the directory, or set volumeMode to Block";
     }
     if (block) {
       return "is not a block device: specify one, or set volumeMode to Filesystem";
     }
-    return Files.isDirectory(place) ? "" : "is not a directory";
+    return Files.isDirectory(path) ? "" : "is not a directory";
   }
 
   static boolean hasStarted(Pod pod) {
     return pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase());
   }
 
-  private boolean anyPodHas(Path mark) throws IOException {
+  private boolean anyPodHasMarker(Path marker) throws IOException {
     try (Stream<Path> pods = Files.list(paths.pods())) {
-      return pods.anyMatch(pod -> Files.exists(pod.resolve(mark)));
+      return pods.anyMatch(pod -> Files.exists(pod.resolve(marker)));
     }
   }
 
   /** Deletes the markers of a pod whose containers have stopped. Idempotent. */
   void release(String uid) throws IOException {
-    TreeDeletion.delete(paths.pod(uid).resolve(TAKEN));
+    TreeDeleter.delete(paths.pod(uid).resolve(MARKER_DIRECTORY));
   }
 }

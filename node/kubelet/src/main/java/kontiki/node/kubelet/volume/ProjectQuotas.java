@@ -12,41 +12,41 @@ import java.util.stream.IntStream;
  */
 final class ProjectQuotas {
   /** Far above the IDs that administrators and container runtimes use. */
-  private static final int FIRST = 1 << 30;
+  private static final int FIRST_PROJECT_ID = 1 << 30;
 
   private static final int MAX_TRIES = 8;
 
   private ProjectQuotas() {}
 
-  private static List<Integer> projects(String handle) {
-    int first = FIRST + Math.floorMod(handle.hashCode(), FIRST - MAX_TRIES);
+  private static List<Integer> candidateProjects(String handle) {
+    int first = FIRST_PROJECT_ID + Math.floorMod(handle.hashCode(), FIRST_PROJECT_ID - MAX_TRIES);
     return IntStream.range(first, first + MAX_TRIES).boxed().toList();
   }
 
   /** Assigns a project to an empty directory, unless it already belongs to another project. */
-  static void begin(Path directory, String handle) throws IOException {
-    try (QuotaCalls calls = new QuotaCalls(directory)) {
+  static void assignProject(Path directory, String handle) throws IOException {
+    try (QuotaSyscalls calls = new QuotaSyscalls(directory)) {
       if (!calls.hasQuotas() || calls.project() != 0) {
         return;
       }
-      for (int project : projects(handle)) {
+      for (int project : candidateProjects(handle)) {
         if (calls.isFree(project)) {
-          calls.join(project);
+          calls.setProject(project);
           return;
         }
       }
       throw new IOException(
           "all quota project IDs %s for volume %s are in use: recreate its PVC"
-              .formatted(projects(handle), handle));
+              .formatted(candidateProjects(handle), handle));
     }
   }
 
   /** Sets the limit of a directory whose project this class assigned. 0 means unlimited. */
-  static void limit(Path directory, String handle, long bytes) throws IOException {
-    try (QuotaCalls calls = new QuotaCalls(directory)) {
+  static void setLimit(Path directory, String handle, long bytes) throws IOException {
+    try (QuotaSyscalls calls = new QuotaSyscalls(directory)) {
       int project = calls.hasQuotas() ? calls.project() : 0;
-      if (projects(handle).contains(project)) {
-        calls.limit(project, bytes);
+      if (candidateProjects(handle).contains(project)) {
+        calls.setLimit(project, bytes);
       }
     }
   }

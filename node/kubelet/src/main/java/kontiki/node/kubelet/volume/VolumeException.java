@@ -9,8 +9,8 @@ import java.io.IOException;
 public final class VolumeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  public VolumeException(String volume, String why) {
-    super("MountVolume.SetUp failed for volume \"" + volume + "\" : " + why);
+  public VolumeException(String volume, String reason) {
+    super("MountVolume.SetUp failed for volume \"" + volume + "\" : " + reason);
   }
 
   static VolumeException of(String volume, Exception cause) {

@@ -12,9 +12,9 @@ public final class DeepTree {
 
   /** Creates nested directories, each containing a one-byte file {@code f}. */
   public static void create(Path root, int levels) throws IOException {
-    OpenPath directory = OpenPath.of(root);
+    PathHandle directory = PathHandle.of(root);
     for (int i = 0; i < levels; i++) {
-      try (OpenPath parent = directory) {
+      try (PathHandle parent = directory) {
         Files.write(parent.entry(FileName.of("f")), new byte[1]);
         directory = parent.subdirectory(FileName.of("d".repeat(200)), 0755, parent.status().gid());
       }
@@ -25,8 +25,8 @@ public final class DeepTree {
   /** Returns the status of every entry below the root. */
   public static List<FileStatus> list(Path root) throws IOException {
     List<FileStatus> all = new ArrayList<>();
-    try (OpenPath top = OpenPath.of(root)) {
-      TreeWalk.walk(top, (_, entry) -> all.add(entry.status()));
+    try (PathHandle top = PathHandle.of(root)) {
+      TreeWalker.walk(top, (_, entry) -> all.add(entry.status()));
     }
     return all;
   }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import kontiki.node.kubelet.volume.LinuxMounts;
+import kontiki.node.kubelet.volume.LinuxMounter;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,14 +37,14 @@ class FileTreesTest {
   }
 
   @Test
-  void aDeepTreeIsWalkedWithFewDescriptorsAndDeleted() throws IOException {
+  void walksAndDeletesDeepTreeWithFewDescriptors() throws IOException {
     int levels = 2000;
     DeepTree.create(volume, levels);
     long[] visited = {0};
     long[] descriptors = {0};
     long before = openDescriptors();
-    try (OpenPath root = OpenPath.of(volume)) {
-      TreeWalk.walk(
+    try (PathHandle root = PathHandle.of(volume)) {
+      TreeWalker.walk(
           root,
           (_, _) -> {
             if (++visited[0] % 500 == 0) {
@@ -52,62 +52,62 @@ class FileTreesTest {
             }
           });
     }
-    TreeDeletion.delete(volume);
+    TreeDeleter.delete(volume);
     assertThat(visited[0]).isEqualTo(2L * levels);
     assertThat(descriptors[0]).isLessThan(200);
     assertThat(volume).doesNotExist();
   }
 
   @Test
-  void aWideDirectoryIsResumedAfterEachSubdirectory() throws IOException {
-    Path wide = Files.createDirectories(volume.resolve("d/".repeat(TreeWalk.OPEN_LEVELS + 2)));
+  void resumesWideDirectoryAfterEachSubdirectory() throws IOException {
+    Path wide = Files.createDirectories(volume.resolve("d/".repeat(TreeWalker.OPEN_LEVELS + 2)));
     for (int i = 0; i < 300; i++) {
       Files.createDirectories(wide.resolve("directory-" + i).resolve("inner"));
     }
     assertThat(DeepTree.list(volume))
-        .hasSize(TreeWalk.OPEN_LEVELS + 2 + 600)
+        .hasSize(TreeWalker.OPEN_LEVELS + 2 + 600)
         .doesNotHaveDuplicates();
-    TreeDeletion.delete(volume);
+    TreeDeleter.delete(volume);
     assertThat(volume).doesNotExist();
   }
 
   @Test
-  void linksFifosAndNamesThatAreNotUtf8AreEntriesLikeOthers() throws IOException {
-    try (OpenPath root = OpenPath.of(volume)) {
+  void handlesLinksFifosAndNonUtf8Names() throws IOException {
+    try (PathHandle root = PathHandle.of(volume)) {
       root.createLink(new FileName("link\377"), FileName.of(outside));
       root.createNode(FileName.of("fifo"), 0010600, 0);
-      try (OpenPath odd =
+      try (PathHandle odd =
               root.subdirectory(new FileName("\376?%41+ \n"), 0700, root.status().gid());
-          OpenPath fifo = root.child(FileName.of("fifo"))) {
+          PathHandle fifo = root.child(FileName.of("fifo"))) {
         odd.createFile(FileName.of("\u00e9")).close();
         assertThatThrownBy(() -> fifo.readLast(1)).hasMessage("not a regular file");
       }
     }
     assertThat(DeepTree.list(volume)).hasSize(4);
-    TreeDeletion.delete(volume);
+    TreeDeleter.delete(volume);
     assertThat(volume).doesNotExist();
     assertThat(outside.resolve("secret")).hasContent("kept");
   }
 
   @Test
-  void movingTheCurrentDirectoryUpDoesNotLeadTheWalkOutside() throws IOException {
-    Path deep = Files.createDirectories(volume.resolve("d/".repeat(TreeWalk.OPEN_LEVELS + 5)));
+  void walkStaysInsideTreeWhenCurrentDirectoryIsMoved() throws IOException {
+    Path deep = Files.createDirectories(volume.resolve("d/".repeat(TreeWalker.OPEN_LEVELS + 5)));
     Files.createFile(deep.resolve("trigger"));
     List<Path> left = new ArrayList<>();
     boolean[] moved = {false};
-    try (OpenPath root = OpenPath.of(volume)) {
-      TreeWalk.walk(
+    try (PathHandle root = PathHandle.of(volume)) {
+      TreeWalker.walk(
           root,
-          new TreeWalk.Visitor() {
+          new TreeWalker.Visitor() {
             @Override
-            public void visit(FileName name, OpenPath entry) throws IOException {
+            public void visit(FileName name, PathHandle entry) throws IOException {
               if (name.equals(FileName.of("trigger")) && Files.exists(deep)) {
                 Files.move(deep, volume.resolve("moved"));
               }
             }
 
             @Override
-            public void leave(OpenPath open) throws IOException {
+            public void leave(PathHandle open) throws IOException {
               left.add(open.path().toRealPath());
             }
 
@@ -123,14 +123,13 @@ class FileTreesTest {
   }
 
   @Test
-  void aMountIsNeitherWalkedNorEmptied() throws IOException {
+  void doesNotWalkOrEmptyMounts() throws IOException {
     assumeTrue("root".equals(System.getProperty("user.name")), "only root can mount");
-    LinuxMounts mounts = new LinuxMounts();
+    LinuxMounter mounts = new LinuxMounter();
     mounts.bind(outside, Files.createDirectory(volume.resolve("mounted")));
     try {
       assertThat(DeepTree.list(volume)).isEmpty();
-      assertThatThrownBy(() -> TreeDeletion.delete(volume))
-          .hasMessageContaining("is mounted on it");
+      assertThatThrownBy(() -> TreeDeleter.delete(volume)).hasMessageContaining("is mounted on it");
       assertThat(outside.resolve("secret")).hasContent("kept");
     } finally {
       mounts.unmountBelow(volume);
@@ -144,7 +143,7 @@ class FileTreesTest {
     "/etc, leaves its volume",
     "link, too many elements or symbolic links"
   })
-  void aConfinedPathRefusesLinks(String target, String message) throws IOException {
+  void confinedPathRejectsEscapingLinks(String target, String message) throws IOException {
     Files.createDirectory(volume.resolve("a"));
     Files.createSymbolicLink(volume.resolve("link"), Path.of(target));
     assertThatThrownBy(
@@ -154,15 +153,15 @@ class FileTreesTest {
   }
 
   @Test
-  void aConfinedPathFollowsLinksThatStayInside() throws IOException {
+  void confinedPathFollowsInternalLinks() throws IOException {
     Files.writeString(
         Files.createDirectories(volume.resolve("a/b")).resolveSibling("file"), "inside");
-    try (OpenPath root = OpenPath.of(volume)) {
+    try (PathHandle root = PathHandle.of(volume)) {
       root.createLink(FileName.of("relative"), FileName.of("a//b/../"));
       root.createLink(
           FileName.of("absolute"), FileName.of(volume.toRealPath().resolve("relative")));
     }
-    try (OpenPath file =
+    try (PathHandle file =
         ConfinedPath.open(volume, "absolute/file", ConfinedPath.IfMissing.RETURN_NULL)) {
       assertThat(file.readLast(100)).asString().isEqualTo("inside");
     }

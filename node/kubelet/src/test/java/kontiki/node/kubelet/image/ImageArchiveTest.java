@@ -16,7 +16,7 @@ class ImageArchiveTest {
   @TempDir Path directory;
 
   @Test
-  void theSameInputGivesTheSameBytes() throws IOException {
+  void archiveIsReproducible() throws IOException {
     Path busybox = Files.writeString(directory.resolve("busybox"), "binary");
     assertThat(ImageArchive.kubia(busybox).tar()).isEqualTo(ImageArchive.kubia(busybox).tar());
     assertThat(ImageArchive.pause(Architecture.AMD64).tar())
@@ -25,7 +25,7 @@ class ImageArchiveTest {
   }
 
   @Test
-  void tarReadsTheArchive() throws Exception {
+  void archiveIsReadableByTar() throws Exception {
     Path tar = directory.resolve("pause.tar");
     ImageArchive.pause(Architecture.AMD64).writeTo(tar);
     Process process =
@@ -39,7 +39,7 @@ class ImageArchiveTest {
   }
 
   @Test
-  void aDynamicallyLinkedProgramBringsItsLibraries() throws IOException {
+  void includesLibrariesOfDynamicallyLinkedBinary() throws IOException {
     assumeTrue(System.getProperty("os.name").equals("Linux"), "the libraries are Linux's");
     byte[] tar = ImageArchive.kubia(Path.of("/bin/ls")).tar();
     // A tar entry name is zero-padded and has no leading slash.
@@ -49,17 +49,17 @@ class ImageArchiveTest {
   }
 
   @Test
-  void theSampleSaysWhichPackageIsMissing() {
+  void sampleImageErrorNamesMissingPackage() {
     assertThatThrownBy(() -> ImageArchive.kubia(directory.resolve("absent")))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("install the package busybox-static");
   }
 
   @Test
-  void pauseIsAnExecutableThatWaitsAndEndsWhenAsked() throws Exception {
+  void pauseBinaryWaitsAndExitsOnSignal() throws Exception {
     assumeTrue(System.getProperty("os.name").equals("Linux"), "the program is for Linux");
     Path pause = directory.resolve("pause");
-    Files.write(pause, PauseProgram.elf(Architecture.host()));
+    Files.write(pause, PauseBinary.elf(Architecture.host()));
     assertThat(pause.toFile().setExecutable(true)).isTrue();
     Process process = new ProcessBuilder(pause.toString()).start();
     try {
@@ -76,8 +76,8 @@ class ImageArchiveTest {
   }
 
   @Test
-  void theOtherArchitecturesProgramIsWellFormed() {
-    byte[] elf = PauseProgram.elf(Architecture.ARM64);
+  void pauseBinaryForOtherArchitectureIsWellFormed() {
+    byte[] elf = PauseBinary.elf(Architecture.ARM64);
     assertThat(elf).startsWith(0x7f, 'E', 'L', 'F', 2, 1, 1, 0);
     assertThat(elf[18] & 0xff).isEqualTo(183);
     assertThat(elf.length % 4).isZero();

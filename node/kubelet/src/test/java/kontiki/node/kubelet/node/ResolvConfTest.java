@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.kubelet.FakeNode;
-import kontiki.node.kubelet.runtime.SandboxSpec;
+import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,10 +18,10 @@ class ResolvConfTest {
   @TempDir Path directory;
 
   @Test
-  void theStubOfSystemdResolvedIsReplacedByItsUpstreamServers() throws IOException {
+  void replacesSystemdResolvedStubWithUpstreamServers() throws IOException {
     Path host = Files.writeString(directory.resolve("stub"), "nameserver 127.0.0.53\nsearch .\n");
     Path upstream = directory.resolve("upstream");
-    SandboxSpec.NodeResolver resolver = ResolvConf.ofHost(host, upstream);
+    SandboxConfigBuilder.NodeDnsConfigSource resolver = ResolvConf.ofHost(host, upstream);
     assertThat(resolver.read()).isEqualTo(DNSConfig.newBuilder().addServers("127.0.0.53").build());
 
     Files.writeString(upstream, "nameserver 192.0.2.1\n");
@@ -32,7 +32,7 @@ class ResolvConfTest {
   }
 
   @Test
-  void commentsTrailingDotsAndTheRootDomainAreDropped() {
+  void dropsCommentsTrailingDotsAndRootDomain() {
     DNSConfig config =
         ResolvConf.parse("\uFEFFnameserver 192.0.2.1 # office\r\nsearch a.example. . b ; old\r\n");
     assertThat(config.getServersList()).containsExactly("192.0.2.1");
@@ -40,7 +40,7 @@ class ResolvConfTest {
   }
 
   @Test
-  void anyTextYieldsOnlyWholeWords() {
+  void arbitraryInputYieldsOnlyWholeTokens() {
     List<String> parts =
         List.of("search ", "nameserver ", "options ", ".", "a", " ", "\t", "\n", "\r", "#", ";");
     Random random = new Random(1);
@@ -54,19 +54,19 @@ class ResolvConfTest {
   }
 
   @Test
-  void theEmptyStringMeansNoSettings() {
+  void emptyPathMeansNoSettings() {
     assertThat(ResolvConf.of(Optional.of("")).read()).isEqualTo(DNSConfig.getDefaultInstance());
   }
 
   @Test
-  void theConfiguredFileIsReadForEachSandbox() throws IOException {
+  void rereadsConfiguredFileForEachSandbox() throws IOException {
     Path file = directory.resolve("resolv.conf");
     try (FakeNode node = FakeNode.start(directory, "resolvConf", file.toString())) {
       for (String name : List.of("first", "second")) {
         Files.writeString(file, "search " + name + ".example\n");
         node.ready(name, FakeNode.container().build());
       }
-      assertThat(node.engine().sandboxConfigs())
+      assertThat(node.runtime().sandboxConfigs())
           .map(sandbox -> sandbox.getDnsConfig().getSearchesList().getLast())
           .containsExactlyInAnyOrder("first.example", "second.example");
     }

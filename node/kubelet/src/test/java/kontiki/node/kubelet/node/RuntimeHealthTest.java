@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import kontiki.node.cri.pb.RuntimeCondition;
 import kontiki.node.cri.pb.RuntimeStatus;
 import kontiki.node.cri.pb.StatusResponse;
-import kontiki.node.kubelet.node.NodeStatusPlan.RuntimeHealth;
+import kontiki.node.kubelet.node.NodeStatusGenerator.RuntimeHealth;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,13 +16,13 @@ class RuntimeHealthTest {
     "NetworkReady, false",
     "ContainerdHasNoDeprecationWarnings, true"
   })
-  void onlyWhatPodsNeedMakesANodeNotReady(String condition, boolean good) {
+  void onlyRequiredConditionsMakeNodeNotReady(String condition, boolean good) {
     StatusResponse response =
         StatusResponse.newBuilder()
             .setStatus(
                 RuntimeStatus.newBuilder()
                     .addConditions(RuntimeCondition.newBuilder().setType(condition)))
             .build();
-    assertThat(RuntimeHealth.of(response).good()).isEqualTo(good);
+    assertThat(RuntimeHealth.of(response).isHealthy()).isEqualTo(good);
   }
 }

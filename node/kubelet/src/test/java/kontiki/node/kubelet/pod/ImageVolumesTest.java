@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests image volumes with a container runtime that supports only the CRI calls. */
 class ImageVolumesTest {
-  private static final String REFUSAL =
+  private static final String UNSUPPORTED_MESSAGE =
       "MountVolume.SetUp failed for volume \"files\" : this node cannot mount images as volumes:"
           + " its container runtime fake does not support image mounts";
 
@@ -46,13 +46,13 @@ class ImageVolumesTest {
   }
 
   @Test
-  void aPodIsToldThatItsNodeCannotMountImages() throws IOException {
+  void reportsThatNodeCannotMountImages() throws IOException {
     try (FakeNode node = FakeNode.start(directory)) {
       KubeletUnderTest kubelet = node.kubelet();
       kubelet.create("reader", mounting(FakeNode.IMAGE, "IfNotPresent").build());
       Pod pod = kubelet.await("reader", "told", one -> waiting(one).isPresent());
       assertThat(waiting(pod).orElseThrow().getReason()).isEqualTo("CreateContainerError");
-      assertThat(waiting(pod).orElseThrow().getMessage()).isEqualTo(REFUSAL);
+      assertThat(waiting(pod).orElseThrow().getMessage()).isEqualTo(UNSUPPORTED_MESSAGE);
       KubeletUnderTest.await(
           () -> "no event",
           () ->
@@ -63,14 +63,14 @@ class ImageVolumesTest {
                   .list(ListOptions.ALL)
                   .items()
                   .stream()
-                  .anyMatch(event -> ("Error: " + REFUSAL).equals(event.getMessage())));
+                  .anyMatch(event -> ("Error: " + UNSUPPORTED_MESSAGE).equals(event.getMessage())));
       kubelet.delete("reader");
       kubelet.awaitGone("reader");
     }
   }
 
   @Test
-  void aContainerWaitsForAnImageThatIsNotThere() throws IOException {
+  void containerWaitsForMissingVolumeImage() throws IOException {
     try (FakeNode node = FakeNode.start(directory)) {
       KubeletUnderTest kubelet = node.kubelet();
       kubelet.create("reader", mounting("docker.io/kontiki/none:1", "Never").build());

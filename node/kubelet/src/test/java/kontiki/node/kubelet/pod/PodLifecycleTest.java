@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.RuntimeCalls;
-import kontiki.node.kubelet.plan.PodOrigin;
+import kontiki.node.kubelet.RuntimeCallRecorder;
+import kontiki.node.kubelet.plan.PodTypes;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.AfterAll;
@@ -40,7 +40,7 @@ class PodLifecycleTest {
 
   private static FakeNode node;
   private static KubeletUnderTest kubelet;
-  private static RuntimeCalls calls;
+  private static RuntimeCallRecorder calls;
 
   @BeforeAll
   static void start(@TempDir Path directory) throws IOException {
@@ -56,12 +56,12 @@ class PodLifecycleTest {
 
   @AfterEach
   void letCommandsSucceed() {
-    node.engine().exitCodeOfCommands(0);
+    node.runtime().exitCodeOfCommands(0);
   }
 
   @Test
-  void readinessIsReportedWhileAFailedLivenessProbeStopsTheContainer() {
-    RuntimeCalls.Hold readiness = calls.hold(EXEC, List.of("hung-ready"));
+  void reportsReadinessWhileStoppingAfterLivenessFailure() {
+    RuntimeCallRecorder.Hold readiness = calls.hold(EXEC, List.of("hung-ready"));
     Container hung =
         FakeNode.container()
             .withLivenessProbe(
@@ -73,14 +73,14 @@ class PodLifecycleTest {
         FakeNode.container().withName("other").withReadinessProbe(probe("hung-ready")).build();
     kubelet.create("hung", new PodSpecBuilder().addToContainers(hung, other).build());
     String id = id(kubelet.await("hung", "running", pod -> running(pod, "c")), "c");
-    RuntimeCalls.Hold stop = calls.hold(STOP, id);
-    node.engine().exitCodeOfCommands(1);
+    RuntimeCallRecorder.Hold stop = calls.hold(STOP, id);
+    node.runtime().exitCodeOfCommands(1);
     assertThat(calls.await(STOP, id)).as("the probe's grace period").contains(77L);
-    node.engine().exitCodeOfCommands(0);
+    node.runtime().exitCodeOfCommands(0);
 
     readiness.release();
     kubelet.await("hung", "ready", pod -> status(pod, "other").getReady());
-    node.engine().exitCodeOfCommands(1);
+    node.runtime().exitCodeOfCommands(1);
     kubelet.await("hung", "not ready", pod -> !status(pod, "other").getReady());
 
     assertThat(calls.of(STOP, id)).hasSize(1);
@@ -89,13 +89,13 @@ class PodLifecycleTest {
   }
 
   @Test
-  void aContainerWhoseStartupProbeFailedIsNotReadyWhileItIsStopped() {
-    RuntimeCalls.Hold probe = calls.hold(EXEC, List.of("never-up"));
+  void containerIsNotReadyWhileStoppingAfterStartupFailure() {
+    RuntimeCallRecorder.Hold probe = calls.hold(EXEC, List.of("never-up"));
     kubelet.create(
         "never-up", spec(FakeNode.container().withStartupProbe(probe("never-up"))).build());
     String id = id(kubelet.await("never-up", "running", pod -> running(pod, "c")), "c");
-    RuntimeCalls.Hold stop = calls.hold(STOP, id);
-    node.engine().exitCodeOfCommands(1);
+    RuntimeCallRecorder.Hold stop = calls.hold(STOP, id);
+    node.runtime().exitCodeOfCommands(1);
     probe.release();
     calls.await(STOP, id);
 
@@ -108,8 +108,8 @@ class PodLifecycleTest {
   }
 
   @Test
-  void aPostStartHookDelaysItsContainerAndTheNextButNotTheStatus() {
-    RuntimeCalls.Hold hook = calls.hold(EXEC, List.of("slow-hook"));
+  void postStartHookDelaysContainersButNotStatus() {
+    RuntimeCallRecorder.Hold hook = calls.hold(EXEC, List.of("slow-hook"));
     kubelet.create(
         "hooked",
         new PodSpecBuilder()
@@ -133,8 +133,8 @@ class PodLifecycleTest {
   }
 
   @Test
-  void aFailedPostStartHookStopsTheContainerAfterItsPreStopHook() {
-    node.engine().exitCodeOfCommands(1);
+  void failedPostStartHookRunsPreStopAndStopsContainer() {
+    node.runtime().exitCodeOfCommands(1);
     Lifecycle hooks =
         new LifecycleBuilder()
             .withPostStart(hook("secret-output"))
@@ -151,15 +151,15 @@ class PodLifecycleTest {
   }
 
   @Test
-  void sidecarsRunTheirPreStopHooksAtOnceAndStopLastInReverseOrder() {
+  void sidecarsRunPreStopImmediatelyAndStopLastInReverseOrder() {
     kubelet.create(
         "ordered",
         spec(FakeNode.container())
             .addToInitContainers(sidecar("first"), sidecar("second"))
             .build());
     Pod pod = kubelet.await("ordered", "ready", KubeletUnderTest::ready);
-    RuntimeCalls.Hold main = calls.hold(STOP, id(pod, "c"));
-    RuntimeCalls.Hold second = calls.hold(STOP, id(pod, "second"));
+    RuntimeCallRecorder.Hold main = calls.hold(STOP, id(pod, "c"));
+    RuntimeCallRecorder.Hold second = calls.hold(STOP, id(pod, "second"));
 
     kubelet.pods().delete("ordered", DeleteOptions.DEFAULT);
     calls.await(EXEC, List.of("leave-first"));
@@ -175,7 +175,7 @@ class PodLifecycleTest {
   }
 
   @Test
-  void aFinishedPodIsReportedWhileItsSidecarStopsAndSucceedsOnlyAfterwards() {
+  void finishedPodSucceedsOnlyAfterSidecarStops() {
     kubelet.create(
         "job",
         spec(FakeNode.container())
@@ -183,9 +183,9 @@ class PodLifecycleTest {
             .withRestartPolicy("Never")
             .build());
     Pod pod = kubelet.await("job", "ready", KubeletUnderTest::ready);
-    RuntimeCalls.Hold stop = calls.hold(STOP, id(pod, "proxy"));
+    RuntimeCallRecorder.Hold stop = calls.hold(STOP, id(pod, "proxy"));
 
-    node.engine().exit(id(pod, "c"), 0);
+    node.runtime().exit(id(pod, "c"), 0);
 
     Pod stopping = kubelet.await("job", "not ready", now -> !KubeletUnderTest.ready(now));
     assertThat(stopping.getStatus().getPhase()).isEqualTo("Running");
@@ -194,7 +194,7 @@ class PodLifecycleTest {
   }
 
   @Test
-  void aForcedDeletionLeavesNothingWhateverTheGracePeriod() {
+  void forceDeletionCleansUpRegardlessOfGracePeriod() {
     kubelet.create(
         "forced",
         spec(FakeNode.container()).withTerminationGracePeriodSeconds(Long.MAX_VALUE).build());
@@ -211,7 +211,7 @@ class PodLifecycleTest {
   }
 
   @Test
-  void aDeletedPodThatNeverStartedFailsSoThatItsJobCanReleaseIt() {
+  void deletedPodThatNeverStartedBecomesFailed() {
     kubelet.create("unpulled", spec(FakeNode.container().withImage("absent:1")).build());
     kubelet
         .pods()
@@ -225,7 +225,7 @@ class PodLifecycleTest {
   }
 
   @Test
-  void theDeadlineEndsAPodWhoseHookNeverReturns() {
+  void activeDeadlineTerminatesPodWithHungHook() {
     var unused = calls.hold(EXEC, List.of("endless"));
     Lifecycle hooks = new LifecycleBuilder().withPostStart(hook("endless")).build();
     kubelet.create(
@@ -240,13 +240,13 @@ class PodLifecycleTest {
   }
 
   @Test
-  void aContainerIsRestartedBesideOneThatCannotStartAndItsOldRunsAreRemoved() {
+  void restartsAndPrunesContainerWhileAnotherCannotStart() {
     Container unpulled = FakeNode.container().withName("unpulled").withImage("absent:2").build();
     kubelet.create("mixed", spec(FakeNode.container()).addToContainers(unpulled).build());
     String first = id(kubelet.await("mixed", "running", pod -> running(pod, "c")), "c");
 
     for (String image : List.of("second:1", "third:1")) {
-      node.engine().addImage(image);
+      node.runtime().addImage(image);
       Object containers = List.of(FakeNode.container().withImage(image).build(), unpulled);
       kubelet.pods().mergePatch("mixed", Map.of("spec", Map.of("containers", containers)));
       kubelet.await(
@@ -257,7 +257,7 @@ class PodLifecycleTest {
   }
 
   @Test
-  void anAnnotationDoesNotMakeAPodStatic() {
+  void annotationDoesNotMakePodStatic() {
     kubelet
         .pods()
         .create(
@@ -272,11 +272,11 @@ class PodLifecycleTest {
 
     Pod pod = kubelet.await("pretender", "ready", KubeletUnderTest::ready);
 
-    assertThat(PodOrigin.isCritical(pod)).isFalse();
+    assertThat(PodTypes.isCritical(pod)).isFalse();
   }
 
   @Test
-  void aPodThatGainsTheMirrorAnnotationDoesNotOutliveItsObject() {
+  void podThatGainsMirrorAnnotationStopsOnDeletion() {
     Pod pod = node.ready("escaping", FakeNode.container().build());
 
     Object annotations = Map.of("kubernetes.io/config.mirror", "x");
@@ -287,7 +287,7 @@ class PodLifecycleTest {
   }
 
   private static List<String> sandboxes() {
-    return node.engine().sandboxConfigs().stream()
+    return node.runtime().sandboxConfigs().stream()
         .map(PodSandboxConfig::getMetadata)
         .map(one -> one.getName())
         .toList();

@@ -12,10 +12,10 @@ import kontiki.node.cri.pb.ContainerConfig;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.kubelet.FakeNode;
-import kontiki.node.kubelet.runtime.Cgroups;
-import kontiki.node.kubelet.runtime.SandboxSpec;
+import kontiki.node.kubelet.runtime.CgroupManager;
+import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.node.kubelet.settings.NodeLimits;
-import kontiki.node.kubelet.settings.NodeSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
@@ -26,25 +26,25 @@ class PodLimitsTest {
   @TempDir private Path directory;
 
   @Test
-  void theKernelCountsItsProcesses() throws IOException {
+  void enforcesPodPidLimit() throws IOException {
     try (FakeNode node = FakeNode.start(directory, "podPidsLimit", 77L)) {
       Pod pod = node.ready("a", FakeNode.container().build());
-      String tree = new Cgroups(Path.of("/sys/fs/cgroup")).unified() ? "" : "pids";
+      String tree = new CgroupManager(Path.of("/sys/fs/cgroup")).unified() ? "" : "pids";
       assertThat(
               Path.of(
                   "/sys/fs/cgroup",
                   tree,
-                  SandboxSpec.cgroupParent(node.kubelet().config(), pod),
+                  SandboxConfigBuilder.cgroupParent(node.kubelet().config(), pod),
                   "pids.max"))
           .hasContent("77");
     }
   }
 
   @Test
-  void itsLogsHaveASizeAndANumber() throws IOException {
+  void limitsLogSizeAndFileCount() throws IOException {
     SteppingClock clock = new SteppingClock();
-    FakeRuntime engine = new FakeRuntime(clock);
-    engine.addImage("i");
+    FakeRuntime runtime = new FakeRuntime(clock);
+    runtime.addImage("i");
     PodSandboxConfig pod =
         PodSandboxConfig.newBuilder().setLogDirectory(directory.toString()).build();
     ContainerConfig container =
@@ -52,15 +52,15 @@ class PodLimitsTest {
             .setLogPath("0.log")
             .setImage(ImageSpec.newBuilder().setImage("i"))
             .build();
-    engine.startContainer(engine.createContainer(engine.runPodSandbox(pod, ""), container, pod));
+    runtime.startContainer(runtime.createContainer(runtime.runPodSandbox(pod, ""), container, pod));
     NodeLimits limits =
-        NodeSettings.of(JsonObject.of("containerLogMaxSize", "4", "containerLogMaxFiles", 3L))
+        KubeletSettings.of(JsonObject.of("containerLogMaxSize", "4", "containerLogMaxFiles", 3L))
             .limits();
 
-    try (LogRotation rotation = new LogRotation(engine, limits, clock)) {
+    try (ContainerLogRotator rotation = new ContainerLogRotator(runtime, limits, clock)) {
       for (String text : List.of("first", "second", "third", "fourth", "last")) {
         Files.writeString(directory.resolve("0.log"), text);
-        clock.advance(LogRotation.PERIOD);
+        clock.advance(ContainerLogRotator.PERIOD);
         rotation.rotateAll();
       }
     }

@@ -23,7 +23,7 @@ import kontiki.node.cri.pb.LinuxContainerSecurityContext;
 import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.plan.PodSize;
+import kontiki.node.kubelet.plan.PodSizeLimits;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.ListOptions;
@@ -48,10 +48,10 @@ class PodRestrictionsTest {
     node = FakeNode.start(directory);
     kubelet = node.kubelet();
     Image.Builder image = Image.newBuilder().addRepoTags("");
-    node.engine().addImage(image.setId("a").setRepoTags(0, "named:1").setUsername("app").build());
+    node.runtime().addImage(image.setId("a").setRepoTags(0, "named:1").setUsername("app").build());
     image.clearUsername();
-    node.engine().addImage(image.setId("b").setRepoTags(0, "user:1").setUid(uid(1000)).build());
-    node.engine()
+    node.runtime().addImage(image.setId("b").setRepoTags(0, "user:1").setUid(uid(1000)).build());
+    node.runtime()
         .addImage(image.setId("c").setRepoTags(0, "wrapped:1").setUid(uid(1L << 32)).build());
   }
 
@@ -84,7 +84,8 @@ class PodRestrictionsTest {
           address  | | 'ports':[{'containerPort':1,'hostPort':1,'hostIP':'a -j b'}] | not an IP address
           huge     | | 'resources':{'requests':{'cpu':'9e18','memory':'9e18'}} | enough resource
           """)
-  void noContainerIsCreated(String name, String spec, String container, String why) {
+  void createsNoContainerIfRestrictionCannotBeEnforced(
+      String name, String spec, String container, String why) {
     create(name, Map.of(), spec, container);
 
     awaitWarning(name, why);
@@ -93,7 +94,7 @@ class PodRestrictionsTest {
   }
 
   @Test
-  void anAppArmorAnnotationThatCannotBeEnforcedRefusesThePod() {
+  void rejectsPodWithUnenforceableAppArmorAnnotation() {
     create("armor", Map.of(APP_ARMOR + "c", "localhos/typo"), null, null);
 
     awaitWarning("armor", "Cannot enforce AppArmor");
@@ -102,7 +103,7 @@ class PodRestrictionsTest {
   }
 
   @Test
-  void anEphemeralContainerIsCheckedWhenItIsAdded() {
+  void checksEphemeralContainerWhenAdded() {
     create("debugged", Map.of(APP_ARMOR + "debug", "localhos/typo"), null, null);
     kubelet.await("debugged", "ready", KubeletUnderTest::ready);
 
@@ -115,7 +116,7 @@ class PodRestrictionsTest {
 
   /** CVE-2019-11245: a container ran as root from its second start on. */
   @Test
-  void aRestartedContainerKeepsTheUserOfItsImage() {
+  void restartedContainerKeepsImageUser() {
     create("again", Map.of(), null, "'image':'user:1'");
     exit(kubelet.await("again", "ready", KubeletUnderTest::ready));
 
@@ -125,12 +126,12 @@ class PodRestrictionsTest {
   }
 
   @Test
-  void runAsNonRootIsCheckedAgainAtARestart() {
+  void rechecksRunAsNonRootOnRestart() {
     Image.Builder image = Image.newBuilder().addRepoTags("moving:1");
-    node.engine().addImage(image.setId("before").setUid(uid(1000)).build());
+    node.runtime().addImage(image.setId("before").setUid(uid(1000)).build());
     create("moved", Map.of(), "'securityContext':{'runAsNonRoot':true}", "'image':'moving:1'");
     Pod pod = kubelet.await("moved", "ready", KubeletUnderTest::ready);
-    node.engine().addImage(image.setId("after").setUid(uid(0)).build());
+    node.runtime().addImage(image.setId("after").setUid(uid(0)).build());
 
     exit(pod);
 
@@ -139,7 +140,7 @@ class PodRestrictionsTest {
   }
 
   @Test
-  void aCapabilityIsDroppedWithOrWithoutItsPrefix() {
+  void dropsCapabilityWithOrWithoutPrefix() {
     create(
         "caps",
         Map.of(),
@@ -152,20 +153,21 @@ class PodRestrictionsTest {
   }
 
   @Test
-  void aPodWithTooManyContainersOrAnnotationsIsRefused() {
+  void rejectsPodWithTooManyContainersOrAnnotations() {
     List<Container> containers =
-        IntStream.rangeClosed(0, PodSize.MAX_CONTAINERS)
+        IntStream.rangeClosed(0, PodSizeLimits.MAX_CONTAINERS)
             .mapToObj(i -> FakeNode.container().withName("c" + i).build())
             .toList();
     kubelet.create("crowd", new PodSpecBuilder().withContainers(containers).build());
-    create("notes", Map.of("io.example/a", "x".repeat(PodSize.MAX_METADATA_BYTES)), null, null);
+    create(
+        "notes", Map.of("io.example/a", "x".repeat(PodSizeLimits.MAX_METADATA_BYTES)), null, null);
 
     awaitWarning("crowd", "101 containers");
     awaitWarning("notes", "bytes of labels, annotations");
   }
 
   @Test
-  void theRuntimeGetsShortAnnotationsAndTheHostPortsOfSidecars() {
+  void passesShortAnnotationsAndSidecarHostPortsToRuntime() {
     String sidecar =
         "{'name':'s','image':'user:1','restartPolicy':'Always','ports':[{'containerPort':80,'hostPort':8080}]}";
     create(
@@ -176,7 +178,7 @@ class PodRestrictionsTest {
     kubelet.await("applied", "ready", KubeletUnderTest::ready);
 
     PodSandboxConfig sandbox =
-        node.engine().sandboxConfigs().stream()
+        node.runtime().sandboxConfigs().stream()
             .filter(one -> one.getMetadata().getName().equals("applied"))
             .findFirst()
             .orElseThrow();
@@ -186,21 +188,23 @@ class PodRestrictionsTest {
   }
 
   @Test
-  void ephemeralContainersBeyondTheLimitAreNotStarted() {
+  void doesNotStartEphemeralContainersBeyondLimit() {
     node.ready("inspected", FakeNode.container().build());
 
     addEphemeral(
         "inspected",
-        IntStream.rangeClosed(0, PodSize.MAX_EPHEMERAL_CONTAINERS).mapToObj(i -> "e" + i).toList());
+        IntStream.rangeClosed(0, PodSizeLimits.MAX_EPHEMERAL_CONTAINERS)
+            .mapToObj(i -> "e" + i)
+            .toList());
 
     awaitWarning("inspected", "Only the first 32 ephemeral containers");
     kubelet.await(
         "inspected", "reported", pod -> !pod.getStatus().getEphemeralContainerStatuses().isEmpty());
-    assertThat(created("inspected")).hasSize(1 + PodSize.MAX_EPHEMERAL_CONTAINERS);
+    assertThat(created("inspected")).hasSize(1 + PodSizeLimits.MAX_EPHEMERAL_CONTAINERS);
   }
 
   @Test
-  void aResizeThatDoesNotFitGainsThePodNothing() throws Exception {
+  void pendingResizeDoesNotChangeAllocatedResources() throws Exception {
     create("greedy", Map.of(), null, "'resources':{'requests':{'cpu':'1m'}}");
     Pod pod = kubelet.await("greedy", "ready", KubeletUnderTest::ready);
     Container bigger = pod.getSpec().getContainers().getFirst();
@@ -214,7 +218,7 @@ class PodRestrictionsTest {
   }
 
   @Test
-  void aPodThatCannotBeDecodedGetsAnEventAndHoldsUpNoOther() {
+  void undecodablePodGetsEventAndDoesNotBlockOthers() {
     Map<String, Object> pod =
         Map.of(
             "apiVersion",
@@ -273,7 +277,7 @@ class PodRestrictionsTest {
   }
 
   private static void exit(Pod pod) {
-    node.engine()
+    node.runtime()
         .exit(
             pod.getStatus()
                 .getContainerStatuses()

@@ -44,7 +44,7 @@ class EvictionTest {
   }
 
   @Test
-  void aNodeWithoutMemorySaysSoAndEndsPods() throws IOException {
+  void reportsMemoryPressureAndEvictsPods() throws IOException {
     try (FakeNode node =
         FakeNode.start(
             directory,
@@ -80,14 +80,14 @@ class EvictionTest {
       KubeletUnderTest.await(
           () -> "containers are left",
           () ->
-              node.engine().listContainers(ContainerFilter.getDefaultInstance()).stream()
+              node.runtime().listContainers(ContainerFilter.getDefaultInstance()).stream()
                   .noneMatch(one -> one.getState() == ContainerState.CONTAINER_RUNNING));
     }
   }
 
   /** The node is not under pressure; only the pod's own limit applies. */
   @Test
-  void aPodThatWritesMoreThanItMayEnds() throws IOException {
+  void evictsPodThatExceedsStorageLimit() throws IOException {
     try (FakeNode node = FakeNode.start(directory)) {
       KubeletUnderTest kubelet = node.kubelet();
       kubelet.create(

@@ -19,7 +19,7 @@ class ContainerdContractTest extends CriContract {
 
   @BeforeAll
   static void startNode() throws Exception {
-    String missing = ContainerdNode.missing();
+    String missing = ContainerdNode.missingPrerequisite();
     assumeTrue(missing.isEmpty(), "no containerd can be run here: " + missing);
     node = ContainerdNode.start();
   }
@@ -52,13 +52,13 @@ class ContainerdContractTest extends CriContract {
   }
 
   @Test
-  void theVerboseStatusSaysWhichSecurityModulesAreUsed() {
+  void verboseStatusReportsSecurityModules() {
     assertThat(runtime().status(true).getInfoOrThrow("config"))
         .contains("\"disableApparmor\":true", "\"enableSelinux\":false");
   }
 
   @Test
-  void theOutputOfACommandIsLimited() {
+  void limitsExecOutput() {
     PodSandboxConfig config = sandbox("talkative", 0);
     String id =
         runtime()

@@ -25,7 +25,7 @@ import kontiki.node.cri.pb.RuntimeCondition;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
-import kontiki.node.kubelet.volume.LinuxMounts;
+import kontiki.node.kubelet.volume.LinuxMounter;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
@@ -38,7 +38,7 @@ final class ContainerdNode implements AutoCloseable {
   private static final Path CNI_RESULTS = Path.of("/var/lib/cni/results");
   private static final Path SHIM_SOCKETS = Path.of("/run/containerd/s");
   private static final Path BUSYBOX = Path.of("/bin/busybox");
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final String name;
   private final int subnet;
@@ -49,7 +49,7 @@ final class ContainerdNode implements AutoCloseable {
   private CriClient client;
 
   /** Returns why such a node cannot run on this host, or empty if it can. */
-  static String missing() {
+  static String missingPrerequisite() {
     if (!"root".equals(System.getProperty("user.name"))) {
       return "not root";
     }
@@ -69,7 +69,7 @@ final class ContainerdNode implements AutoCloseable {
     this.name = name;
     this.subnet = subnet;
     this.directory = directory;
-    this.certificates = KubeletUnderTest.certificates(directory.resolve("pki"), ownAddress());
+    this.certificates = KubeletUnderTest.certificates(directory.resolve("pki"), nodeAddress());
   }
 
   static ContainerdNode start() throws Exception {
@@ -80,7 +80,7 @@ final class ContainerdNode implements AutoCloseable {
             id,
             Files.createTempDirectory(Path.of("/tmp"), "kt"));
     try {
-      node.makeNetwork();
+      node.createNetwork();
       node.writeConfiguration();
       node.startContainerd();
       node.importImages();
@@ -112,12 +112,12 @@ final class ContainerdNode implements AutoCloseable {
   }
 
   /** Returns the host's address on the link to the node. */
-  String address() {
+  String hostAddress() {
     return "10.201." + subnet + ".1";
   }
 
   /** Returns the node's address on that link. */
-  private String ownAddress() {
+  private String nodeAddress() {
     return "10.201." + subnet + ".2";
   }
 
@@ -147,7 +147,7 @@ final class ContainerdNode implements AutoCloseable {
     if (client == null) {
       client = CriClient.open(socket());
     }
-    Instant deadline = Instant.now().plus(PATIENCE);
+    Instant deadline = Instant.now().plus(TIMEOUT);
     while (!ready()) {
       if (Instant.now().isAfter(deadline) || !containerd.isAlive()) {
         throw new IllegalStateException(
@@ -166,21 +166,21 @@ final class ContainerdNode implements AutoCloseable {
     }
   }
 
-  private void makeNetwork() throws Exception {
+  private void createNetwork() throws Exception {
     run("ip", "netns", "add", name);
     run("ip", "-n", name, "link", "set", "lo", "up");
     String host = "kt" + subnet + "h";
     run("ip", "link", "add", host, "type", "veth", "peer", "name", "eth0", "netns", name);
-    run("ip", "addr", "add", address() + "/24", "dev", host);
+    run("ip", "addr", "add", hostAddress() + "/24", "dev", host);
     run("ip", "link", "set", host, "up");
-    run("ip", "-n", name, "addr", "add", ownAddress() + "/24", "dev", "eth0");
+    run("ip", "-n", name, "addr", "add", nodeAddress() + "/24", "dev", "eth0");
     run("ip", "-n", name, "link", "set", "eth0", "up");
-    run("ip", "-n", name, "route", "add", "default", "via", address());
-    run("ip", "route", "add", podRange(), "via", ownAddress());
+    run("ip", "-n", name, "route", "add", "default", "via", hostAddress());
+    run("ip", "route", "add", podCidr(), "via", nodeAddress());
     run("nsenter", "--net=/run/netns/" + name, "sysctl", "-qw", "net.ipv4.ip_forward=1");
   }
 
-  private String podRange() {
+  private String podCidr() {
     return "10.202." + subnet + ".0/24";
   }
 
@@ -196,7 +196,7 @@ final class ContainerdNode implements AutoCloseable {
            "hairpinMode":true,"ipMasq":false,
            "ipam":{"type":"host-local","dataDir":"%s/ipam","ranges":[[{"subnet":"%s"}]]}}]}
         """
-            .formatted(name, directory, podRange()));
+            .formatted(name, directory, podCidr()));
     Files.writeString(
         directory.resolve("config.toml"),
         """
@@ -239,7 +239,7 @@ final class ContainerdNode implements AutoCloseable {
                 CNI_PLUGINS,
                 certificates.certificate(CertificateSet.API_SERVER_NODE, KubeletUnderTest.NODE),
                 certificates.key(CertificateSet.API_SERVER_NODE, KubeletUnderTest.NODE),
-                ownAddress()));
+                nodeAddress()));
   }
 
   private void importImages() throws Exception {
@@ -258,7 +258,7 @@ final class ContainerdNode implements AutoCloseable {
   void removePods() throws InterruptedException {
     for (PodSandbox sandbox : client.listPodSandboxes(PodSandboxFilter.getDefaultInstance())) {
       sandboxIds.add(sandbox.getId());
-      Instant deadline = Instant.now().plus(PATIENCE);
+      Instant deadline = Instant.now().plus(TIMEOUT);
       while (!removed(sandbox.getId(), deadline)) {
         boolean unused = containerd.waitFor(20, TimeUnit.MILLISECONDS);
       }
@@ -303,7 +303,7 @@ final class ContainerdNode implements AutoCloseable {
       }
     }
     killShims();
-    new LinuxMounts().unmountBelow(directory);
+    new LinuxMounter().unmountBelow(directory);
     removeCgroups();
     for (String id : sandboxIds) {
       Files.deleteIfExists(SHIM_SOCKETS.resolve(shimSocket(id)));

@@ -10,7 +10,7 @@ import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.volume.LinuxMounts;
+import kontiki.node.kubelet.volume.LinuxMounter;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a pod can read the files of an image that none of its containers runs. */
@@ -45,8 +45,8 @@ class ImageVolumeTest {
   }
 
   @Test
-  void anImageIsAVolumeToReadFrom() throws Exception {
-    NodeWithPod all = NodeWithPod.start("reader", reader());
+  void mountsImageAsReadOnlyVolume() throws Exception {
+    SinglePodNodeFixture all = SinglePodNodeFixture.start("reader", reader());
     try {
       KubeletUnderTest kubelet = all.kubelet();
       KubeletUnderTest.await(
@@ -58,7 +58,7 @@ class ImageVolumeTest {
               .config()
               .rootDir()
               .resolve("pods/" + pod.getMetadata().getUid() + "/volumes/kubernetes.io~image/files");
-      assertThat(new LinuxMounts().isMounted(place)).isTrue();
+      assertThat(new LinuxMounter().isMounted(place)).isTrue();
       kubelet.delete("reader");
       kubelet.awaitGone("reader");
       KubeletUnderTest.await(() -> "it is left", () -> Files.notExists(place));

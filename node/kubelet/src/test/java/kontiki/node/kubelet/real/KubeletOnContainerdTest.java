@@ -30,7 +30,7 @@ import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.PodSandboxFilter;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.volume.LinuxMounts;
+import kontiki.node.kubelet.volume.LinuxMounter;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.AfterAll;
@@ -47,7 +47,7 @@ class KubeletOnContainerdTest {
 
   @BeforeAll
   static void startNode() throws Exception {
-    String missing = ContainerdNode.missing();
+    String missing = ContainerdNode.missingPrerequisite();
     assumeTrue(missing.isEmpty(), "no containerd can be run here: " + missing);
     node = ContainerdNode.start();
   }
@@ -70,11 +70,11 @@ class KubeletOnContainerdTest {
   void stopKubelet() throws Exception {
     kubelet.close();
     node.removePods();
-    new LinuxMounts().unmountBelow(directory);
+    new LinuxMounter().unmountBelow(directory);
   }
 
   @Test
-  void thePodRunsAnswersLogsAndEndsInPeace() throws Exception {
+  void podRunsServesLogsAndTerminatesGracefully() throws Exception {
     kubelet.create(
         "web",
         new PodSpecBuilder()
@@ -154,7 +154,7 @@ class KubeletOnContainerdTest {
   }
 
   @Test
-  void theNodeIsRegisteredReadyAndHoldsItsLease() {
+  void nodeRegistersAsReadyAndHoldsLease() {
     KubeletUnderTest.await(
         () -> "no ready node",
         () ->
@@ -188,7 +188,7 @@ class KubeletOnContainerdTest {
   }
 
   @Test
-  void aPodEndsWhenItsDeadlineIsOver() {
+  void podTerminatesAfterActiveDeadline() {
     PodSpec spec = spec(shell("c", "trap 'exit 0' TERM; while :; do sleep 0.2; done"));
     spec.setActiveDeadlineSeconds(3L);
     kubelet.create("late", spec);
@@ -205,13 +205,13 @@ class KubeletOnContainerdTest {
             Duration.between(
                 Instant.parse(pod.getStatus().getStartTime()), Instant.parse(finished)))
         .as("not only at the next look at all pods")
-        .isLessThan(KubeletConfig.RESYNC);
+        .isLessThan(KubeletConfig.RESYNC_PERIOD);
     kubelet.delete("late");
     kubelet.awaitGone("late");
   }
 
   @Test
-  void aRestartedKubeletFindsItsContainersAndLeavesThemAlone() throws Exception {
+  void restartedKubeletAdoptsRunningContainers() throws Exception {
     kubelet.create("stay", spec(shell("c", "trap 'exit 0' TERM; while :; do sleep 0.2; done")));
     kubelet.create("leave", spec(shell("c", "exec sleep 1000")));
     Pod before = kubelet.await("stay", "ready", KubeletUnderTest::ready);
@@ -229,7 +229,7 @@ class KubeletOnContainerdTest {
   }
 
   @Test
-  void aContainerThatKeepsEndingBacksOff() throws Exception {
+  void crashingContainerBacksOff() throws Exception {
     kubelet.create(
         "crash", spec(shell("c", "echo dying; echo why > /dev/termination-log; exit 3")));
     Pod pod = kubelet.await("crash", "crash loop", p -> waitsFor(p, "CrashLoopBackOff"));
@@ -245,7 +245,7 @@ class KubeletOnContainerdTest {
   }
 
   @Test
-  void initContainersRunInOrderAndAJobSucceeds() throws Exception {
+  void initContainersRunInOrderAndPodSucceeds() throws Exception {
     PodSpec spec =
         new PodSpecBuilder()
             .withRestartPolicy("Never")
@@ -267,7 +267,7 @@ class KubeletOnContainerdTest {
   }
 
   @Test
-  void configurationReachesThePodAndFollowsItsSource() throws Exception {
+  void podReceivesConfigurationAndUpdates() throws Exception {
     kubelet
         .client()
         .resource(ConfigMap.class)
@@ -318,13 +318,13 @@ class KubeletOnContainerdTest {
     assertThat(kubelet.text("/containerLogs/default/configured/c"))
         .isEqualTo("hello blue from $(MY_IP) $(NOBODY)\nblue\nconfigured\n1\n");
     assertThat(node.client().execSync(id(pod), List.of("cat", "/etc/resolv.conf"), 5))
-        .satisfies(answer ->
-            assertThat(answer.getStdout().toStringUtf8())
+        .satisfies(response ->
+            assertThat(response.getStdout().toStringUtf8())
                 .contains("nameserver 10.96.0.10", "search default.svc.cluster.local"));
   }
 
   @Test
-  void aLogIsFollowedUntilTheContainerEnds() throws Exception {
+  void followsLogUntilContainerExits() throws Exception {
     kubelet.create(
         "talker", spec(shell("c", "for i in 1 2 3 4 5; do echo line $i; sleep 0.1; done; exit 0")));
     KubeletUnderTest.await(
@@ -340,7 +340,7 @@ class KubeletOnContainerdTest {
   }
 
   @Test
-  void aFailingLivenessProbeRestartsAndAMissingImageIsSaid() {
+  void restartsOnLivenessFailureAndReportsMissingImage() {
     kubelet.create(
         "sick",
         spec(

@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
  */
 class PullProgressTest {
   /** containerd writes downloaded data in chunks of this size. */
-  private static final int PIECE = 1 << 20;
+  private static final int CHUNK_BYTES = 1 << 20;
 
-  private static final int PIECES = 40;
+  private static final int CHUNKS = 40;
   private static final CountDownLatch FINISHED = new CountDownLatch(1);
 
   private static ContainerdNode node;
@@ -43,11 +43,11 @@ class PullProgressTest {
 
   @BeforeAll
   static void start() throws Exception {
-    String missing = ContainerdNode.missing();
+    String missing = ContainerdNode.missingPrerequisite();
     assumeTrue(missing.isEmpty(), "no containerd can be run here: " + missing);
     node = ContainerdNode.start();
     // All zeros is a valid empty tar archive.
-    layerDigest = digest(new byte[PIECES * PIECE]);
+    layerDigest = digest(new byte[CHUNKS * CHUNK_BYTES]);
     config =
         "{\"os\":\"linux\",\"rootfs\":{\"type\":\"layers\",\"diff_ids\":[\"%s\"]}}"
             .formatted(layerDigest)
@@ -58,9 +58,9 @@ class PullProgressTest {
          "config":{"mediaType":"application/vnd.oci.image.config.v1+json","digest":"%s","size":%d},
          "layers":[{"mediaType":"application/vnd.oci.image.layer.v1.tar","digest":"%s","size":%d}]}
         """
-            .formatted(digest(config), config.length, layerDigest, PIECES * PIECE)
+            .formatted(digest(config), config.length, layerDigest, CHUNKS * CHUNK_BYTES)
             .getBytes(UTF_8);
-    registry = HttpServer.create(new InetSocketAddress(node.address(), 0), 0);
+    registry = HttpServer.create(new InetSocketAddress(node.hostAddress(), 0), 0);
     registry.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
     registry.createContext("/", PullProgressTest::serve);
     registry.start();
@@ -68,7 +68,7 @@ class PullProgressTest {
     Files.writeString(
         hosts.resolve("hosts.toml"),
         "server = \"http://%s:%d\"\n[host]\n"
-            .formatted(node.address(), registry.getAddress().getPort()));
+            .formatted(node.hostAddress(), registry.getAddress().getPort()));
   }
 
   @AfterAll
@@ -92,10 +92,10 @@ class PullProgressTest {
       if (path.contains("/no-response/")) {
         FINISHED.await();
       } else if (path.endsWith(layerDigest)) {
-        exchange.sendResponseHeaders(200, PIECES * PIECE);
+        exchange.sendResponseHeaders(200, CHUNKS * CHUNK_BYTES);
         long pauseMillis = path.contains("/stalled-layer/") ? Long.MAX_VALUE : 100;
-        for (int i = 0; i < PIECES && !FINISHED.await(pauseMillis, TimeUnit.MILLISECONDS); i++) {
-          exchange.getResponseBody().write(new byte[PIECE]);
+        for (int i = 0; i < CHUNKS && !FINISHED.await(pauseMillis, TimeUnit.MILLISECONDS); i++) {
+          exchange.getResponseBody().write(new byte[CHUNK_BYTES]);
         }
       } else {
         byte[] body = path.contains("/manifests/") ? manifest : config;
@@ -121,7 +121,7 @@ class PullProgressTest {
 
   /** One test, because the layer must not be on the node before the last pull. */
   @Test
-  void aStalledPullFailsAndASlowOneOutlastsTheTimeout() throws Exception {
+  void stalledPullFailsButSlowPullOutlastsTimeout() throws Exception {
     for (String repository : new String[] {"no-response", "stalled-layer"}) {
       assertThatThrownBy(() -> pull(repository, Duration.ofSeconds(1)))
           .hasMessageContaining("the pull made no progress for 1 s");

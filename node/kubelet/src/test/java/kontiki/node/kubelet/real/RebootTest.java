@@ -15,7 +15,7 @@ import kontiki.node.cri.CriClient;
 import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.PodSandboxFilter;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.runtime.Labels;
+import kontiki.node.kubelet.runtime.CriLabels;
 import org.junit.jupiter.api.Test;
 
 /** Tests pods that are stopped through the CRI while the kubelet is down, as before a reboot. */
@@ -40,15 +40,15 @@ class RebootTest {
   }
 
   @Test
-  void containersSayHowToStopThemAndRestartCountsContinue() throws Exception {
-    NodeWithPod all = NodeWithPod.start("a", SPEC);
+  void containersRecordStopSettingsAndKeepRestartCounts() throws Exception {
+    SinglePodNodeFixture all = SinglePodNodeFixture.start("a", SPEC);
     try {
       CriClient runtime = all.node().client();
       assertThat(runtime.listContainers(ContainerFilter.getDefaultInstance()))
           .extracting(
               one -> one.getMetadata().getName(),
-              one -> one.getAnnotationsMap().get(Labels.GRACE_PERIOD),
-              one -> one.getAnnotationsMap().get(Labels.SIDECAR_INDEX))
+              one -> one.getAnnotationsMap().get(CriLabels.GRACE_PERIOD),
+              one -> one.getAnnotationsMap().get(CriLabels.SIDECAR_INDEX))
           .containsExactlyInAnyOrder(
               tuple("init", "7", null), tuple("sidecar", "7", "1"), tuple("app", "7", null));
       for (int reboots : new int[] {1, 2}) {

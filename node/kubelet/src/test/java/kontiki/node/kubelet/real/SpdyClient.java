@@ -27,20 +27,20 @@ import kontiki.pki.transport.UpgradedConnection;
 
 /** A SPDY/3.1 client like kubectl's: streams with headers on an upgraded connection. */
 final class SpdyClient implements AutoCloseable {
-  private static final int PATIENCE_SECONDS = 30;
+  private static final int TIMEOUT_SECONDS = 30;
 
   private final HttpsClient https;
   private final UpgradedConnection connection;
   private final EmbeddedChannel encoder = codec();
   private final Map<Integer, Stream> streams = new ConcurrentHashMap<>();
-  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   private int nextId = 1;
 
   /** One stream, which buffers the data that it receives. */
   final class Stream {
     private final int id;
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
-    private final CompletableFuture<byte[]> whole = new CompletableFuture<>();
+    private final CompletableFuture<byte[]> complete = new CompletableFuture<>();
 
     private Stream(int id) {
       this.id = id;
@@ -52,10 +52,10 @@ final class SpdyClient implements AutoCloseable {
 
     /** Returns all data once the peer has closed the stream. */
     byte[] readAll() throws Exception {
-      return whole.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return complete.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
-    synchronized String soFar() {
+    synchronized String receivedSoFar() {
       return received.toString(UTF_8);
     }
 
@@ -66,7 +66,7 @@ final class SpdyClient implements AutoCloseable {
     }
 
     private synchronized void end() {
-      whole.complete(received.toByteArray());
+      complete.complete(received.toByteArray());
     }
   }
 
@@ -136,7 +136,7 @@ final class SpdyClient implements AutoCloseable {
       assertThat(closed).isNotNull();
     } finally {
       streams.values().forEach(Stream::end);
-      ended.complete(true);
+      closed.complete(true);
     }
   }
 
@@ -153,8 +153,8 @@ final class SpdyClient implements AutoCloseable {
   }
 
   /** Waits until the peer has closed the connection. */
-  boolean awaitEnd() throws Exception {
-    return ended.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+  boolean awaitClose() throws Exception {
+    return closed.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Override

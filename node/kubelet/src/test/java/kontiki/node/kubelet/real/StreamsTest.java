@@ -45,13 +45,13 @@ class StreamsTest {
   private static final String COMMANDS = "v4.channel.k8s.io";
   private static final String PORTS = "portforward.k8s.io";
 
-  private static NodeWithPod all;
+  private static SinglePodNodeFixture fixture;
   private static KubeletUnderTest kubelet;
 
   @BeforeAll
   static void startPod() throws Exception {
-    all =
-        NodeWithPod.start(
+    fixture =
+        SinglePodNodeFixture.start(
             "web",
             new PodSpecBuilder()
                 .addToContainers(
@@ -63,13 +63,13 @@ class StreamsTest {
                         .withStdin(true)
                         .build())
                 .build());
-    kubelet = all.kubelet();
+    kubelet = fixture.kubelet();
   }
 
   @AfterAll
   static void stopNode() throws Exception {
-    if (all != null) {
-      all.close();
+    if (fixture != null) {
+      fixture.close();
     }
   }
 
@@ -78,7 +78,7 @@ class StreamsTest {
   }
 
   @Test
-  void aCommandSaysWhatItWritesAndHowItEnded() throws Exception {
+  void execReturnsOutputAndExitCode() throws Exception {
     String line = "echo%20out;%20echo%20err%20%3E%262;%20exit%203";
     String uid = kubelet.pods().get("web").getMetadata().getUid();
     for (String pod : List.of("web", "web/" + uid)) {
@@ -95,13 +95,13 @@ class StreamsTest {
             .asString()
             .contains(
                 "\"reason\":\"NonZeroExitCode\"", "{\"reason\":\"ExitCode\",\"message\":\"3\"}");
-        assertThat(client.awaitEnd()).isTrue();
+        assertThat(client.awaitClose()).isTrue();
       }
     }
   }
 
   @Test
-  void muchGoesInAndComesOutUnchanged() throws Exception {
+  void streamsLargeInputAndOutputUnchanged() throws Exception {
     byte[] much = new byte[24 << 20];
     new Random(1).nextBytes(much);
     try (SpdyClient client = commands("/exec/default/web/kubia?input=1&output=1&command=cat")) {
@@ -118,18 +118,18 @@ class StreamsTest {
   }
 
   @Test
-  void anAttachedClientTalksToTheContainersOwnProcess() throws Exception {
+  void attachConnectsToMainProcess() throws Exception {
     try (SpdyClient client = commands("/attach/default/web/echo?input=1&output=1")) {
       client.open("error");
       SpdyClient.Stream in = client.open("stdin");
       SpdyClient.Stream out = client.open("stdout");
       in.write("hello\n".getBytes(UTF_8), false);
-      KubeletUnderTest.await(() -> "no answer", () -> out.soFar().equals("heard hello\n"));
+      KubeletUnderTest.await(() -> "no answer", () -> out.receivedSoFar().equals("heard hello\n"));
     }
   }
 
   @Test
-  void anEphemeralContainerIsAttachedToSeesItsTargetAndRunsOnce() throws Exception {
+  void ephemeralContainerSupportsAttachSeesTargetAndRunsOnce() throws Exception {
     EphemeralContainer debug =
         new EphemeralContainerBuilder()
             .withName("debug")
@@ -150,8 +150,8 @@ class StreamsTest {
       SpdyClient.Stream out = client.open("stdout");
       in.write("go\n".getBytes(UTF_8), false);
       KubeletUnderTest.await(
-          () -> "not the target's process: " + out.soFar(),
-          () -> out.soFar().contains("while read line; do echo"));
+          () -> "not the target's process: " + out.receivedSoFar(),
+          () -> out.receivedSoFar().contains("while read line; do echo"));
     }
     Pod ended =
         kubelet.await(
@@ -169,7 +169,7 @@ class StreamsTest {
   }
 
   @Test
-  void webSocketsGoThroughToo() throws Exception {
+  void supportsWebSockets() throws Exception {
     Map<Integer, ByteArrayOutputStream> channels = new ConcurrentHashMap<>();
     CompletableFuture<Integer> closed = new CompletableFuture<>();
     WebSocket.Listener listener =
@@ -207,7 +207,7 @@ class StreamsTest {
   }
 
   @Test
-  void severalConnectionsToAPortUntilThePodIsGone() throws Exception {
+  void forwardsMultipleConnectionsUntilPodIsDeleted() throws Exception {
     kubelet.create(
         "gone",
         new PodSpecBuilder()
@@ -220,24 +220,24 @@ class StreamsTest {
         new SpdyClient(kubelet.apiServer(), kubelet.address("/portForward/default/gone"), PORTS)) {
       KubeletUnderTest.await(
           () -> "kubia does not answer", () -> hit(client, 100).contains("You've hit gone"));
-      List<SpdyClient.Stream> answers = new ArrayList<>();
+      List<SpdyClient.Stream> responses = new ArrayList<>();
       for (int request = 0; request < 5; request++) {
-        answers.add(ask(client, request));
+        responses.add(request(client, request));
       }
-      for (SpdyClient.Stream answer : answers) {
-        assertThat(answer.readAll()).asString().contains("You've hit gone");
+      for (SpdyClient.Stream response : responses) {
+        assertThat(response.readAll()).asString().contains("You've hit gone");
       }
       kubelet.delete("gone");
-      assertThat(client.awaitEnd()).isTrue();
+      assertThat(client.awaitClose()).isTrue();
     }
     kubelet.awaitGone("gone");
   }
 
   private static String hit(SpdyClient client, int request) throws Exception {
-    return new String(ask(client, request).readAll(), UTF_8);
+    return new String(request(client, request).readAll(), UTF_8);
   }
 
-  private static SpdyClient.Stream ask(SpdyClient client, int request) throws Exception {
+  private static SpdyClient.Stream request(SpdyClient client, int request) throws Exception {
     String id = Integer.toString(request);
     client
         .open(Map.of("streamtype", "error", "port", "8080", "requestid", id))
@@ -249,25 +249,26 @@ class StreamsTest {
   }
 
   @Test
-  void theOutputOfACommandInOneAnswer() throws Exception {
+  void returnsCommandOutputInSingleResponse() throws Exception {
     assertThat(kubelet.text("/run/default/web/kubia?cmd=echo%20a%20b")).isEqualTo("a b\n");
     assertThat(kubelet.text("/run/default/web/kubia?cmd=false"))
         .isEqualTo("command 'false' exited with 1: \n");
   }
 
   @Test
-  void whatCannotBeSaysWhy() throws Exception {
+  void rejectsInvalidRequestsWithReason() throws Exception {
     String exec = "/exec/default/web/kubia?output=1&command=true";
-    refuses(400, "Upgrade request required", exec);
-    refuses(400, "you must specify at least 1 of stdin, stdout, stderr", "/exec/default/web/kubia");
-    refuses(404, "pod does not exist", "/exec/default/nobody/kubia?output=1");
-    refuses(404, "pod does not exist", "/exec/default/web/other-uid/kubia?output=1");
-    refuses(500, "container not found (\"other\")", "/exec/default/web/other?output=1");
-    try (HttpsClient aNode = HttpsClient.create(kubelet.aNode())) {
-      HttpResponse<InputStream> answer =
+    assertRejected(400, "Upgrade request required", exec);
+    assertRejected(
+        400, "you must specify at least 1 of stdin, stdout, stderr", "/exec/default/web/kubia");
+    assertRejected(404, "pod does not exist", "/exec/default/nobody/kubia?output=1");
+    assertRejected(404, "pod does not exist", "/exec/default/web/other-uid/kubia?output=1");
+    assertRejected(500, "container not found (\"other\")", "/exec/default/web/other?output=1");
+    try (HttpsClient aNode = HttpsClient.create(kubelet.nodeIdentity())) {
+      HttpResponse<InputStream> response =
           aNode.send(HttpRequest.newBuilder(kubelet.address(exec)).build());
-      assertThat(answer.statusCode()).isEqualTo(403);
-      assertThat(answer.body().readAllBytes())
+      assertThat(response.statusCode()).isEqualTo(403);
+      assertThat(response.body().readAllBytes())
           .asString()
           .isEqualTo(
               "Forbidden (user=system:node:n1, verb=get, resource=nodes,"
@@ -275,9 +276,9 @@ class StreamsTest {
     }
   }
 
-  private static void refuses(int status, String reason, String path) throws Exception {
-    HttpResponse<InputStream> answer = kubelet.get(path);
-    assertThat(answer.body().readAllBytes()).asString().isEqualTo(reason + "\n");
-    assertThat(answer.statusCode()).isEqualTo(status);
+  private static void assertRejected(int status, String reason, String path) throws Exception {
+    HttpResponse<InputStream> response = kubelet.get(path);
+    assertThat(response.body().readAllBytes()).asString().isEqualTo(reason + "\n");
+    assertThat(response.statusCode()).isEqualTo(status);
   }
 }

@@ -22,10 +22,10 @@ import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.Mount;
 import kontiki.node.kubelet.KubeletConfig;
-import kontiki.node.kubelet.pod.ApiObjects;
-import kontiki.node.kubelet.pod.Told;
-import kontiki.node.kubelet.volume.NoMounts;
-import kontiki.node.kubelet.volume.SubPaths;
+import kontiki.node.kubelet.pod.CachingClusterObjects;
+import kontiki.node.kubelet.pod.PodCheckpointStore;
+import kontiki.node.kubelet.volume.NoOpMounts;
+import kontiki.node.kubelet.volume.SubPathMounter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.Json;
@@ -85,18 +85,21 @@ class ContainerInputsTest {
     for (Volume volume : pod.getSpec().getVolumes()) {
       volumes.put(volume.getName(), Files.createDirectories(directory.resolve(volume.getName())));
     }
-    return new ContainerSpec(
+    return new ContainerConfigBuilder(
             new PodPaths(directory, directory.resolve("logs")),
-            new ApiObjects(
-                client, services, new Told(directory.resolve("told"), new NoMounts()), clock),
-            new SubPaths(new NoMounts()),
-            new ContainerSpec.Node(directory, 1L << 30, false),
+            new CachingClusterObjects(
+                client,
+                services,
+                new PodCheckpointStore(directory.resolve("told"), new NoOpMounts()),
+                clock),
+            new SubPathMounter(new NoOpMounts()),
+            new ContainerConfigBuilder.NodeInfo(directory, 1L << 30, false),
             directory)
         .build(
             pod,
             pod.getSpec().getContainers().getFirst(),
-            new ContainerSpec.Surroundings(
-                new Fields(List.of("10.0.0.1"), List.of("10.0.0.2"), Map.of()),
+            new ContainerConfigBuilder.RunContext(
+                new DownwardApiResolver(List.of("10.0.0.1"), List.of("10.0.0.2"), Map.of()),
                 volumes,
                 Image.newBuilder().setId("i").build(),
                 attempt,
@@ -111,7 +114,7 @@ class ContainerInputsTest {
         .toList();
   }
 
-  private void refused(String container, String message) {
+  private void assertRejected(String container, String message) {
     assertThatThrownBy(() -> config(container))
         .isInstanceOf(ContainerConfigException.class)
         .hasMessageContaining(message);
@@ -130,7 +133,7 @@ class ContainerInputsTest {
     "$(REF), $(A)",
     "$($$, $($"
   })
-  void referencesAreExpandedOnce(String text, String expanded) throws IOException {
+  void expandsReferencesOnce(String text, String expanded) throws IOException {
     assertThat(
             config(
                     "'env':[{'name':'REF','value':'$(A)'},{'name':'A','value':'a'}],'args':['"
@@ -156,31 +159,31 @@ class ContainerInputsTest {
                 """))
         .containsExactlyInAnyOrder(
             "A=12", "B=2", "1.x=$(A)", "P_B=2", "CPU=3", "ALL=a=\"x\\ty\\x1b\u00e9\"");
-    refused("'envFrom':[{'secretRef':{'name':'none'}}]", "secret \"none\" not found");
-    refused(
+    assertRejected("'envFrom':[{'secretRef':{'name':'none'}}]", "secret \"none\" not found");
+    assertRejected(
         "'env':[{'name':'A','valueFrom':{'configMapKeyRef':{'name':'two','key':'k'}}}]",
         "couldn't find key k in ConfigMap default/two");
   }
 
   @Test
-  void everythingThatCanGrowHasALimit() throws IOException {
+  void limitsSizeOfExpandedInputs() throws IOException {
     configMap("large", "{'K':'" + "x".repeat(100_000) + "'}");
     String large = "'envFrom':[{'configMapRef':{'name':'large'}}],";
-    refused(
+    assertRejected(
         "'env':[{'name':'V','value':'x'}," + repeat(40, "{'name':'V','value':'$(V)$(V)'}") + "]",
         "than 2 MiB");
-    refused(
+    assertRejected(
         "'envFrom':[" + repeat(30, "{'prefix':'P%d','configMapRef':{'name':'large'}}") + "]",
         "larger than 2 MiB");
-    refused(
+    assertRejected(
         "'envFrom':[" + repeat(5000, "{'configMapRef':{'name':'large'}}") + "]",
         "more than 16 MiB");
-    refused(large + "'args':[" + repeat(5000, "'$(K)'") + "]", "larger than 2 MiB");
-    refused(large + "'command':['" + "$(K)".repeat(50_000) + "']", "more than 2 MiB");
-    refused(
+    assertRejected(large + "'args':[" + repeat(5000, "'$(K)'") + "]", "larger than 2 MiB");
+    assertRejected(large + "'command':['" + "$(K)".repeat(50_000) + "']", "more than 2 MiB");
+    assertRejected(
         large + "'volumeMounts':[{'name':'emptyDir','mountPath':'/a','subPathExpr':'$(K)'}]",
         "at most 4096");
-    refused(
+    assertRejected(
         "'volumeMounts':["
             + repeat(401, "{'name':'emptyDir','mountPath':'/%d','subPath':'a'}")
             + "]",
@@ -194,7 +197,7 @@ class ContainerInputsTest {
   }
 
   @Test
-  void serviceLinksHaveTheSameLimit() {
+  void limitsSizeOfServiceLinks() {
     String ports =
         IntStream.range(1, 15_000)
             .mapToObj("{'port':%d}"::formatted)
@@ -207,11 +210,11 @@ class ContainerInputsTest {
                 "{'metadata':{'name':'%s'},'spec':{'clusterIP':'10.96.0.5','ports':[%s]}}"
                     .formatted("s".repeat(60), ports),
                 Service.class));
-    refused("'env':[]", "enableServiceLinks");
+    assertRejected("'env':[]", "enableServiceLinks");
   }
 
   @Test
-  void aHugeExponentIsClamped() throws IOException {
+  void clampsHugeExponent() throws IOException {
     assertThat(
             variables(
                 "'resources':{'limits':{'ephemeral-storage':'1e999999999'}},'env':[{'name':'M','valueFrom':{'resourceFieldRef':{'resource':'limits.ephemeral-storage'}}}]"))
@@ -227,7 +230,7 @@ class ContainerInputsTest {
     "csi,true",
     "emptyDir,false"
   })
-  void theKubeletsOwnVolumesAreAlwaysReadOnly(String volume, boolean readOnly) throws IOException {
+  void kubeletManagedVolumesAreAlwaysReadOnly(String volume, boolean readOnly) throws IOException {
     String mounts =
         "'volumeMounts':[{'name':'%s','mountPath':'/a','readOnly':false},{'name':'%<s','mountPath':'/b','subPath':'x'}]";
     assertThat(config(mounts.formatted(volume)).getMountsList().subList(0, 2))
@@ -236,7 +239,7 @@ class ContainerInputsTest {
   }
 
   @Test
-  void mountPointsInsideReadOnlyVolumesAreCreated() throws IOException {
+  void createsMountPointsInsideReadOnlyVolumes() throws IOException {
     config(
         """
         'volumeMounts':[{'name':'configMap','mountPath':'/etc/'},{'name':'emptyDir','mountPath':'/etc/app/cache'},
@@ -254,21 +257,20 @@ class ContainerInputsTest {
     "$(NONE), missing value for NONE", "a/$(EMPTY), missing value for EMPTY",
     "a/$(UP), must be a relative path", "/$(NAME), must be a relative path"
   })
-  void aSubPathExprMustExpandToAPathInTheVolume(String expression, String message)
-      throws IOException {
+  void subPathExprMustStayInsideVolume(String expression, String message) throws IOException {
     String container =
         """
         'env':[{'name':'EMPTY'},{'name':'UP','value':'..'},{'name':'NAME','value':'a..'}],
         'volumeMounts':[{'name':'emptyDir','mountPath':'/a','subPathExpr':'%s'}]
         """;
-    refused(container.replace("%s", expression), message);
+    assertRejected(container.replace("%s", expression), message);
     assertThat(directory.resolve("emptyDir")).isEmptyDirectory();
     config(container.replace("%s", "$(NAME)/b"));
     assertThat(directory.resolve("emptyDir/a../b")).isDirectory();
   }
 
   @Test
-  void theFilesOfOldRunsAreDeleted() throws IOException {
+  void deletesFilesOfOldContainerInstances() throws IOException {
     Path logs = Files.createDirectories(directory.resolve("logs/default_p_u/c"));
     for (attempt = 0; attempt < 4; attempt++) {
       config("'env':[]");
@@ -281,7 +283,7 @@ class ContainerInputsTest {
   }
 
   @Test
-  void aHostAliasCannotAddALine() {
+  void hostAliasCannotInjectLine() {
     Pod pod =
         json(
             "{'spec':{'hostNetwork':true,'hostAliases':[{'ip':'10.0.0.1','hostnames':['a\\n"
@@ -292,7 +294,7 @@ class ContainerInputsTest {
   }
 
   @Test
-  void aDnsOptionCannotAddALine() {
+  void dnsOptionCannotInjectLine() {
     Pod pod =
         json(
             "{'spec':{'dnsPolicy':'None','dnsConfig':{'options':[{'name':'rotate','value':''},{'name':'ndots','value':'1\\nnameserver"
@@ -301,8 +303,8 @@ class ContainerInputsTest {
     var kubelet =
         new KubeletConfig(
             "n1", "10.0.0.1", directory, directory, 0, List.of(), "cluster.local", "pause", "/");
-    ResolverSettings settings = ResolverSettings.of(pod, kubelet, DNSConfig::getDefaultInstance);
+    PodDnsSettings settings = PodDnsSettings.of(pod, kubelet, DNSConfig::getDefaultInstance);
     assertThat(settings.config().getOptionsList()).containsExactly("rotate");
-    assertThat(settings.omissions()).singleElement().asString().contains("dnsConfig");
+    assertThat(settings.warnings()).singleElement().asString().contains("dnsConfig");
   }
 }

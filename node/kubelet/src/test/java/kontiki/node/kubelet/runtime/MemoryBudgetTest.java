@@ -29,7 +29,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void largeTasksTakeTurnsByNamespaceAndSmallOnesDoNotWait() throws InterruptedException {
+  void largeTasksAlternateByNamespaceAndSmallTasksDoNotWait() throws InterruptedException {
     List<Thread> threads = new ArrayList<>();
     try {
       List.of("a", "a", "b", "c").forEach(namespace -> threads.add(startLarge(namespace)));

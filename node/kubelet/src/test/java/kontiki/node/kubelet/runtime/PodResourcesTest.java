@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 class PodResourcesTest {
   private static final long MIB = 1 << 20;
 
-  private static final ContainerSpec.Node NODE =
-      new ContainerSpec.Node(Path.of("/"), 1000 * MIB, false);
+  private static final ContainerConfigBuilder.NodeInfo NODE =
+      new ContainerConfigBuilder.NodeInfo(Path.of("/"), 1000 * MIB, false);
 
   private static final Container MODEST =
       new ContainerBuilder()
@@ -47,7 +47,7 @@ class PodResourcesTest {
   }
 
   @Test
-  void hugeAmountsDoNotOverflow() {
+  void hugeQuantitiesDoNotOverflow() {
     PodSpec huge = pod(amounts("9e18", "9e18"), amounts("9223372036854775807", "1e30"));
 
     assertThat(PodResources.ofPod(huge))
@@ -56,7 +56,7 @@ class PodResourcesTest {
   }
 
   @Test
-  void aLimitOfZeroIsNoneAndOverheadIsAdded() {
+  void zeroLimitMeansUnlimitedAndOverheadIsAdded() {
     assertThat(PodResources.ofPod(pod(Map.of(), amounts("0", "0"))))
         .isEqualTo(new PodResources.PodLimits(2, null, null));
 
@@ -67,10 +67,10 @@ class PodResourcesTest {
   }
 
   @Test
-  void aPodsOwnLimitNeedsItsCgroupController(@TempDir Path root) throws IOException {
+  void podLevelLimitRequiresCgroupController(@TempDir Path root) throws IOException {
     Files.writeString(root.resolve("cgroup.controllers"), "cpu");
     Files.createFile(Files.createDirectory(root.resolve("pod")).resolve("cpu.max"));
-    Cgroups cgroups = new Cgroups(root);
+    CgroupManager cgroups = new CgroupManager(root);
 
     assertThat(PodResources.limitedByPod(pod(Map.of(), amounts("1", "1Gi"))))
         .containsExactly("cpu", "memory");
@@ -80,7 +80,7 @@ class PodResourcesTest {
   }
 
   @Test
-  void whatThePodStatesCountsInsteadOfItsContainers() {
+  void podLevelResourcesOverrideContainerSum() {
     PodSpec equal = pod(amounts("1000m", "1Gi"), amounts("1", "1024Mi"));
     assertThat(PodResources.qos(equal)).isEqualTo(PodResources.Qos.GUARANTEED);
     assertThat(PodResources.ofPod(equal))
@@ -95,7 +95,7 @@ class PodResourcesTest {
   }
 
   @Test
-  void aContainerWithoutALimitHasThePods() {
+  void containerWithoutLimitInheritsPodLimit() {
     PodSpec spec = pod(amounts("500m", "300Mi"), amounts("1", "1Gi"));
     LinuxContainerResources free = PodResources.of(spec, FREE, NODE);
     assertThat(free.getMemoryLimitInBytes()).isEqualTo(1024 * MIB);
@@ -107,9 +107,10 @@ class PodResourcesTest {
   }
 
   @Test
-  void whatRunsOutOfMemoryEndsAsAWhole() {
+  void oomKillsWholeCgroup() {
     PodSpec spec = pod(Map.of(), Map.of());
-    ContainerSpec.Node unified = new ContainerSpec.Node(Path.of("/"), 1000 * MIB, true);
+    ContainerConfigBuilder.NodeInfo unified =
+        new ContainerConfigBuilder.NodeInfo(Path.of("/"), 1000 * MIB, true);
     assertThat(PodResources.of(spec, FREE, unified).getUnifiedMap())
         .containsExactly(Map.entry("memory.oom.group", "1"));
     assertThat(PodResources.of(spec, FREE, NODE).getUnifiedMap())
@@ -126,7 +127,7 @@ class PodResourcesTest {
   }
 
   @Test
-  void onlyNodeCriticalPodsGetTheOomScoreOfGuaranteedOnes() {
+  void onlyNodeCriticalPodsGetGuaranteedOomScore() {
     Container app = requestingMemory("100");
     PodSpecBuilder spec = new PodSpecBuilder().withContainers(app).withPriority(2_000_000_000);
     spec.withPriorityClassName("system-cluster-critical");
@@ -136,7 +137,7 @@ class PodResourcesTest {
   }
 
   @Test
-  void aSidecarIsNotKilledBeforeItsAppContainers() {
+  void sidecarIsNotOomKilledBeforeAppContainers() {
     Container sidecar = requestingMemory("10");
     sidecar.setRestartPolicy("Always");
     PodSpec spec =

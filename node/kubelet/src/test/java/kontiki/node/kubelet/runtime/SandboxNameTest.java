@@ -39,7 +39,7 @@ class SandboxNameTest {
             .withSetHostnameAsFQDN(full)
             .endSpec()
             .build();
-    return new SandboxSpec(
+    return new SandboxConfigBuilder(
             KUBELET, new PodPaths(Path.of("/r"), Path.of("/l")), DNSConfig::getDefaultInstance)
         .of(pod, 0)
         .getHostname();
@@ -51,12 +51,12 @@ class SandboxNameTest {
     "web, true, a.web.team.svc.cluster.local",
     "'', true, a",
   })
-  void aPodIsToldItsFullNameWhereItAsksForIt(String subdomain, boolean full, String name) {
+  void setsHostnameAsFqdnWhenRequested(String subdomain, boolean full, String name) {
     assertThat(hostname(subdomain, full)).isEqualTo(name);
   }
 
   @Test
-  void aPodCanBeToldAnotherNameThanDnsKnows() {
+  void appliesHostnameOverride() {
     Pod pod =
         new PodBuilder()
             .withNewMetadata()
@@ -71,7 +71,7 @@ class SandboxNameTest {
             .endSpec()
             .build();
     assertThat(
-            new SandboxSpec(
+            new SandboxConfigBuilder(
                     KUBELET,
                     new PodPaths(Path.of("/r"), Path.of("/l")),
                     DNSConfig::getDefaultInstance)
@@ -83,7 +83,7 @@ class SandboxNameTest {
   }
 
   @Test
-  void aNameThatLinuxDoesNotTakeIsRefused() {
+  void rejectsHostnameInvalidOnLinux() {
     assertThatThrownBy(() -> hostname("w".repeat(60), true))
         .hasMessageContaining("is too long (64 characters is the max, 85 characters requested)");
   }

@@ -17,8 +17,8 @@ import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.kubelet.Kubelet;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.runtime.Cgroups;
-import kontiki.node.kubelet.volume.LinuxMounts;
+import kontiki.node.kubelet.runtime.CgroupManager;
+import kontiki.node.kubelet.volume.LinuxMounter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.pki.ca.CertificateSet;
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class KubeletServerTest {
   private static final String PROMETHEUS = "system:serviceaccount:monitoring:prometheus";
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static Kubelet kubelet;
   private static ApiClient api;
@@ -48,18 +48,18 @@ class KubeletServerTest {
 
   @BeforeAll
   static void start() throws Exception {
-    PkiDirectory pki = KubeletUnderTest.certificates(folder.resolve("pki"), "127.0.0.1");
+    PkiDirectory pki = KubeletUnderTest.certificates(directory.resolve("pki"), "127.0.0.1");
     CertificateSet set = CertificateSet.API_SERVER_NODE;
     InstantSource clock = InstantSource.system();
     MemoryApi memory = new MemoryApi(clock, new Random(3));
     memory.permit(PROMETHEUS);
-    api = new ApiClient(new TokenApi(memory));
+    api = new ApiClient(new FakeTokenReviewApi(memory));
     KubeletConfig config =
         new KubeletConfig(
             KubeletUnderTest.NODE,
             "127.0.0.1",
-            folder.resolve("kubelet"),
-            folder.resolve("pod-logs"),
+            directory.resolve("kubelet"),
+            directory.resolve("pod-logs"),
             0,
             List.of("10.96.0.10"),
             "cluster.local",
@@ -68,13 +68,13 @@ class KubeletServerTest {
     kubelet =
         Kubelet.start(
             config,
-            new Kubelet.Surroundings(
+            new Kubelet.Dependencies(
                 new FakeRuntime(clock),
                 api,
                 identity(pki, KubeletUnderTest.NODE),
                 TlsIdentity.trusting(pki.authority(set)),
-                new LinuxMounts(),
-                new Cgroups(folder.resolve("cgroup")),
+                new LinuxMounter(),
+                new CgroupManager(directory.resolve("cgroup")),
                 clock));
     String authority = Files.readString(pki.authority(set));
     https = HttpsClient.create(TlsIdentity.ofPem(null, null, authority));
@@ -92,7 +92,7 @@ class KubeletServerTest {
     https.close();
     kubelet.close();
     api.close();
-    new LinuxMounts().unmountBelow(folder);
+    new LinuxMounter().unmountBelow(directory);
   }
 
   private static String get(HttpsClient client, String path, String authorization)
@@ -103,10 +103,10 @@ class KubeletServerTest {
     if (!authorization.isEmpty()) {
       request.header("authorization", authorization);
     }
-    HttpResponse<InputStream> answer = client.send(request.build());
-    try (InputStream body = answer.body()) {
+    HttpResponse<InputStream> response = client.send(request.build());
+    try (InputStream body = response.body()) {
       String text = new String(body.readAllBytes(), StandardCharsets.UTF_8);
-      return answer.statusCode() + " " + text.lines().findFirst().orElse("");
+      return response.statusCode() + " " + text.lines().findFirst().orElse("");
     }
   }
 
@@ -126,13 +126,13 @@ class KubeletServerTest {
         "/healthz|''|401 Unauthorized",
         "/nothing|''|401 Unauthorized",
       })
-  void aTokenIsAsGoodAsItsBearer(String path, String authorization, String answer)
+  void authorizesBearerTokenAsItsUser(String path, String authorization, String response)
       throws Exception {
-    assertThat(get(https, path, authorization)).startsWith(answer);
+    assertThat(get(https, path, authorization)).startsWith(response);
   }
 
   @Test
-  void aCertificateCountsBeforeAToken() throws Exception {
+  void certificateTakesPrecedenceOverToken() throws Exception {
     assertThat(get(apiServer, "/healthz", "")).isEqualTo("200 ok");
     assertThat(get(apiServer, "/metrics", "Bearer token-of-" + PROMETHEUS))
         .startsWith("403 Forbidden (user=kube-apiserver-kubelet-client,");
@@ -141,14 +141,14 @@ class KubeletServerTest {
   /** CVE-2019-11248: the profiler was served beside the health check, without authentication. */
   @ParameterizedTest
   @CsvSource({"/debug/pprof/", "/debug/pprof/heap", "/healthz/debug/pprof", "/debug/flags/v"})
-  void thereAreNoDebugPages(String path) throws Exception {
+  void servesNoDebugEndpoints(String path) throws Exception {
     assertThat(get(https, path, "")).startsWith("401");
     assertThat(get(https, path, "Bearer token-of-" + PROMETHEUS)).startsWith("404");
   }
 
   /** CVE-2020-8551: each new path of a request became a series of the kubelet's metrics. */
   @Test
-  void requestsAddNothingToTheMetrics() throws Exception {
+  void requestsDoNotAddMetricSeries() throws Exception {
     String token = "Bearer token-of-" + PROMETHEUS;
     assertThat(get(https, "/chosen-anonymously", "")).startsWith("401");
     assertThat(get(https, "/chosen-with-a-token", token)).startsWith("404");

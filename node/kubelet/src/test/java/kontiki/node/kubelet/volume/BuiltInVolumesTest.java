@@ -1,6 +1,6 @@
 package kontiki.node.kubelet.volume;
 
-import static kontiki.node.kubelet.csi.VolumeBench.ownership;
+import static kontiki.node.kubelet.csi.VolumeFixture.ownership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import kontiki.node.kubelet.csi.VolumeBench;
+import kontiki.node.kubelet.csi.VolumeFixture;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,15 +20,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests memory-backed volumes, devices and host directories with real mounts. */
 class BuiltInVolumesTest {
   @TempDir private Path directory;
-  private VolumeBench node;
+  private VolumeFixture node;
 
   @BeforeEach
-  void begin() throws IOException {
-    node = new VolumeBench(directory);
+  void setUp() throws IOException {
+    node = new VolumeFixture(directory);
   }
 
   @AfterEach
-  void end() throws IOException {
+  void tearDown() throws IOException {
     if (node != null) {
       node.close();
     }
@@ -48,27 +48,27 @@ class BuiltInVolumesTest {
 
   @ParameterizedTest
   @CsvSource({",,64", ",16Mi,16", "1Mi,16Mi,1", "32Mi,16Mi,16", "1Gi,,64", "0,16Mi,16"})
-  void aVolumeInMemoryHasTheSmallestOfItsLimits(String sizeLimit, String memory, long mebibytes) {
+  void memoryVolumeUsesSmallestLimit(String sizeLimit, String memory, long mebibytes) {
     assertThat(node.prepare(inMemory(sizeLimit, memory)).toFile().getTotalSpace())
         .isEqualTo(mebibytes << 20);
   }
 
   @Test
-  void itHasItsModeAndLimitAgainAfterARestartOfTheMachine() throws IOException {
+  void restoresModeAndLimitAfterReboot() throws IOException {
     Pod pod = inMemory("1Mi", null);
     Path place = node.prepare(pod);
-    Ownership.mode(place, 0750);
+    VolumeOwnership.mode(place, 0750);
     assertThat(ownership(node.prepare(pod))).as("what the pod has chosen").isEqualTo("0:7 750");
-    new LinuxMounts().unmountBelow(place);
+    new LinuxMounter().unmountBelow(place);
     assertThat(ownership(node.prepare(pod))).isEqualTo("0:7 2777");
     assertThatThrownBy(() -> Files.write(place.resolve("large"), new byte[2 << 20]))
         .isInstanceOf(IOException.class);
   }
 
   @Test
-  void aLocalDeviceIsGivenAsADeviceOnly() throws Exception {
-    Shell.run(directory, "mknod device b 0 0; ln -s device by-id");
-    node.bound(
+  void localDeviceIsOnlyUsableAsBlockDevice() throws Exception {
+    ShellRunner.run(directory, "mknod device b 0 0; ln -s device by-id");
+    node.createBoundClaim(
         "",
         "v",
         "{'csi':null,'volumeMode':'Block','local':{'path':'%s/by-id'}}".formatted(directory));
@@ -82,10 +82,11 @@ class BuiltInVolumesTest {
   }
 
   @Test
-  void aDirectoryOfTheNodeHasTheModeOfItsClass() throws IOException {
-    node.bound(NodeDisk.DRIVER, "pvc-00000001", "{'csi':{'volumeAttributes':{'mode':'0750'}}}");
+  void nodeDirectoryUsesModeFromStorageClass() throws IOException {
+    node.createBoundClaim(
+        NodeDisk.DRIVER, "pvc-00000001", "{'csi':{'volumeAttributes':{'mode':'0750'}}}");
     assertThat(ownership(node.prepare(node.pod("p", "pvc-00000001", "{}")))).isEqualTo("0:0 750");
-    node.bound(NodeDisk.DRIVER, "pvc-00000002", "{}");
+    node.createBoundClaim(NodeDisk.DRIVER, "pvc-00000002", "{}");
     assertThat(ownership(node.prepare(node.pod("q", "pvc-00000002", "{}")))).isEqualTo("0:0 777");
   }
 }

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.files.OpenPath;
+import kontiki.node.kubelet.files.PathHandle;
 import kontiki.pki.transport.HttpsClient;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,16 +28,16 @@ class ClonesTest {
   @TempDir private Path root;
 
   @BeforeEach
-  void begin() {
+  void setUp() {
     assumeTrue("root".equals(System.getProperty("user.name")), "only root gives files away");
   }
 
-  private NodeDisks disks() throws IOException {
-    return NodeDisks.open(root, new NoMounts());
+  private NodeDiskDriver disks() throws IOException {
+    return NodeDiskDriver.open(root, new NoOpMounts());
   }
 
   private void copy() throws IOException, InterruptedException {
-    NodeDisks disks = disks();
+    NodeDiskDriver disks = disks();
     boolean whole;
     do {
       whole = disks.copy(SOURCE, CLONE);
@@ -45,9 +45,9 @@ class ClonesTest {
   }
 
   @Test
-  void aCloneIsLikeItsSourceAndOutlivesIt() throws Exception {
+  void cloneMatchesSourceAndOutlivesIt() throws Exception {
     Path source = Files.createDirectory(root.resolve(SOURCE));
-    Shell.run(
+    ShellRunner.run(
         source,
         """
         mkdir base ../outside; echo secret >../outside/file; echo row >base/table
@@ -57,22 +57,22 @@ class ClonesTest {
         touch -d 2001-02-03 again base .
         """);
     String list = "find . -printf '%p %y %U:%G %m %n %l\\n' -type f,d -printf '%p %Ts\\n' | sort";
-    String before = Shell.run(source, list);
+    String before = ShellRunner.run(source, list);
     copy();
     Files.writeString(source.resolve("again"), "later");
     disks().delete(SOURCE);
     // Repeats the request, like a controller that missed the response.
     copy();
-    assertThat(Shell.run(root.resolve(CLONE), list)).isEqualTo(before);
+    assertThat(ShellRunner.run(root.resolve(CLONE), list)).isEqualTo(before);
     assertThat(root.resolve(CLONE).resolve("again")).hasContent("row");
     disks().delete(CLONE);
-    assertThat(Shell.run(root, "find . -type f")).isEqualTo("./outside/file");
+    assertThat(ShellRunner.run(root, "find . -type f")).isEqualTo("./outside/file");
   }
 
   @Test
-  void nothingIsLeftOfACopyThatFailedOrWasCutOff() throws Exception {
-    LinuxMounts mounts = new LinuxMounts();
-    mounts.memory(root, 1L << 20);
+  void cleansUpFailedOrInterruptedCopy() throws Exception {
+    LinuxMounter mounts = new LinuxMounter();
+    mounts.mountTmpfs(root, 1L << 20);
     try {
       Files.createDirectories(root.resolve(".new-1").resolve(CLONE));
       Files.write(Files.createDirectory(root.resolve(SOURCE)).resolve("large"), new byte[600_000]);
@@ -84,10 +84,10 @@ class ClonesTest {
   }
 
   @Test
-  void whatBecomesALinkWhileItIsHeldDoesNotLeadOut() throws IOException {
+  void doesNotFollowLinkSwappedInDuringCopy() throws IOException {
     Path outside = Files.writeString(root.resolve("outside"), "secret");
     Path entry = Files.writeString(root.resolve("entry"), "own");
-    try (OpenPath held = OpenPath.of(entry)) {
+    try (PathHandle held = PathHandle.of(entry)) {
       Files.delete(entry);
       Files.createSymbolicLink(entry, outside);
       assertThat(held.readLast(100)).asString().isEqualTo("own");
@@ -95,15 +95,16 @@ class ClonesTest {
   }
 
   @Test
-  void aLongCopyGoesOnUntilItIsCancelled() throws Exception {
-    Copies copies = new Copies();
-    assertThat(copies.advance(CLONE, new CompletableFuture<Path>()::get)).isFalse();
+  void longCopyContinuesUntilCancelled() throws Exception {
+    BackgroundVolumeTasks copies = new BackgroundVolumeTasks();
+    assertThat(copies.startOrPoll(CLONE, new CompletableFuture<Path>()::get)).isFalse();
     copies.cancel(CLONE);
-    KubeletUnderTest.await(() -> "the first still runs", () -> copies.advance(CLONE, () -> root));
+    KubeletUnderTest.await(
+        () -> "the first still runs", () -> copies.startOrPoll(CLONE, () -> root));
   }
 
   @Test
-  void aKubeletTakesPutForCopiesOnly() throws Exception {
+  void kubeletAcceptsPutOnlyForClones() throws Exception {
     try (FakeNode node = FakeNode.start(root);
         HttpsClient client = HttpsClient.create(node.kubelet().apiServer())) {
       Path disks = node.kubelet().config().rootDir().resolve("disks");
@@ -119,13 +120,13 @@ class ClonesTest {
   }
 
   private static String put(HttpsClient client, URI address) throws Exception {
-    var answer =
+    var response =
         client.send(
             HttpRequest.newBuilder(address).PUT(HttpRequest.BodyPublishers.ofString("{}")).build());
-    try (InputStream body = answer.body()) {
-      return answer.statusCode() == 409
+    try (InputStream body = response.body()) {
+      return response.statusCode() == 409
           ? put(client, address)
-          : answer.statusCode() + " " + new String(body.readAllBytes(), StandardCharsets.UTF_8);
+          : response.statusCode() + " " + new String(body.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 }

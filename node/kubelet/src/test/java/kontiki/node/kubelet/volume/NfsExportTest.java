@@ -23,13 +23,13 @@ class NfsExportTest {
           a          | /a | hard soft   | mount option
           a          | /a | context="a  | mount option
           """)
-  void aFieldCannotBecomeAnotherArgument(String server, String path, String option, String field) {
+  void fieldCannotInjectArgument(String server, String path, String option, String field) {
     assertThatThrownBy(() -> NfsExport.of(server, path, List.of(option), true))
         .hasMessageContaining(field);
   }
 
   @Test
-  void optionsAreCheckedOneByOneAndReadOnlyComesLast() throws IOException {
+  void validatesEachOptionAndAppendsReadOnlyLast() throws IOException {
     assertThat(
             NfsExport.of(
                 "fd00::1", "/a b", List.of("rw,vers=4.1", "context=\"u:r:t:s0:c1,c2\""), true))

@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.node.kubelet.csi.VolumeBench;
+import kontiki.node.kubelet.csi.VolumeFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,10 +35,10 @@ class NfsTest {
   @TempDir private Path directory;
 
   @Test
-  void whatOnePodWritesIsOnTheServerAndAnotherReadsIt() throws Exception {
+  void podReadsDataWrittenByAnotherPod() throws Exception {
     assumeTrue("root".equals(System.getProperty("user.name")), "only root can mount");
     assumeTrue(
-        Shell.run(directory, "modprobe -qa nfs nfsd || true; cat /proc/filesystems")
+        ShellRunner.run(directory, "modprobe -qa nfs nfsd || true; cat /proc/filesystems")
                 .lines()
                 .filter(line -> line.matches("nodev\tnfsd?"))
                 .count()
@@ -46,35 +46,37 @@ class NfsTest {
         "this kernel lacks NFS, try .ci/debian-kernel");
     assumeTrue(Files.exists(Path.of("/usr/sbin/rpc.nfsd")), "needs the package nfs-kernel-server");
     Files.createDirectory(directory.resolve("export"));
-    Process server = Shell.start(directory, "unshare", "--net", "--mount", "sh", "-ec", SERVER);
-    var said = server.inputReader(StandardCharsets.UTF_8);
+    Process server =
+        ShellRunner.start(directory, "unshare", "--net", "--mount", "sh", "-ec", SERVER);
+    var output = server.inputReader(StandardCharsets.UTF_8);
     try (var _ = server.getOutputStream();
-        VolumeBench node = new VolumeBench(Files.createDirectory(directory.resolve("node")))) {
+        VolumeFixture node = new VolumeFixture(Files.createDirectory(directory.resolve("node")))) {
       List<String> before = new ArrayList<>();
-      assertThat(said.lines().peek(before::add).anyMatch("serving"::equals))
+      assertThat(output.lines().peek(before::add).anyMatch("serving"::equals))
           .as("%s", before)
           .isTrue();
-      Shell.run(
+      ShellRunner.run(
           directory, "ip address add 198.18.20.1/30 dev kontiki-nfs; ip link set kontiki-nfs up");
       share(node);
     }
-    assertThat(said.lines()).as("it outlives the pods").contains("written");
+    assertThat(output.lines()).as("it outlives the pods").contains("written");
   }
 
-  private static void share(VolumeBench node) throws IOException {
+  private static void share(VolumeFixture node) throws IOException {
     String export = "'server':'198.18.20.2','path':'/'";
-    node.bound("", "v", "{'csi':null,'mountOptions':['vers=4.1'],'nfs':{%s}}".formatted(export));
+    node.createBoundClaim(
+        "", "v", "{'csi':null,'mountOptions':['vers=4.1'],'nfs':{%s}}".formatted(export));
     Pod writer = node.pod("writer", "v", "{}");
     Files.writeString(node.prepare(writer).resolve("file"), "written\n");
     assertThat(Files.readString(Path.of("/proc/self/mounts"))).contains("vers=4.1");
-    node.end(writer);
+    node.tearDown(writer);
     Pod reader =
         node.pod(
             "reader", "{'volumes':[{'name':'data','nfs':{%s,'readOnly':true}}]}".formatted(export));
     Path file = node.prepare(reader).resolve("file");
     assertThat(file).hasContent("written");
     assertThatThrownBy(() -> Files.delete(file)).hasMessageContaining("Read-only");
-    node.end(reader);
+    node.tearDown(reader);
     assertThat(Files.readString(Path.of("/proc/self/mounts"))).doesNotContain("198.18.20.2");
   }
 }

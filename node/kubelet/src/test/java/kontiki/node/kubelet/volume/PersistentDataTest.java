@@ -11,9 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.csi.VolumeBench;
+import kontiki.node.kubelet.csi.VolumeFixture;
 import kontiki.node.kubelet.files.DeepTree;
-import kontiki.node.kubelet.files.TreeDeletion;
+import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,23 +27,23 @@ class PersistentDataTest {
   private static final String DISK = "pvc-00000001";
   private static final String CLONE = "pvc-00000002";
   @TempDir private Path directory;
-  private VolumeBench node;
+  private VolumeFixture node;
 
   @BeforeEach
-  void begin() throws IOException {
-    node = new VolumeBench(directory);
+  void setUp() throws IOException {
+    node = new VolumeFixture(directory);
   }
 
   @AfterEach
-  void end() throws IOException {
+  void tearDown() throws IOException {
     if (node != null) {
       node.close();
     }
   }
 
   @Test
-  void aPodOnAnotherNodeThanItsVolumeDoesNotStart() {
-    node.bound(
+  void podDoesNotStartOnDifferentNodeThanItsVolume() {
+    node.createBoundClaim(
         NodeDisk.DRIVER,
         DISK,
         "{'nodeAffinity':{'required':{'nodeSelectorTerms':[{'matchExpressions':[{'key':'zone','operator':'In','values':['a']}]}]}}}");
@@ -57,8 +57,8 @@ class PersistentDataTest {
   }
 
   @Test
-  void aDirectoryThatHadDataIsNotCreatedAgain() throws IOException {
-    node.bound(NodeDisk.DRIVER, DISK, "{}");
+  void doesNotRecreateDirectoryThatHadData() throws IOException {
+    node.createBoundClaim(NodeDisk.DRIVER, DISK, "{}");
     node.client()
         .resource(PersistentVolume.class)
         .mergePatch(
@@ -72,13 +72,13 @@ class PersistentDataTest {
   }
 
   @Test
-  void aDeepClaimGetsItsGroupAndIsClonedAndDeleted() throws Exception {
+  void appliesFsGroupClonesAndDeletesDeepPvc() throws Exception {
     Path disks = directory.resolve("disks");
     DeepTree.create(Files.createDirectories(disks.resolve(DISK)), 300);
-    node.bound(NodeDisk.DRIVER, DISK, "{}");
+    node.createBoundClaim(NodeDisk.DRIVER, DISK, "{}");
     Pod pod = node.pod("p", DISK, "{'fsGroup':7}");
     node.prepare(pod);
-    node.end(pod);
+    node.tearDown(pod);
     KubeletUnderTest.await(() -> "not copied", () -> node.disks().copy(DISK, CLONE));
     assertThat(DeepTree.list(disks.resolve(CLONE))).hasSize(600).allMatch(file -> file.gid() == 7);
     node.disks().delete(DISK);
@@ -87,21 +87,21 @@ class PersistentDataTest {
   }
 
   @Test
-  void aDeepEmptyDirIsDeleted() throws IOException {
+  void deletesDeepEmptyDir() throws IOException {
     Pod pod = node.pod("p", "{'volumes':[{'name':'data','emptyDir':{}}]}");
     DeepTree.create(node.prepare(pod), 30);
-    node.end(pod);
+    node.tearDown(pod);
     assertThat(directory.resolve("pods")).isEmptyDirectory();
   }
 
   @Test
-  void aLeftoverThatCannotBeDeletedDoesNotStopAStart() throws IOException {
-    LinuxMounts mounts = new LinuxMounts();
+  void undeletableLeftoverDoesNotBlockStartup() throws IOException {
+    LinuxMounter mounts = new LinuxMounter();
     Path stuck = Files.createDirectories(directory.resolve("disks/.gone-" + DISK + "/stuck"));
-    mounts.memory(stuck, null);
+    mounts.mountTmpfs(stuck, null);
     Path deep = Files.createDirectories(directory.resolve("disks/.gone-" + CLONE));
     DeepTree.create(deep, 30);
-    NodeDisks disks = NodeDisks.open(directory.resolve("disks"), mounts);
+    NodeDiskDriver disks = NodeDiskDriver.open(directory.resolve("disks"), mounts);
     assertThat(deep).doesNotExist();
     mounts.unmountBelow(stuck);
     disks.delete(DISK);
@@ -109,15 +109,15 @@ class PersistentDataTest {
   }
 
   @Test
-  void aSubPathWithAnOddNameDoesNotBreakOtherMounts() throws Exception {
+  void subPathWithUnusualNameDoesNotBreakOtherMounts() throws Exception {
     Path volume = Files.createDirectory(directory.resolve("volume"));
-    Shell.run(volume, "n=$(printf 'a\\377\\r - b'); mkdir \"$n\"; ln -s \"$n\" link");
-    LinuxMounts mounts = new LinuxMounts();
+    ShellRunner.run(volume, "n=$(printf 'a\\377\\r - b'); mkdir \"$n\"; ln -s \"$n\" link");
+    LinuxMounter mounts = new LinuxMounter();
     Path place = directory.resolve("shown/0");
-    new SubPaths(mounts).show(volume, "link", place);
+    new SubPathMounter(mounts).bindSubPath(volume, "link", place);
     assertThat(mounts.isMounted(place)).isTrue();
     mounts.unmountBelow(place);
     assertThat(mounts.isMounted(place)).isFalse();
-    TreeDeletion.delete(volume);
+    TreeDeleter.delete(volume);
   }
 }

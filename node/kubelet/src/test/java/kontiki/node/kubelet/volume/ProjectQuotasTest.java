@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.csi.VolumeBench;
+import kontiki.node.kubelet.csi.VolumeFixture;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,41 +22,41 @@ class ProjectQuotasTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mkfs.ext4 -q -O quota,project", "mkfs.xfs -q"})
-  void aVolumeHoldsWhatItsClaimAsksFor(String format) throws Exception {
+  void limitsVolumeToRequestedSize(String format) throws Exception {
     assumeTrue("root".equals(System.getProperty("user.name")), "only root can mount");
     String lack =
-        Shell.run(
+        ShellRunner.run(
             directory,
             "modprobe -q loop || true; mkdir node; truncate -s 300M image; %s image && mount -o loop,prjquota image node || echo refused"
                 .formatted(format));
     assumeTrue(!lack.endsWith("refused"), "no project quotas here, try .ci/debian-kernel: " + lack);
-    try (VolumeBench node = new VolumeBench(directory.resolve("node"))) {
-      node.bound(NodeDisk.DRIVER, VOLUME, "{'capacity':{'storage':'1Mi'}}");
+    try (VolumeFixture node = new VolumeFixture(directory.resolve("node"))) {
+      node.createBoundClaim(NodeDisk.DRIVER, VOLUME, "{'capacity':{'storage':'1Mi'}}");
       Pod pod = node.pod("p", VOLUME, "{}");
       Path place = node.prepare(pod);
-      assertThat(takesTwoMebibytes(place, "one")).isFalse();
-      assertThat(node.figures(pod)).containsEntry("capacityBytes", 1L << 20);
+      assertThat(canWriteTwoMebibytes(place, "one")).isFalse();
+      assertThat(node.stats(pod)).containsEntry("capacityBytes", 1L << 20);
 
       node.change(VOLUME, "{'capacity':{'storage':'3Mi'}}");
-      assertThat(takesTwoMebibytes(node.prepare(pod), "one")).isTrue();
-      assertThat((long) node.figures(pod).get("usedBytes")).isBetween(2L << 20, 3L << 20);
+      assertThat(canWriteTwoMebibytes(node.prepare(pod), "one")).isTrue();
+      assertThat((long) node.stats(pod).get("usedBytes")).isBetween(2L << 20, 3L << 20);
 
       KubeletUnderTest.await(() -> "not copied", () -> node.disks().copy(VOLUME, CLONE));
-      node.bound(NodeDisk.DRIVER, CLONE, "{'capacity':{'storage':'5Mi'}}");
+      node.createBoundClaim(NodeDisk.DRIVER, CLONE, "{'capacity':{'storage':'5Mi'}}");
       Path clone = node.prepare(node.pod("q", CLONE, "{}"));
-      assertThat(takesTwoMebibytes(clone, "two")).as("its limit is its own").isTrue();
-      assertThat(takesTwoMebibytes(clone, "three")).as("what was copied counts").isFalse();
-      node.end(pod);
+      assertThat(canWriteTwoMebibytes(clone, "two")).as("its limit is its own").isTrue();
+      assertThat(canWriteTwoMebibytes(clone, "three")).as("what was copied counts").isFalse();
+      node.tearDown(pod);
       node.disks().delete(VOLUME);
       assertThat(directory.resolve("node/disks").toFile().list()).containsExactly(CLONE);
     } finally {
-      new LinuxMounts().unmountBelow(directory);
+      new LinuxMounter().unmountBelow(directory);
     }
   }
 
   /** Writes like root in a container, which lacks the capability that bypasses ext4 quotas. */
-  private static boolean takesTwoMebibytes(Path volume, String file) throws Exception {
-    Shell.run(
+  private static boolean canWriteTwoMebibytes(Path volume, String file) throws Exception {
+    ShellRunner.run(
         volume,
         "setpriv --bounding-set -sys_resource dd if=/dev/zero of=%s bs=64k count=32 conv=fsync || true"
             .formatted(file));

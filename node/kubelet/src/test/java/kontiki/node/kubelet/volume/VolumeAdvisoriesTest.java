@@ -11,7 +11,7 @@ import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import kontiki.node.kubelet.FakeNode;
-import kontiki.node.kubelet.csi.VolumeBench;
+import kontiki.node.kubelet.csi.VolumeFixture;
 import kontiki.pki.transport.HttpsClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,15 +21,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Regression tests written from the descriptions of Kubernetes' security advisories. */
 class VolumeAdvisoriesTest {
   @TempDir private Path directory;
-  private VolumeBench node;
+  private VolumeFixture node;
 
   @BeforeEach
-  void begin() throws IOException {
-    node = new VolumeBench(directory);
+  void setUp() throws IOException {
+    node = new VolumeFixture(directory);
   }
 
   @AfterEach
-  void end() throws IOException {
+  void tearDown() throws IOException {
     if (node != null) {
       node.close();
     }
@@ -43,18 +43,19 @@ class VolumeAdvisoriesTest {
 
   /** CVE-2017-1002101. */
   @Test
-  void aSubPathThatIsALinkDoesNotLeaveItsVolume() throws IOException {
+  void symlinkSubPathCannotEscapeVolume() throws IOException {
     Path volume = Files.createDirectory(directory.resolve("volume"));
     Files.createSymbolicLink(volume.resolve("part"), outside());
     Path place = directory.resolve("shown/0");
-    assertThatThrownBy(() -> new SubPaths(new LinuxMounts()).show(volume, "part", place))
+    assertThatThrownBy(
+            () -> new SubPathMounter(new LinuxMounter()).bindSubPath(volume, "part", place))
         .hasMessage("the path leaves its volume");
     assertThat(place).doesNotExist();
   }
 
   /** CVE-2021-25741. */
   @Test
-  void aSubPathThatBecomesALinkJustBeforeItIsMountedDoesNotLeaveItsVolume() throws IOException {
+  void subPathSwappedForSymlinkBeforeMountCannotEscapeVolume() throws IOException {
     Path outside = outside();
     Path volume = Files.createDirectory(directory.resolve("volume"));
     Path part = Files.createDirectory(volume.resolve("part"));
@@ -65,21 +66,21 @@ class VolumeAdvisoriesTest {
             Files.move(part, volume.resolve("moved"));
             Files.createSymbolicLink(part, outside);
           }
-          return method.invoke(new LinuxMounts(), arguments);
+          return method.invoke(new LinuxMounter(), arguments);
         };
-    Mounts mounts =
-        (Mounts)
+    Mounter mounts =
+        (Mounter)
             Proxy.newProxyInstance(
-                Mounts.class.getClassLoader(), new Class<?>[] {Mounts.class}, swapBeforeBind);
+                Mounter.class.getClassLoader(), new Class<?>[] {Mounter.class}, swapBeforeBind);
     Path place = directory.resolve("shown/0");
-    new SubPaths(mounts).show(volume, "part", place);
+    new SubPathMounter(mounts).bindSubPath(volume, "part", place);
     assertThat(part).isSymbolicLink();
     assertThat(place.toFile().list()).containsExactly("own");
   }
 
   /** CVE-2017-1002102. */
   @Test
-  void updatingAVolumeDeletesNothingOutsideIt() throws IOException {
+  void volumeUpdateDeletesNothingOutsideVolume() throws IOException {
     Path outside = outside();
     Pod pod =
         node.pod(
@@ -94,7 +95,7 @@ class VolumeAdvisoriesTest {
 
   /** CVE-2024-10220 and CVE-2025-1767. */
   @Test
-  void aGitRepoVolumeIsRefused() {
+  void rejectsGitRepoVolume() {
     Pod pod =
         node.pod(
             "p",
@@ -105,7 +106,7 @@ class VolumeAdvisoriesTest {
 
   /** CVE-2025-0426. */
   @Test
-  void thereIsNoCheckpointApi() throws Exception {
+  void servesNoCheckpointApi() throws Exception {
     try (FakeNode fake = FakeNode.start(directory.resolve("fake"));
         HttpsClient client = HttpsClient.create(fake.kubelet().apiServer())) {
       fake.ready("p", FakeNode.container().build());

@@ -1,0 +1,245 @@
+package kontiki.node.kubelet.credential;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import kontiki.node.cri.pb.AuthConfig;
+import kontiki.node.kubelet.pod.ImagePullManager;
+import kontiki.node.kubelet.pod.RegistryPattern;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.TreeSyntaxException;
+import kontiki.orchestrator.api.value.GoDuration;
+import kontiki.orchestrator.api.yaml.Yaml;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets registry credentials from credential provider plugins. Calls to a plugin are serialized, and
+ * each response is cached for the duration that it specifies. Thread-safe; blocks for up to {@link
+ * #EXEC_TIMEOUT} while a plugin runs.
+ */
+public final class CredentialProviderPlugins implements ImagePullManager.Credentials {
+  private static final Duration EXEC_TIMEOUT = Duration.ofMinutes(1);
+  private static final int MAX_RESPONSE_BYTES = 1 << 20;
+  private static final String GLOBAL_CACHE_KEY = "";
+  private static final Logger LOG = LoggerFactory.getLogger(CredentialProviderPlugins.class);
+
+  private final List<Plugin> plugins;
+  private final Path directory;
+  private final InstantSource clock;
+
+  /**
+   * The locations of the plugin configuration and the plugin binaries.
+   *
+   * @param file a CredentialProviderConfig
+   */
+  public record PluginPaths(Path file, Path directory) {}
+
+  private record Entry(RegistryPattern registry, AuthConfig auth) {}
+
+  private record CacheEntry(List<Entry> entries, Instant expiresAt) {}
+
+  /** A provider and its cached responses, by cache key. Guarded by itself. */
+  private record Plugin(CredentialProviderSpec provider, Map<String, CacheEntry> cache) {}
+
+  private CredentialProviderPlugins(
+      List<CredentialProviderSpec> providers, Path directory, InstantSource clock) {
+    this.plugins = providers.stream().map(each -> new Plugin(each, new LinkedHashMap<>())).toList();
+    this.directory = directory;
+    this.clock = clock;
+  }
+
+  /**
+   * Loads the plugin configuration.
+   *
+   * @throws IOException if the configuration is invalid or a plugin binary is missing
+   */
+  public static CredentialProviderPlugins open(PluginPaths paths, InstantSource clock)
+      throws IOException {
+    List<CredentialProviderSpec> providers;
+    try {
+      providers =
+          CredentialProviderSpec.parseAll(
+              Yaml.parseObject(
+                  Files.readAllBytes(paths.file()), JsonLimits.REQUEST, duplicate -> {}));
+    } catch (TreeSyntaxException | IllegalArgumentException invalid) {
+      throw new IOException(paths.file() + ": " + invalid.getMessage(), invalid);
+    }
+    for (CredentialProviderSpec provider : providers) {
+      Path plugin = paths.directory().resolve(provider.name());
+      if (!Files.isExecutable(plugin)) {
+        throw new IOException(
+            "plugin binary "
+                + plugin
+                + " listed in "
+                + paths.file()
+                + " is missing or not executable");
+      }
+    }
+    return new CredentialProviderPlugins(providers, paths.directory(), clock);
+  }
+
+  @Override
+  public List<AuthConfig> of(Pod pod, String image) {
+    String repository = ImagePullManager.repository(image);
+    RegistryPattern wanted = RegistryPattern.of(repository);
+    List<Entry> entries = new ArrayList<>();
+    for (Plugin plugin : plugins) {
+      if (plugin.provider.matches(wanted)) {
+        try {
+          entries.addAll(entries(plugin, image, repository));
+        } catch (IOException | IllegalArgumentException failure) {
+          LOG.warn(
+              "plugin={} image={} event=no-credentials error={}",
+              plugin.provider.name(),
+              image,
+              failure.toString());
+        }
+      }
+    }
+    return entries.stream()
+        .filter(entry -> entry.registry.covers(wanted))
+        .sorted(Comparator.comparing(Entry::registry))
+        .map(Entry::auth)
+        .toList();
+  }
+
+  private List<Entry> entries(Plugin plugin, String image, String repository) throws IOException {
+    String registry = repository.replaceFirst("/.*", "");
+    Instant now = clock.instant();
+    synchronized (plugin) {
+      plugin.cache.values().removeIf(response -> !now.isBefore(response.expiresAt));
+      for (String key : List.of(image, registry, GLOBAL_CACHE_KEY)) {
+        CacheEntry cached = plugin.cache.get(key);
+        if (cached != null) {
+          return cached.entries;
+        }
+      }
+      JsonObject response = execPlugin(plugin.provider, image);
+      List<Entry> entries = parseAuth(response);
+      Duration cacheDuration = cacheDuration(response, plugin.provider);
+      String key =
+          switch (response.string("cacheKeyType", "")) {
+            case "Image" -> image;
+            case "Registry" -> registry;
+            case "Global" -> GLOBAL_CACHE_KEY;
+            default ->
+                throw new IllegalArgumentException(
+                    "unknown cacheKeyType \"" + response.string("cacheKeyType", "") + "\"");
+          };
+      if (cacheDuration.isPositive()) {
+        plugin.cache.put(key, new CacheEntry(entries, now.plus(cacheDuration)));
+      }
+      return entries;
+    }
+  }
+
+  private static Duration cacheDuration(JsonObject response, CredentialProviderSpec provider) {
+    String text = response.string("cacheDuration");
+    Long nanos = text == null ? null : GoDuration.parse(text);
+    return nanos == null ? provider.defaultCacheDuration() : Duration.ofNanos(nanos);
+  }
+
+  private static List<Entry> parseAuth(JsonObject response) {
+    List<Entry> entries = new ArrayList<>();
+    JsonObject auth = response.ensureObject("auth");
+    for (String registry : auth.keys()) {
+      JsonObject one = auth.ensureObject(registry);
+      entries.add(
+          new Entry(
+              RegistryPattern.of(registry),
+              AuthConfig.newBuilder()
+                  .setUsername(one.string("username", ""))
+                  .setPassword(one.string("password", ""))
+                  .build()));
+    }
+    return entries;
+  }
+
+  /** Runs the plugin, writing the request to its stdin and reading the response from its stdout. */
+  private JsonObject execPlugin(CredentialProviderSpec provider, String image) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(directory.resolve(provider.name()).toString());
+    command.addAll(provider.arguments());
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+    builder.environment().putAll(provider.env());
+    Process process = builder.start();
+    FutureTask<byte[]> out = new FutureTask<>(() -> readResponse(process.getInputStream()));
+    Thread.ofVirtual().name("credentials-" + provider.name()).start(out);
+    try {
+      try (OutputStream in = process.getOutputStream()) {
+        in.write(
+            Json.write(
+                JsonObject.of(
+                    "kind",
+                    "CredentialProviderRequest",
+                    "apiVersion",
+                    provider.apiVersion(),
+                    "image",
+                    image)));
+      } catch (IOException unread) {
+        // A plugin may respond without reading the request.
+        LOG.debug("plugin={} event=request-not-read", provider.name(), unread);
+      }
+      byte[] text = out.get(EXEC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      int code = process.waitFor(EXEC_TIMEOUT) ? process.exitValue() : -1;
+      if (code != 0) {
+        throw new IOException("plugin exited with code " + code);
+      }
+      return parseResponse(text, provider);
+    } catch (TimeoutException timeout) {
+      throw new IOException(
+          "plugin did not respond within " + EXEC_TIMEOUT.toSeconds() + " s", timeout);
+    } catch (ExecutionException failure) {
+      throw new IOException("cannot read the plugin response: " + failure.getCause(), failure);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", interrupted);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  private static byte[] readResponse(InputStream from) throws IOException {
+    byte[] text = from.readNBytes(MAX_RESPONSE_BYTES + 1);
+    if (text.length > MAX_RESPONSE_BYTES) {
+      throw new IOException("response is larger than " + MAX_RESPONSE_BYTES + " bytes");
+    }
+    return text;
+  }
+
+  private static JsonObject parseResponse(byte[] text, CredentialProviderSpec provider) {
+    JsonObject response;
+    try {
+      response = Json.parseObject(new String(text, StandardCharsets.UTF_8));
+    } catch (TreeSyntaxException failure) {
+      throw new IllegalArgumentException(
+          "plugin response is not valid JSON: " + failure.getMessage(), failure);
+    }
+    if (!response.string("kind", "").equals("CredentialProviderResponse")
+        || !response.string("apiVersion", "").equals(provider.apiVersion())) {
+      throw new IllegalArgumentException(
+          "plugin response is not a CredentialProviderResponse of " + provider.apiVersion());
+    }
+    return response;
+  }
+}

@@ -1,0 +1,131 @@
+package kontiki.node.kubelet.csi;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimCondition;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.SecretReference;
+import io.fabric8.kubernetes.api.model.storage.CSIDriver;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import kontiki.node.kubelet.runtime.ApiObjectLookup;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ListOptions;
+
+/**
+ * Reads and updates the API objects for CSI drivers and volumes. Nothing is cached, because calls
+ * happen only when a volume is added or changed. Thread-safe.
+ *
+ * @param objects the source of objects that pods reference
+ */
+record CsiApiClient(ApiClient client, ApiObjectLookup objects) {
+  private static final Set<String> RESIZE_CONDITIONS =
+      Set.of("Resizing", "FileSystemResizePending");
+
+  private interface Call<T> {
+    T run();
+  }
+
+  private static <T> T invoke(Call<T> call) throws IOException {
+    try {
+      return call.run();
+    } catch (ApiException failure) {
+      throw new IOException(failure.getMessage(), failure);
+    }
+  }
+
+  CsiDriverPolicy rules(String driver) throws IOException {
+    return CsiDriverPolicy.of(invoke(() -> client.resource(CSIDriver.class).find(driver)));
+  }
+
+  Optional<VolumeAttachment> attachment(String name) throws IOException {
+    return invoke(() -> client.resource(VolumeAttachment.class).find(name));
+  }
+
+  Node node(String name) throws IOException {
+    return invoke(() -> client.resource(Node.class).get(name));
+  }
+
+  /** Returns the UIDs of the pods that the API server has bound to a node. */
+  Set<String> podUids(String node) throws IOException {
+    return invoke(
+            () -> client.resource(Pod.class).listAll(ListOptions.fields("spec.nodeName=" + node)))
+        .items()
+        .stream()
+        .map(pod -> pod.getMetadata().getUid())
+        .collect(Collectors.toSet());
+  }
+
+  void setVolumesInUse(String node, List<String> volumes) throws IOException {
+    var _ =
+        invoke(() ->
+            client
+                .resource(Node.class)
+                .mergePatchStatus(node, Map.of("status", Map.of("volumesInUse", volumes))));
+  }
+
+  /** Returns the decoded data of a Secret, or an empty map if there is no reference. */
+  Map<String, String> secret(Optional<SecretReference> reference) throws IOException {
+    if (reference.isEmpty()) {
+      return Map.of();
+    }
+    String namespace = reference.get().getNamespace();
+    String name = reference.get().getName();
+    var secret =
+        invoke(() -> objects.secret(namespace, name))
+            .orElseThrow(
+                () -> new IOException("secret \"" + namespace + "/" + name + "\" not found"));
+    Map<String, String> values = new HashMap<>();
+    Objects.requireNonNullElse(secret.getData(), Map.<String, String>of())
+        .forEach((key, base64) ->
+            values.put(
+                key, new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8)));
+    return values;
+  }
+
+  /** Returns whether the capacity in the PVC's status is less than the given size. */
+  boolean needsExpansion(String namespace, String claim, long bytes) throws IOException {
+    var status = claim(namespace, claim).getStatus();
+    Quantity reported =
+        status == null || status.getCapacity() == null ? null : status.getCapacity().get("storage");
+    return reported != null && Quantity.getAmountInBytes(reported).longValue() < bytes;
+  }
+
+  private PersistentVolumeClaim claim(String namespace, String name) throws IOException {
+    return invoke(
+        () -> client.resource(PersistentVolumeClaim.class).inNamespace(namespace).get(name));
+  }
+
+  /** Records in the PVC's status that the file system has been expanded. */
+  void markExpanded(String namespace, String name, String capacity) throws IOException {
+    var status = claim(namespace, name).getStatus();
+    List<PersistentVolumeClaimCondition> others =
+        Objects.requireNonNullElse(
+                status.getConditions(), List.<PersistentVolumeClaimCondition>of())
+            .stream()
+            .filter(condition -> !RESIZE_CONDITIONS.contains(condition.getType()))
+            .toList();
+    Map<String, Object> changed = new LinkedHashMap<>();
+    changed.put("capacity", Map.of("storage", capacity));
+    changed.put("conditions", others);
+    changed.put("allocatedResourceStatuses", null);
+    var _ =
+        invoke(() ->
+            client
+                .resource(PersistentVolumeClaim.class)
+                .inNamespace(namespace)
+                .mergePatchStatus(name, Map.of("status", changed)));
+  }
+}

@@ -1,0 +1,147 @@
+package kontiki.node.kubelet.csi;
+
+import io.fabric8.kubernetes.api.model.Node;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import kontiki.node.csi.CsiNodeService;
+import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.PeriodicTask;
+import kontiki.node.kubelet.runtime.ApiObjectLookup;
+import kontiki.node.kubelet.volume.Mounter;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.volume.NodeDisk;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sets up CSI support on this node, for registered drivers and the built-in node disk driver. One
+ * virtual thread checks for added and removed drivers every {@link #POLL_INTERVAL}.
+ */
+public final class CsiManager implements AutoCloseable {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  /** How long a pod worker waits for a driver or an attachment before it backs off. */
+  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Path BOOT_ID_FILE = Path.of("/proc/sys/kernel/random/boot_id");
+  private static final Logger LOG = LoggerFactory.getLogger(CsiManager.class);
+
+  private final Supplier<Optional<Node>> node;
+  private final CsiNodeInfoManager nodeInfo;
+  private final CsiPluginWatcher pluginWatcher;
+  private final VolumeAttachmentTracker attachments;
+  private final CsiVolumeManager volumes;
+  private final CsiVolumeStatsProvider stats;
+  private final PeriodicTask loop = new PeriodicTask("storage-drivers", this::sync);
+  private String lastNodeUid = "";
+  private String lastError = "";
+
+  /**
+   * The dependencies.
+   *
+   * @param disk the built-in node disk driver
+   * @param node supplies the Node, or empty until it is registered
+   */
+  public record Dependencies(
+      ApiClient client,
+      ApiObjectLookup objects,
+      Mounter mounts,
+      CsiNodeService disk,
+      Supplier<Optional<Node>> node,
+      InstantSource clock) {}
+
+  public CsiManager(KubeletConfig config, Dependencies deps) throws IOException {
+    KubeletRootDir rootDir = new KubeletRootDir(config.rootDir());
+    Files.createDirectories(rootDir.registrations());
+    Files.createDirectories(rootDir.plugins());
+    makeShared(deps.mounts(), config.rootDir());
+    CsiDirectoryLayout layout = new CsiDirectoryLayout(config.rootDir());
+    CsiConditionPoller poller = new CsiConditionPoller(deps.clock(), WAIT_TIMEOUT);
+    CsiPluginStore drivers = new CsiPluginStore(poller);
+    drivers.put(
+        new CsiPlugin(
+            NodeDisk.DRIVER,
+            deps.disk(),
+            UnaryOperator.identity(),
+            () -> CsiDriverPolicy.NODE_DISK));
+    CsiApiClient objects = new CsiApiClient(deps.client(), deps.objects());
+    this.node = deps.node();
+    this.nodeInfo = new CsiNodeInfoManager(deps.client());
+    this.pluginWatcher = new CsiPluginWatcher(rootDir, drivers, nodeInfo, objects);
+    this.attachments = new VolumeAttachmentTracker(config.nodeName(), objects, layout, poller);
+    this.volumes =
+        new CsiVolumeManager(
+            new CsiVolumeManager.Dependencies(
+                config.nodeName(),
+                Files.readString(BOOT_ID_FILE).strip(),
+                layout,
+                drivers,
+                objects,
+                attachments,
+                new ExclusiveVolumeGuard(config.nodeName(), layout, objects, poller),
+                deps.mounts()));
+    this.stats = new CsiVolumeStatsProvider(layout, drivers, deps.clock());
+  }
+
+  /**
+   * Makes the kubelet directory a shared mount, because drivers mount into it from their
+   * containers.
+   */
+  private static void makeShared(Mounter mounts, Path directory) {
+    try {
+      mounts.makeShared(directory);
+    } catch (IOException failure) {
+      // Only pods that need mount propagation are affected, and the runtime rejects those with a
+      // clear error.
+      LOG.warn("directory={} event=mounts-not-shared error={}", directory, failure.getMessage());
+    }
+  }
+
+  public void start() {
+    loop.start();
+  }
+
+  public CsiVolumeManager volumes() {
+    return volumes;
+  }
+
+  public CsiVolumeStatsProvider stats() {
+    return stats;
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+    pluginWatcher.close();
+  }
+
+  private Duration sync() {
+    Optional<Node> self = node.get();
+    if (self.isEmpty()) {
+      return POLL_INTERVAL;
+    }
+    try {
+      if (!lastNodeUid.equals(self.get().getMetadata().getUid())) {
+        var _ = nodeInfo.ensureCsiNode(self.get());
+        lastNodeUid = self.get().getMetadata().getUid();
+      }
+      pluginWatcher.reconcile(self.get());
+      attachments.reportVolumesInUse();
+      lastError = "";
+    } catch (IOException | ApiException failure) {
+      String error = String.valueOf(failure.getMessage());
+      if (!error.equals(lastError)) {
+        LOG.warn("event=csi-sync-failed error={}", error);
+      }
+      lastError = error;
+    }
+    return POLL_INTERVAL;
+  }
+}

@@ -1,0 +1,125 @@
+package kontiki.node.kubelet.csi;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.volume.Attaching;
+
+/**
+ * The metadata stored next to a volume's mount point, so that a restarted kubelet can unmount it.
+ * The first keys match those of Kubernetes. Written before any operation on the volume.
+ */
+record CsiVolumeData(Map<String, String> entries) {
+  static final String DRIVER = "driverName";
+  static final String HANDLE = "volumeHandle";
+  static final String ATTACHMENT = "attachmentID";
+
+  /** The PVC name; empty for an ephemeral volume. */
+  static final String CLAIM = "claimName";
+
+  /** The volume's name in the pod spec. */
+  static final String VOLUME = "volumeName";
+
+  /** The boot ID at the time that the driver call succeeded. */
+  private static final String DONE_BOOT_ID = "doneInBoot";
+
+  /** Whether the driver created a mount at the target path; some drivers do not. */
+  private static final String MOUNTED = "mounted";
+
+  /** Whether the driver requires periodic republishing. */
+  static final String REPUBLISH = "republish";
+
+  /** The volume's capacity when its file system was last expanded. */
+  static final String CAPACITY = "capacity";
+
+  private static final String FILE = "vol_data.json";
+
+  CsiVolumeData {
+    entries = Map.copyOf(entries);
+  }
+
+  /** Reads the metadata in a directory, or returns empty if there is none. */
+  static Optional<CsiVolumeData> read(Path directory) throws IOException {
+    Map<?, ?> all;
+    try {
+      all = Json.read(Files.readAllBytes(directory.resolve(FILE)), Map.class);
+    } catch (NoSuchFileException missing) {
+      // No prior existence check: another pod's file can be deleted at any time.
+      return Optional.empty();
+    }
+    return Optional.of(
+        new CsiVolumeData(
+            all.entrySet().stream()
+                .collect(
+                    Collectors.toMap(
+                        each -> String.valueOf(each.getKey()),
+                        each -> String.valueOf(each.getValue())))));
+  }
+
+  void write(Path directory) throws IOException {
+    Files.createDirectories(directory);
+    Path temporary = directory.resolve(FILE + ".new");
+    try (FileChannel file = FileChannel.open(temporary, CREATE, TRUNCATE_EXISTING, WRITE)) {
+      ByteBuffer text = ByteBuffer.wrap(Json.write(new TreeMap<>(entries)));
+      while (text.hasRemaining()) {
+        file.write(text);
+      }
+      // Otherwise a power failure could leave an empty file after the rename.
+      file.force(true);
+    }
+    Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Deletes the metadata and its directory, which must contain nothing else. */
+  static void delete(Path directory) throws IOException {
+    Files.deleteIfExists(directory.resolve(FILE + ".new"));
+    Files.deleteIfExists(directory.resolve(FILE));
+    Files.deleteIfExists(directory);
+  }
+
+  /** Returns the value of an entry, or an empty string if it is absent. */
+  String get(String name) {
+    return entries.getOrDefault(name, "");
+  }
+
+  CsiVolumeData with(String name, String value) {
+    Map<String, String> changed = new TreeMap<>(entries);
+    changed.put(name, value);
+    return new CsiVolumeData(changed);
+  }
+
+  CsiVolumeData markedDone(String bootId, boolean mounted) {
+    return with(DONE_BOOT_ID, bootId).with(MOUNTED, Boolean.toString(mounted));
+  }
+
+  /**
+   * Returns whether the driver call succeeded and its result is still in place.
+   *
+   * @param mounted whether the target path is currently a mount point
+   */
+  boolean isDone(String bootId, boolean mounted) {
+    return get(DONE_BOOT_ID).equals(bootId) && (mounted || get(MOUNTED).equals("false"));
+  }
+
+  boolean isSameVolume(CsiVolumeData other) {
+    return uniqueName().equals(other.uniqueName());
+  }
+
+  /** Returns the name that identifies the volume in the node status. */
+  String uniqueName() {
+    return Attaching.volume(get(DRIVER), get(HANDLE));
+  }
+}

@@ -1,0 +1,149 @@
+package kontiki.node.kubelet.csi;
+
+import io.fabric8.kubernetes.api.model.CSIVolumeSource;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.SecretReference;
+import io.fabric8.kubernetes.api.model.Volume;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import kontiki.orchestrator.client.volume.Attaching;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A CSI volume to mount for a pod.
+ *
+ * @param handle the driver's volume ID
+ * @param name the name of the volume's directory
+ * @param volume the volume's name in the pod spec
+ * @param claim the PVC name; empty for an inline ephemeral volume
+ * @param capacity the capacity of the PV; empty if there is none
+ */
+public record CsiVolumeSpec(
+    String driver,
+    String handle,
+    String name,
+    String volume,
+    String claim,
+    boolean block,
+    boolean readOnly,
+    MountSettings mountSettings,
+    Map<String, String> attributes,
+    Secrets secrets,
+    String capacity) {
+
+  /** How the volume is mounted. */
+  record MountSettings(String fsType, List<String> options, List<String> accessModes) {}
+
+  /** The secrets to pass in each driver call. */
+  record Secrets(
+      Optional<SecretReference> stage,
+      Optional<SecretReference> publish,
+      Optional<SecretReference> expand) {}
+
+  /** Creates the spec for a PV that has a CSI source. */
+  public static CsiVolumeSpec of(PersistentVolume volume, Volume podVolume, String claim) {
+    var spec = volume.getSpec();
+    var csi = spec.getCsi();
+    var claimSource = podVolume.getPersistentVolumeClaim();
+    Quantity capacity =
+        Objects.requireNonNullElse(spec.getCapacity(), Map.<String, Quantity>of()).get("storage");
+    return new CsiVolumeSpec(
+        csi.getDriver(),
+        csi.getVolumeHandle(),
+        volume.getMetadata().getName(),
+        podVolume.getName(),
+        claim,
+        "Block".equals(spec.getVolumeMode()),
+        claimSource != null && Boolean.TRUE.equals(claimSource.getReadOnly()),
+        new MountSettings(
+            Objects.requireNonNullElse(csi.getFsType(), ""),
+            listOrEmpty(spec.getMountOptions()),
+            listOrEmpty(spec.getAccessModes())),
+        mapOrEmpty(csi.getVolumeAttributes()),
+        new Secrets(
+            Optional.ofNullable(csi.getNodeStageSecretRef()),
+            Optional.ofNullable(csi.getNodePublishSecretRef()),
+            Optional.ofNullable(csi.getNodeExpandSecretRef())),
+        capacity == null ? "" : capacity.toString());
+  }
+
+  /** Creates the spec for an inline ephemeral volume. */
+  public static CsiVolumeSpec inline(Pod pod, Volume podVolume, CSIVolumeSource csi) {
+    var secret = csi.getNodePublishSecretRef();
+    return new CsiVolumeSpec(
+        csi.getDriver(),
+        "csi-" + Attaching.sha256(pod.getMetadata().getUid() + podVolume.getName()),
+        podVolume.getName(),
+        podVolume.getName(),
+        "",
+        false,
+        Boolean.TRUE.equals(csi.getReadOnly()),
+        new MountSettings(Objects.requireNonNullElse(csi.getFsType(), ""), List.of(), List.of()),
+        mapOrEmpty(csi.getVolumeAttributes()),
+        new Secrets(
+            Optional.empty(),
+            Optional.ofNullable(secret)
+                .map(each -> new SecretReference(each.getName(), pod.getMetadata().getNamespace())),
+            Optional.empty()),
+        "");
+  }
+
+  boolean isEphemeral() {
+    return claim.isEmpty();
+  }
+
+  /** Returns the name that identifies the volume in the node status. */
+  String uniqueName() {
+    return Attaching.volume(driver, handle);
+  }
+
+  /** Returns whether only one node at a time may write to the volume. */
+  boolean isSingleNode() {
+    return isEphemeral()
+        || mountSettings.accessModes().contains("ReadWriteOnce")
+        || mountSettings.accessModes().contains("ReadWriteOncePod");
+  }
+
+  /** Returns whether only one pod may use the volume. */
+  boolean isSinglePod() {
+    return mountSettings.accessModes().contains("ReadWriteOncePod");
+  }
+
+  long capacityBytes() {
+    return capacity.isEmpty() ? 0 : Quantity.getAmountInBytes(Quantity.parse(capacity)).longValue();
+  }
+
+  /** Returns the metadata to store on the node. */
+  CsiVolumeData data(String node, String attachment) {
+    return new CsiVolumeData(
+        Map.of(
+            CsiVolumeData.DRIVER,
+            driver,
+            CsiVolumeData.HANDLE,
+            handle,
+            CsiVolumeData.ATTACHMENT,
+            attachment,
+            CsiVolumeData.CLAIM,
+            claim,
+            CsiVolumeData.VOLUME,
+            volume,
+            "specVolID",
+            name,
+            "nodeName",
+            node,
+            "volumeLifecycleMode",
+            isEphemeral() ? CsiDriverPolicy.EPHEMERAL : "Persistent"));
+  }
+
+  private static <T> List<T> listOrEmpty(@Nullable List<T> values) {
+    return values == null ? List.of() : values;
+  }
+
+  private static Map<String, String> mapOrEmpty(@Nullable Map<String, String> values) {
+    return values == null ? Map.of() : values;
+  }
+}

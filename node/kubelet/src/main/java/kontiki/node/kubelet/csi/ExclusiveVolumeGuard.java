@@ -1,0 +1,66 @@
+package kontiki.node.kubelet.csi;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Keeps a replacement pod off a volume that a force-deleted pod still uses. Such a pod is gone from
+ * the API server while its processes are still in their grace period. A single-node volume is not
+ * mounted for another pod until they exit; otherwise two databases could write to the same files. A
+ * ReadWriteOncePod volume is never mounted for a second pod. Thread-safe.
+ */
+record ExclusiveVolumeGuard(
+    String node, CsiDirectoryLayout layout, CsiApiClient objects, CsiConditionPoller poller) {
+  /**
+   * Waits until no conflicting pod uses the volume.
+   *
+   * @param uid the UID of the pod that needs the volume
+   * @throws IOException on timeout; the message names the pod that still uses the volume
+   */
+  void await(CsiVolumeSpec volume, String uid) throws IOException {
+    if (!volume.isSingleNode()) {
+      return;
+    }
+    List<CsiDirectoryLayout.PodVolume> holders = new ArrayList<>();
+    for (CsiDirectoryLayout.PodVolume podVolume : layout.podVolumes()) {
+      if (!podVolume.uid().equals(uid) && uses(podVolume, volume)) {
+        holders.add(podVolume);
+      }
+    }
+    if (holders.isEmpty()) {
+      return;
+    }
+    Set<String> apiPodUids = objects.podUids(node);
+    if (!volume.isSinglePod()) {
+      holders.removeIf(podVolume -> apiPodUids.contains(podVolume.uid()));
+    }
+    var _ =
+        poller
+            .await(() -> {
+              for (CsiDirectoryLayout.PodVolume podVolume : holders) {
+                if (uses(podVolume, volume)) {
+                  return Optional.empty();
+                }
+              }
+              return Optional.of(holders);
+            })
+            .orElseThrow(() ->
+                new IOException(
+                    (apiPodUids.contains(holders.getFirst().uid())
+                            ? "volume uses the ReadWriteOncePod access mode and is already in use"
+                                + " by another pod: uid "
+                            : "volume is still in use by a force-deleted pod that has not"
+                                + " terminated yet: uid ")
+                        + holders.getFirst().uid()));
+  }
+
+  private boolean uses(CsiDirectoryLayout.PodVolume podVolume, CsiVolumeSpec volume)
+      throws IOException {
+    return CsiVolumeData.read(layout.of(podVolume).data())
+        .filter(data -> data.uniqueName().equals(volume.uniqueName()))
+        .isPresent();
+  }
+}

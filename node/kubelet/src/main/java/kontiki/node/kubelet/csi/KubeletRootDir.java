@@ -1,0 +1,37 @@
+package kontiki.node.kubelet.csi;
+
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+
+/**
+ * The kubelet's root directory. CSI driver manifests hard-code {@code /var/lib/kubelet}, so host
+ * paths below it are redirected to the actual directory. Such a driver sees the kubelet's files
+ * under the default path, so the paths sent to it are mapped back.
+ */
+public record KubeletRootDir(Path directory) {
+  private static final Path DEFAULT_ROOT = Path.of("/var/lib/kubelet");
+
+  /** Maps a path from a manifest or a driver to the actual path on the host. */
+  public Path toHostPath(Path path) {
+    return path.startsWith(DEFAULT_ROOT) ? directory.resolve(DEFAULT_ROOT.relativize(path)) : path;
+  }
+
+  /**
+   * Returns the mapping from kubelet paths to the driver's paths, inferred from its socket path.
+   */
+  UnaryOperator<Path> pathMapperFor(Path endpoint) {
+    return endpoint.startsWith(DEFAULT_ROOT)
+        ? path -> DEFAULT_ROOT.resolve(directory.relativize(path))
+        : UnaryOperator.identity();
+  }
+
+  /** Returns the directory of plugin registration sockets. */
+  Path registrations() {
+    return directory.resolve("plugins_registry");
+  }
+
+  /** Returns the directory of driver sockets. */
+  Path plugins() {
+    return directory.resolve("plugins");
+  }
+}

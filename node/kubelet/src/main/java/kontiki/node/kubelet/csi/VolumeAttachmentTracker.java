@@ -1,0 +1,115 @@
+package kontiki.node.kubelet.csi;
+
+import io.fabric8.kubernetes.api.model.AttachedVolume;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentStatus;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coordinates volume attachments with the attach/detach controller. The node status lists the
+ * volumes in use, which the kubelet adds before it uses them, and the volumes attached. The
+ * controller removes a volume from the attached list only if the same version of the Node does not
+ * list it as in use. A volume in both lists therefore stays attached until this node releases it.
+ * Thread-safe.
+ */
+final class VolumeAttachmentTracker {
+  private final String node;
+  private final CsiApiClient objects;
+  private final CsiDirectoryLayout layout;
+  private final CsiConditionPoller poller;
+  private @Nullable List<String> reported;
+  private volatile boolean changed = true;
+
+  VolumeAttachmentTracker(
+      String node, CsiApiClient objects, CsiDirectoryLayout layout, CsiConditionPoller poller) {
+    this.node = node;
+    this.objects = objects;
+    this.layout = layout;
+    this.poller = poller;
+  }
+
+  /** Records that the set of volumes in use, as stored in {@link CsiVolumeData}, has changed. */
+  void markChanged() {
+    changed = true;
+  }
+
+  /** Updates {@code volumesInUse} in the node status if it has changed. */
+  synchronized void reportVolumesInUse() throws IOException {
+    if (!changed) {
+      return;
+    }
+    changed = false;
+    try {
+      TreeSet<String> used = new TreeSet<>();
+      for (CsiDirectoryLayout.PodVolume podVolume : layout.podVolumes()) {
+        CsiVolumeData.read(layout.of(podVolume).data())
+            .filter(data -> !data.get(CsiVolumeData.ATTACHMENT).isEmpty())
+            .ifPresent(data -> used.add(data.uniqueName()));
+      }
+      List<String> now = List.copyOf(used);
+      if (reported == null) {
+        reported = orEmpty(objects.node(node).getStatus().getVolumesInUse());
+      }
+      if (!now.equals(reported)) {
+        objects.setVolumesInUse(node, now);
+        reported = now;
+      }
+    } catch (IOException failure) {
+      changed = true;
+      throw failure;
+    }
+  }
+
+  private static List<String> orEmpty(@Nullable List<String> list) {
+    return list == null ? List.of() : list;
+  }
+
+  /**
+   * Waits until a volume is attached to this node.
+   *
+   * @return the publish context to pass to the driver
+   */
+  Map<String, String> await(CsiVolumeSpec volume, String name) throws IOException {
+    markChanged();
+    reportVolumesInUse();
+    return poller
+        .await(() -> findAttached(volume, name))
+        .orElseThrow(() ->
+            new IOException(
+                "volume is not attached to node " + node + " yet: see volumeattachment " + name));
+  }
+
+  private Optional<Map<String, String>> findAttached(CsiVolumeSpec volume, String name)
+      throws IOException {
+    Node now = objects.node(node);
+    boolean listedAsAttached =
+        Objects.requireNonNullElse(now.getStatus().getVolumesAttached(), List.<AttachedVolume>of())
+            .stream()
+            .anyMatch(each -> volume.uniqueName().equals(each.getName()));
+    return !listedAsAttached
+        ? Optional.empty()
+        : objects
+            .attachment(name)
+            .map(VolumeAttachment::getStatus)
+            .filter(status -> Boolean.TRUE.equals(status.getAttached()))
+            .map(status -> Objects.requireNonNullElse(status.getAttachmentMetadata(), Map.of()));
+  }
+
+  /** Returns the publish context of an attachment, or an empty map if the volume needs none. */
+  Map<String, String> publishContext(String name) throws IOException {
+    return name.isEmpty()
+        ? Map.of()
+        : objects
+            .attachment(name)
+            .map(VolumeAttachment::getStatus)
+            .map(VolumeAttachmentStatus::getAttachmentMetadata)
+            .orElse(Map.of());
+  }
+}

@@ -1,0 +1,87 @@
+package kontiki.node.kubelet.manifest;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import kontiki.node.kubelet.PeriodicTask;
+import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.pod.PodWorkers;
+
+/**
+ * Runs the static pods defined by the host's manifests, with or without an API server. Polls every
+ * {@link #PERIOD} on one virtual thread.
+ */
+public final class StaticPodSource implements AutoCloseable {
+  static final Duration PERIOD = Duration.ofSeconds(1);
+
+  private final StaticPodManifestReader manifests;
+  private final PodWorkers workers;
+  private final PeriodicTask loop = new PeriodicTask("static-pods", this::runOnce);
+
+  /**
+   * The pods to start and stop.
+   *
+   * @param stops pod UIDs
+   */
+  record Changes(List<Pod> starts, List<String> stops) {}
+
+  /**
+   * Creates the source.
+   *
+   * @param path a manifest file or a directory of manifests
+   */
+  public StaticPodSource(Path path, String node, PodWorkers workers) {
+    this.manifests = new StaticPodManifestReader(path, node);
+    this.workers = workers;
+  }
+
+  /**
+   * Starts polling. The current manifests have been passed to the pod workers when this returns.
+   */
+  public void start() {
+    sync();
+    loop.start();
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+
+  private Duration runOnce() {
+    sync();
+    return PERIOD;
+  }
+
+  private void sync() {
+    Changes changes = decide(manifests.read(), workers.pods());
+    changes.stops.forEach(workers::remove);
+    changes.starts.forEach(workers::put);
+  }
+
+  /**
+   * Computes the changes. A changed pod stops before its replacement starts. If several manifests
+   * have the same name, the first wins.
+   *
+   * @param activePods the node's active pods
+   */
+  static Changes decide(List<Pod> desired, List<Pod> activePods) {
+    Map<String, Pod> byName = new LinkedHashMap<>();
+    desired.forEach(pod -> byName.putIfAbsent(StaticPodParser.fullName(pod), pod));
+    List<String> stops = new ArrayList<>();
+    for (Pod pod : activePods) {
+      if (PodTypes.isStatic(pod)) {
+        Pod replacement = byName.remove(StaticPodParser.fullName(pod));
+        String uid = pod.getMetadata().getUid();
+        if (replacement == null || !replacement.getMetadata().getUid().equals(uid)) {
+          stops.add(uid);
+        }
+      }
+    }
+    return new Changes(List.copyOf(byName.values()), stops);
+  }
+}

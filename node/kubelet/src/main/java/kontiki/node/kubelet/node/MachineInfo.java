@@ -1,0 +1,111 @@
+package kontiki.node.kubelet.node;
+
+import io.fabric8.kubernetes.api.model.NodeSystemInfo;
+import io.fabric8.kubernetes.api.model.NodeSystemInfoBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import kontiki.node.cri.pb.VersionResponse;
+import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.image.Architecture;
+import kontiki.node.kubelet.plan.PodResourceRequests;
+import kontiki.node.kubelet.runtime.PodResources.PodLimits;
+import kontiki.node.kubelet.settings.ReservedResources;
+import kontiki.orchestrator.api.quota.Amounts;
+
+/**
+ * The host's system information and resources, read once at startup.
+ *
+ * @param capacity cpu, memory, ephemeral-storage, hugepages and pods
+ * @param allocatable the part of the capacity that pods can request
+ * @param podLimits the cgroup limits for all pods together
+ * @param memoryBytes the host's total memory
+ */
+public record MachineInfo(
+    NodeSystemInfo info,
+    Map<String, Quantity> capacity,
+    Map<String, Quantity> allocatable,
+    PodLimits podLimits,
+    long memoryBytes) {
+  /** The Kubernetes version that this kubelet implements. */
+  public static final String VERSION = KubeletConfig.VERSION;
+
+  /**
+   * Reads the host's information. A missing file leaves its field empty.
+   *
+   * @throws IllegalArgumentException if reservations exceed the capacity
+   */
+  public static MachineInfo read(KubeletConfig config, VersionResponse runtimeVersion)
+      throws IOException {
+    long memory = installedMemory();
+    Map<String, Quantity> capacity = new LinkedHashMap<>();
+    capacity.put("cpu", new Quantity(Integer.toString(Runtime.getRuntime().availableProcessors())));
+    capacity.put("memory", new Quantity(memory / 1024 + "Ki"));
+    long disk = Files.getFileStore(config.rootDir()).getTotalSpace();
+    capacity.put("ephemeral-storage", new Quantity(disk / 1024 + "Ki"));
+    capacity.put("pods", new Quantity(Integer.toString(KubeletConfig.MAX_PODS)));
+    String machineId = firstLine(Path.of("/etc/machine-id"));
+    String product = firstLine(Path.of("/sys/class/dmi/id/product_uuid"));
+    NodeSystemInfo info =
+        new NodeSystemInfoBuilder()
+            .withArchitecture(Architecture.host().oci())
+            .withOperatingSystem("linux")
+            .withKernelVersion(firstLine(Path.of("/proc/sys/kernel/osrelease")))
+            .withBootID(firstLine(Path.of("/proc/sys/kernel/random/boot_id")))
+            .withMachineID(machineId)
+            .withSystemUUID(product.isEmpty() ? machineId : product)
+            .withOsImage(osImage())
+            .withContainerRuntimeVersion(
+                runtimeVersion.getRuntimeName()
+                    + "://"
+                    + runtimeVersion.getRuntimeVersion().replaceFirst("[~+].*", ""))
+            .withKubeletVersion(VERSION)
+            .withKubeProxyVersion("")
+            .build();
+    ReservedResources reserved = config.settings().reserved();
+    Amounts total = PodResourceRequests.amounts(capacity);
+    Amounts unreserved = reserved.subtractFrom(total);
+    return new MachineInfo(
+        info,
+        capacity,
+        reserved.allocatable(total, config.settings().pressure()),
+        PodLimits.forAllPods(
+            amount(unreserved, "cpu").milli(), amount(unreserved, "memory").units()),
+        memory);
+  }
+
+  private static kontiki.orchestrator.api.value.Quantity amount(Amounts amounts, String resource) {
+    return Objects.requireNonNull(amounts.get(resource));
+  }
+
+  private static long installedMemory() throws IOException {
+    for (String line : lines(Path.of("/proc/meminfo"))) {
+      if (line.startsWith("MemTotal:")) {
+        return Long.parseLong(line.replaceAll("\\D", "")) * 1024;
+      }
+    }
+    throw new IOException("MemTotal not found in /proc/meminfo");
+  }
+
+  private static String osImage() throws IOException {
+    return lines(Path.of("/etc/os-release")).stream()
+        .filter(line -> line.startsWith("PRETTY_NAME="))
+        .map(line -> line.substring("PRETTY_NAME=".length()).replace("\"", ""))
+        .findFirst()
+        .orElse("Linux");
+  }
+
+  private static String firstLine(Path file) throws IOException {
+    List<String> lines = lines(file);
+    return lines.isEmpty() ? "" : lines.getFirst().strip();
+  }
+
+  private static List<String> lines(Path file) throws IOException {
+    return Files.isReadable(file) ? Files.readAllLines(file) : List.of();
+  }
+}

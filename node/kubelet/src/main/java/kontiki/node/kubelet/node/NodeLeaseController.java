@@ -1,0 +1,108 @@
+package kontiki.node.kubelet.node;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.function.Supplier;
+import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.PeriodicTask;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Resource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Renews the node's Lease in {@code kube-node-lease} on one virtual thread. The node lifecycle
+ * controller uses it as the node's heartbeat (docs: "Node heartbeats").
+ */
+public final class NodeLeaseController implements AutoCloseable {
+  private static final String NAMESPACE = "kube-node-lease";
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+  private static final Logger LOG = LoggerFactory.getLogger(NodeLeaseController.class);
+
+  private final String nodeName;
+  private final Resource<Lease> leases;
+  private final Supplier<Optional<Node>> node;
+  private final InstantSource clock;
+  private final PeriodicTask loop = new PeriodicTask("node-lease", this::sync);
+  private String lastLoggedError = "";
+
+  /** Creates the controller. {@code node} supplies the Node once it is registered. */
+  public NodeLeaseController(
+      String nodeName, ApiClient client, Supplier<Optional<Node>> node, InstantSource clock) {
+    this.nodeName = nodeName;
+    this.leases = client.resource(Lease.class).inNamespace(NAMESPACE);
+    this.node = node;
+    this.clock = clock;
+  }
+
+  public void start() {
+    loop.start();
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+
+  private Duration sync() {
+    return renew() ? KubeletConfig.LEASE_RENEW_INTERVAL : RETRY_DELAY;
+  }
+
+  private boolean renew() {
+    Optional<Node> owner = node.get();
+    if (owner.isEmpty()) {
+      return false;
+    }
+    ZonedDateTime now = clock.instant().truncatedTo(ChronoUnit.MICROS).atZone(ZoneOffset.UTC);
+    try {
+      Optional<Lease> current = leases.find(nodeName);
+      if (current.isPresent()) {
+        Lease unused =
+            leases.update(
+                new LeaseBuilder(current.get()).editSpec().withRenewTime(now).endSpec().build());
+      } else {
+        Lease unused = leases.create(lease(owner.get(), now));
+      }
+      lastLoggedError = "";
+      return true;
+    } catch (ApiException failure) {
+      String error = String.valueOf(failure.getMessage());
+      if (!error.equals(lastLoggedError)) {
+        LOG.warn(
+            "node={} event=lease-not-renewed code={} error={}", nodeName, failure.code(), error);
+        lastLoggedError = error;
+      }
+      return false;
+    }
+  }
+
+  private Lease lease(Node owner, ZonedDateTime now) {
+    return new LeaseBuilder()
+        .withNewMetadata()
+        .withName(nodeName)
+        .withNamespace(NAMESPACE)
+        .withOwnerReferences(
+            new OwnerReferenceBuilder()
+                .withApiVersion("v1")
+                .withKind("Node")
+                .withName(nodeName)
+                .withUid(owner.getMetadata().getUid())
+                .build())
+        .endMetadata()
+        .withNewSpec()
+        .withHolderIdentity(nodeName)
+        .withLeaseDurationSeconds((int) KubeletConfig.LEASE_RENEW_INTERVAL.toSeconds() * 4)
+        .withRenewTime(now)
+        .endSpec()
+        .build();
+  }
+}

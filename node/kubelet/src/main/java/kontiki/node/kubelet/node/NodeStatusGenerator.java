@@ -1,0 +1,226 @@
+package kontiki.node.kubelet.node;
+
+import io.fabric8.kubernetes.api.model.ContainerImage;
+import io.fabric8.kubernetes.api.model.ContainerImageBuilder;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.fabric8.kubernetes.api.model.NodeAddressBuilder;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.NodeCondition;
+import io.fabric8.kubernetes.api.model.NodeConditionBuilder;
+import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.fabric8.kubernetes.api.model.NodeStatusBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import kontiki.node.cri.pb.Image;
+import kontiki.node.cri.pb.RuntimeCondition;
+import kontiki.node.cri.pb.StatusResponse;
+import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.plan.PodResourceRequests;
+import kontiki.node.kubelet.pressure.PressureCondition;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the Node object and its status. Has no side effects. */
+public final class NodeStatusGenerator {
+  /** The maximum number of images in the node status. */
+  static final int MAX_IMAGES = 50;
+
+  /** Users can pull one image under any number of tags, and the Node object has to stay small. */
+  static final int MAX_NAMES_PER_IMAGE = 5;
+
+  /** The health of the container runtime. The problem is empty if the runtime can run pods. */
+  public record RuntimeHealth(String problem) {
+    public static final RuntimeHealth HEALTHY = new RuntimeHealth("");
+
+    /** The conditions that the CRI requires. */
+    private static final Set<String> REQUIRED_CONDITIONS = Set.of("RuntimeReady", "NetworkReady");
+
+    public boolean isHealthy() {
+      return problem.isEmpty();
+    }
+
+    /**
+     * Interprets a CRI status response, using the upstream kubelet's messages. Other conditions,
+     * such as deprecation warnings, do not affect pods and are ignored.
+     */
+    public static RuntimeHealth of(StatusResponse response) {
+      for (RuntimeCondition condition : response.getStatus().getConditionsList()) {
+        if (REQUIRED_CONDITIONS.contains(condition.getType()) && !condition.getStatus()) {
+          String summary =
+              condition.getType().equals("NetworkReady")
+                  ? "container runtime network not ready"
+                  : "container runtime not ready";
+          return new RuntimeHealth(
+              "%s: %s=false reason:%s message:%s"
+                  .formatted(
+                      summary, condition.getType(), condition.getReason(), condition.getMessage()));
+        }
+      }
+      return HEALTHY;
+    }
+  }
+
+  private NodeStatusGenerator() {}
+
+  /** Returns the labels that the kubelet owns. */
+  static Map<String, String> labels(KubeletConfig config, MachineInfo machineInfo) {
+    Map<String, String> labels = new LinkedHashMap<>();
+    labels.put("beta.kubernetes.io/arch", machineInfo.info().getArchitecture());
+    labels.put("beta.kubernetes.io/os", "linux");
+    labels.put("kubernetes.io/arch", machineInfo.info().getArchitecture());
+    labels.put("kubernetes.io/hostname", config.nodeName());
+    labels.put("kubernetes.io/os", "linux");
+    return labels;
+  }
+
+  /** Returns the Node to register. */
+  static Node node(KubeletConfig config, MachineInfo machineInfo, NodeStatus status) {
+    return new NodeBuilder()
+        .withNewMetadata()
+        .withName(config.nodeName())
+        .withLabels(labels(config, machineInfo))
+        .addToAnnotations("volumes.kubernetes.io/controller-managed-attach-detach", "true")
+        .endMetadata()
+        .withNewSpec()
+        .endSpec()
+        .withStatus(status)
+        .build();
+  }
+
+  private static List<NodeAddress> addresses(KubeletConfig config) {
+    return Stream.concat(
+            config.nodeIps().stream().map(address -> address("InternalIP", address)),
+            Stream.of(address("Hostname", config.nodeName())))
+        .toList();
+  }
+
+  private static NodeAddress address(String type, String address) {
+    return new NodeAddressBuilder().withType(type).withAddress(address).build();
+  }
+
+  /**
+   * Returns the current status.
+   *
+   * @param previous the last reported conditions, used for transition times
+   */
+  static NodeStatus status(
+      KubeletConfig config,
+      MachineInfo machineInfo,
+      RuntimeHealth health,
+      Set<PressureCondition> pressures,
+      List<Image> images,
+      List<NodeCondition> previous,
+      Instant now) {
+    return new NodeStatusBuilder()
+        .withAddresses(addresses(config))
+        .withCapacity(machineInfo.capacity())
+        .withAllocatable(machineInfo.allocatable())
+        .withNewDaemonEndpoints()
+        .withNewKubeletEndpoint(config.port())
+        .endDaemonEndpoints()
+        .withNodeInfo(machineInfo.info())
+        .withImages(images(images))
+        .withConditions(
+            pressure(previous, now, PressureCondition.MEMORY, pressures),
+            pressure(previous, now, PressureCondition.DISK, pressures),
+            pressure(previous, now, PressureCondition.PROCESSES, pressures),
+            health.isHealthy()
+                ? condition(
+                    previous, now, "Ready", true, "KubeletReady", "kubelet is posting ready status")
+                : condition(previous, now, "Ready", false, "KubeletNotReady", health.problem()))
+        .build();
+  }
+
+  /**
+   * Copies extended resources from the capacity, where operators add them, to allocatable, which
+   * the scheduler reads.
+   *
+   * @return the changes to allocatable; a null value removes the resource
+   */
+  static Map<String, @Nullable Quantity> extendedResourceChanges(NodeStatus status) {
+    Map<String, @Nullable Quantity> changes = new LinkedHashMap<>();
+    status.getAllocatable().keySet().forEach(name -> changes.put(name, null));
+    changes.putAll(status.getCapacity());
+    changes
+        .entrySet()
+        .removeIf(one ->
+            !PodResourceRequests.isExtended(one.getKey())
+                || Objects.equals(one.getValue(), status.getAllocatable().get(one.getKey())));
+    return changes;
+  }
+
+  private static List<ContainerImage> images(List<Image> images) {
+    return images.stream()
+        .filter(image -> image.getRepoTagsCount() + image.getRepoDigestsCount() > 0)
+        .sorted(Comparator.comparingLong(Image::getSize).reversed().thenComparing(Image::getId))
+        .limit(MAX_IMAGES)
+        .map(image ->
+            new ContainerImageBuilder()
+                .addAllToNames(
+                    Stream.concat(
+                            image.getRepoDigestsList().stream(), image.getRepoTagsList().stream())
+                        .limit(MAX_NAMES_PER_IMAGE)
+                        .toList())
+                .withSizeBytes(image.getSize())
+                .build())
+        .toList();
+  }
+
+  private static NodeCondition pressure(
+      List<NodeCondition> previous,
+      Instant now,
+      PressureCondition kind,
+      Set<PressureCondition> pressures) {
+    boolean active = pressures.contains(kind);
+    String reason =
+        switch (kind) {
+          case MEMORY -> active ? "KubeletHasInsufficientMemory" : "KubeletHasSufficientMemory";
+          case DISK -> active ? "KubeletHasDiskPressure" : "KubeletHasNoDiskPressure";
+          case PROCESSES -> active ? "KubeletHasInsufficientPID" : "KubeletHasSufficientPID";
+        };
+    String message =
+        switch (kind) {
+          case MEMORY ->
+              "kubelet has %s memory available".formatted(active ? "insufficient" : "sufficient");
+          case DISK -> active ? "kubelet has disk pressure" : "kubelet has no disk pressure";
+          case PROCESSES ->
+              "kubelet has %s PID available".formatted(active ? "insufficient" : "sufficient");
+        };
+    return condition(previous, now, kind.condition(), active, reason, message);
+  }
+
+  private static NodeCondition condition(
+      List<NodeCondition> previous,
+      Instant now,
+      String type,
+      boolean active,
+      String reason,
+      String message) {
+    String status = active ? "True" : "False";
+    String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
+    NodeCondition old =
+        previous.stream().filter(one -> one.getType().equals(type)).findFirst().orElse(null);
+    return new NodeConditionBuilder()
+        .withType(type)
+        .withStatus(status)
+        .withReason(reason)
+        .withMessage(message)
+        .withLastHeartbeatTime(time)
+        .withLastTransitionTime(transitionTime(old, status, time))
+        .build();
+  }
+
+  private static String transitionTime(@Nullable NodeCondition old, String status, String now) {
+    return old != null && status.equals(old.getStatus()) && old.getLastTransitionTime() != null
+        ? old.getLastTransitionTime()
+        : now;
+  }
+}

@@ -1,0 +1,265 @@
+package kontiki.node.kubelet.node;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeCondition;
+import io.fabric8.kubernetes.api.model.NodeStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import kontiki.node.cri.CriException;
+import kontiki.node.cri.CriRuntime;
+import kontiki.node.cri.pb.Image;
+import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.PeriodicTask;
+import kontiki.node.kubelet.node.NodeStatusGenerator.RuntimeHealth;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.EventRecorder;
+import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.PatchType;
+import kontiki.orchestrator.client.Resource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Registers the node and keeps its status up to date, on one virtual thread. The container runtime
+ * is polled every {@link #POLL_NOT_READY} until it is ready, then every {@link #POLL_READY}. A
+ * change is reported immediately, and an unchanged status every {@link
+ * KubeletConfig#STATUS_HEARTBEAT}.
+ */
+public final class NodeStatusReporter implements AutoCloseable {
+  static final Duration POLL_NOT_READY = Duration.ofMillis(100);
+  static final Duration POLL_READY = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+  private static final Logger LOG = LoggerFactory.getLogger(NodeStatusReporter.class);
+
+  private final KubeletConfig config;
+  private final MachineInfo machineInfo;
+  private final CriRuntime runtime;
+  private final Resource<Node> nodes;
+  private final EventRecorder events;
+  private final Supplier<NodePressureState> pressureState;
+  private final InstantSource clock;
+  private final PeriodicTask loop = new PeriodicTask("node-status", this::sync);
+  private @Nullable RuntimeHealth reportedRuntimeHealth;
+  private NodePressureState current = NodePressureState.HEALTHY;
+  private NodePressureState reportedPressureState = NodePressureState.HEALTHY;
+  private Set<Image> reportedImages = Set.of();
+  private List<NodeCondition> conditions = List.of();
+  private Instant reportedAt = Instant.MIN;
+  private String lastLoggedError = "";
+  private volatile @Nullable Node node;
+  private volatile NodeStatus observedStatus = new NodeStatus();
+
+  /** The conditions that replaced the reported ones when the node was marked unreachable. */
+  private final AtomicReference<List<NodeCondition>> overwritten = new AtomicReference<>(List.of());
+
+  /**
+   * Creates the reporter.
+   *
+   * @param pressureState supplies the pressure and shutdown state; called on each sync
+   */
+  public NodeStatusReporter(
+      KubeletConfig config,
+      MachineInfo machineInfo,
+      CriRuntime runtime,
+      ApiClient client,
+      EventRecorder events,
+      Supplier<NodePressureState> pressureState,
+      InstantSource clock) {
+    this.config = config;
+    this.machineInfo = machineInfo;
+    this.runtime = runtime;
+    this.nodes = client.resource(Node.class);
+    this.events = events;
+    this.pressureState = pressureState;
+    this.clock = clock;
+  }
+
+  public void start() {
+    loop.start();
+  }
+
+  /**
+   * Handles a Node update from the API server. If Ready is Unknown, the next sync reports the
+   * status again.
+   */
+  public void nodeUpdated(Node observed) {
+    observedStatus = Objects.requireNonNullElseGet(observed.getStatus(), NodeStatus::new);
+    List<NodeCondition> observedConditions = observedStatus.getConditions();
+    if (observedConditions.stream()
+        .anyMatch(one -> "Ready".equals(one.getType()) && "Unknown".equals(one.getStatus()))) {
+      overwritten.set(observedConditions);
+    }
+  }
+
+  /** Returns the Node, or empty until it is registered. */
+  public Optional<Node> node() {
+    return Optional.ofNullable(node);
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+
+  /** Syncs the status once and returns the delay before the next sync. */
+  Duration sync() {
+    List<NodeCondition> serverConditions = overwritten.getAndSet(List.of());
+    if (!serverConditions.isEmpty()) {
+      conditions = serverConditions;
+      reportedRuntimeHealth = null;
+    }
+    current = pressureState.get();
+    RuntimeHealth health = health();
+    try {
+      boolean changed =
+          !health.equals(reportedRuntimeHealth) || !current.equals(reportedPressureState);
+      List<Image> images = health.isHealthy() ? runtime.listImages() : List.of();
+      // The runtime lists images in no particular order.
+      changed |= health.isHealthy() && !Set.copyOf(images).equals(reportedImages);
+      if (node == null) {
+        register(health, images);
+      } else if (changed
+          || reportedAt.plus(KubeletConfig.STATUS_HEARTBEAT).isBefore(clock.instant())) {
+        write(health, images);
+      }
+      syncExtendedResources();
+      lastLoggedError = "";
+    } catch (ApiException | CriException failure) {
+      if (Thread.currentThread().isInterrupted()) {
+        return RETRY_DELAY;
+      }
+      String error = String.valueOf(failure.getMessage());
+      if (!error.equals(lastLoggedError)) {
+        LOG.warn("node={} event=status-not-sent error={}", config.nodeName(), error);
+        lastLoggedError = error;
+      }
+      return RETRY_DELAY;
+    }
+    return health.isHealthy() ? POLL_READY : POLL_NOT_READY;
+  }
+
+  private void syncExtendedResources() {
+    var changes = NodeStatusGenerator.extendedResourceChanges(observedStatus);
+    if (!changes.isEmpty()) {
+      nodes.mergePatchStatus(config.nodeName(), Map.of("status", Map.of("allocatable", changes)));
+    }
+  }
+
+  private RuntimeHealth health() {
+    if (!current.shutdownReason().isEmpty()) {
+      return new RuntimeHealth(current.shutdownReason());
+    }
+    try {
+      return RuntimeHealth.of(runtime.status(false));
+    } catch (CriException down) {
+      return new RuntimeHealth("container runtime is down: " + down.getMessage());
+    }
+  }
+
+  private void register(RuntimeHealth health, List<Image> images) {
+    Optional<Node> found = nodes.find(config.nodeName());
+    if (found.isPresent()) {
+      Node existing = found.get();
+      if (existing.getStatus() != null && existing.getStatus().getConditions() != null) {
+        conditions = existing.getStatus().getConditions();
+      }
+      Map<String, String> labels =
+          new LinkedHashMap<>(
+              Objects.requireNonNullElse(existing.getMetadata().getLabels(), Map.of()));
+      if (!labels
+          .entrySet()
+          .containsAll(NodeStatusGenerator.labels(config, machineInfo).entrySet())) {
+        existing =
+            nodes.mergePatch(
+                config.nodeName(),
+                Map.of(
+                    "metadata", Map.of("labels", NodeStatusGenerator.labels(config, machineInfo))));
+      }
+      node = existing;
+      write(health, images);
+    } else {
+      NodeStatus status = status(health, images);
+      node = nodes.create(NodeStatusGenerator.node(config, machineInfo, status));
+      recordReported(health, images, status);
+    }
+    LOG.info("node={} event=registered ready={}", config.nodeName(), health.isHealthy());
+    Node registered = node;
+    if (registered != null) {
+      events.normal(registered, "Starting", "Starting kubelet.");
+    }
+  }
+
+  private void write(RuntimeHealth health, List<Image> images) {
+    NodeStatus status = status(health, images);
+    RuntimeHealth before = reportedRuntimeHealth;
+    try {
+      node =
+          nodes.patch(
+              config.nodeName(),
+              PatchType.STRATEGIC,
+              Json.write(Map.of("status", patch(status))),
+              "status");
+    } catch (ApiException failure) {
+      if (failure.isNotFound()) {
+        // The Node was deleted, so register it again.
+        node = null;
+      }
+      throw failure;
+    }
+    recordReported(health, images, status);
+    Node current = node;
+    if (current != null && (before == null || before.isHealthy() != health.isHealthy())) {
+      LOG.info(
+          "node={} event=ready-changed ready={} problem={}",
+          config.nodeName(),
+          health.isHealthy(),
+          health.problem());
+      events.normal(
+          current,
+          health.isHealthy() ? "NodeReady" : "NodeNotReady",
+          "Node "
+              + config.nodeName()
+              + " status is now: Node"
+              + (health.isHealthy() ? "" : "Not")
+              + "Ready");
+    }
+  }
+
+  /**
+   * Builds a strategic merge patch, which preserves conditions set by other components. Addresses
+   * are replaced instead, because merging them by type would drop one of two addresses of the same
+   * type.
+   */
+  private static Map<String, Object> patch(NodeStatus status) {
+    Map<String, Object> patch = new LinkedHashMap<>(Json.map(status));
+    List<Object> addresses = new ArrayList<>(List.of(Map.of("$patch", "replace")));
+    addresses.addAll(status.getAddresses());
+    patch.put("addresses", addresses);
+    return patch;
+  }
+
+  private NodeStatus status(RuntimeHealth health, List<Image> images) {
+    return NodeStatusGenerator.status(
+        config, machineInfo, health, current.pressures(), images, conditions, clock.instant());
+  }
+
+  private void recordReported(RuntimeHealth health, List<Image> images, NodeStatus status) {
+    reportedRuntimeHealth = health;
+    reportedPressureState = current;
+    reportedImages = Set.copyOf(images);
+    reportedAt = clock.instant();
+    conditions = status.getConditions();
+  }
+}

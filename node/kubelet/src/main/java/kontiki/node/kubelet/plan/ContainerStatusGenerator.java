@@ -1,0 +1,172 @@
+package kontiki.node.kubelet.plan;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Builds a pod's {@code containerStatuses}, with the same reasons as the upstream kubelet. */
+final class ContainerStatusGenerator {
+  static final String CREATING = "ContainerCreating";
+  static final String INITIALIZING = "PodInitializing";
+  static final String CRASH_LOOP = "CrashLoopBackOff";
+
+  private final PodStatusInputs inputs;
+  private final String runtime;
+
+  /** Creates a generator. The runtime name prefixes each container ID: {@code containerd://...}. */
+  ContainerStatusGenerator(PodStatusInputs inputs, String runtime) {
+    this.inputs = inputs;
+    this.runtime = runtime;
+  }
+
+  /**
+   * Returns the status of a regular container. {@code initialized} is true once the init containers
+   * are done.
+   */
+  ContainerStatus ofMain(Container container, boolean initialized) {
+    ContainerInstance run = inputs.runs().newest(container.getName());
+    boolean started = run != null && run.running() && inputs.probeResults().started(run.id());
+    boolean ready = run != null && run.running() && inputs.probeResults().ready(run.id());
+    return status(container, run, initialized ? CREATING : INITIALIZING, started, ready);
+  }
+
+  ContainerStatus ofInit(Container init) {
+    ContainerInstance run = inputs.runs().newest(init.getName());
+    if (PodSpecContainers.isSidecar(init)) {
+      boolean started = run != null && run.running() && inputs.probeResults().started(run.id());
+      boolean ready = run != null && run.running() && inputs.probeResults().ready(run.id());
+      return status(init, run, INITIALIZING, started, ready);
+    }
+    boolean ready = run != null && run.succeeded();
+    return status(init, run, INITIALIZING, run != null && run.running(), ready);
+  }
+
+  /** Returns the status of an ephemeral container, which is never ready. */
+  ContainerStatus ofEphemeral(Container container) {
+    ContainerInstance run = inputs.runs().newest(container.getName());
+    return status(container, run, CREATING, null, false);
+  }
+
+  private ContainerStatus status(
+      Container container,
+      @Nullable ContainerInstance run,
+      String defaultReason,
+      @Nullable Boolean started,
+      boolean ready) {
+    String name = container.getName();
+    ContainerStatusBuilder status =
+        new ContainerStatusBuilder()
+            .withName(name)
+            .withImage(run == null || run.image().isEmpty() ? container.getImage() : run.image())
+            .withImageID(run == null ? "" : run.imageId())
+            .withRestartCount(run == null ? 0 : run.attempt())
+            .withStarted(started)
+            .withReady(ready)
+            .withLastState(new ContainerState());
+    if (run != null) {
+      status.withContainerID(runtime + "://" + run.id());
+      ContainerInstance previous = previous(run);
+      if (previous != null) {
+        status.withLastState(terminated(previous));
+      }
+    }
+    if (run != null && run.exited() && isWaiting(name)) {
+      return status.withLastState(terminated(run)).withState(waiting(name, defaultReason)).build();
+    }
+    return status.withState(state(name, run, defaultReason)).build();
+  }
+
+  private boolean isWaiting(String name) {
+    return !inputs.stopping()
+        && (inputs.backingOff().containsKey(name) || inputs.waiting().containsKey(name));
+  }
+
+  private ContainerState state(String name, @Nullable ContainerInstance run, String defaultReason) {
+    if (run == null) {
+      return waiting(name, defaultReason);
+    }
+    return switch (run.state()) {
+      case RUNNING ->
+          new ContainerStateBuilder()
+              .withNewRunning()
+              .withStartedAt(time(run.startedAt()))
+              .endRunning()
+              .build();
+      case EXITED -> terminated(run);
+      case CREATED, UNKNOWN -> waiting(name, CREATING);
+    };
+  }
+
+  private ContainerState waiting(String name, String defaultReason) {
+    Duration backOff = inputs.backingOff().get(name);
+    PodStatusInputs.StatusReason waiting = inputs.waiting().get(name);
+    String reason = defaultReason;
+    String message = null;
+    if (backOff != null) {
+      reason = CRASH_LOOP;
+      message =
+          "back-off %s restarting failed container=%s pod=%s_%s(%s)"
+              .formatted(
+                  goDuration(backOff),
+                  name,
+                  inputs.pod().getMetadata().getName(),
+                  inputs.pod().getMetadata().getNamespace(),
+                  inputs.pod().getMetadata().getUid());
+    } else if (waiting != null) {
+      reason = waiting.reason();
+      message = waiting.message().isEmpty() ? null : waiting.message();
+    }
+    return new ContainerStateBuilder()
+        .withNewWaiting()
+        .withReason(reason)
+        .withMessage(message)
+        .endWaiting()
+        .build();
+  }
+
+  private ContainerState terminated(ContainerInstance run) {
+    String terminationMessage = inputs.terminationMessages().getOrDefault(run.id(), "");
+    String message = terminationMessage.isEmpty() ? run.message() : terminationMessage;
+    String reason = run.reason();
+    if (reason.isEmpty()) {
+      reason = run.exitCode() == 0 ? "Completed" : "Error";
+    }
+    return new ContainerStateBuilder()
+        .withNewTerminated()
+        .withContainerID(runtime + "://" + run.id())
+        .withExitCode(run.exitCode())
+        .withReason(reason)
+        .withMessage(message.isEmpty() ? null : message)
+        .withStartedAt(time(run.startedAt()))
+        .withFinishedAt(time(run.finishedAt()))
+        .endTerminated()
+        .build();
+  }
+
+  private @Nullable ContainerInstance previous(ContainerInstance run) {
+    List<ContainerInstance> runs = inputs.runs().instancesOf(run.name());
+    return runs.stream()
+        .filter(other -> other.attempt() < run.attempt() && other.exited())
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Formats a time for the API. Returns null for null, which omits the field. */
+  static @Nullable String time(@Nullable Instant time) {
+    return time == null ? null : time.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  /** Formats a duration as Go does: {@code 10s}, {@code 1m20s}, {@code 5m0s}. */
+  static String goDuration(Duration duration) {
+    return duration.toMinutes() == 0
+        ? duration.toSeconds() + "s"
+        : duration.toMinutes() + "m" + duration.toSecondsPart() + "s";
+  }
+}

@@ -1,0 +1,293 @@
+package kontiki.node.kubelet.plan;
+
+import io.fabric8.kubernetes.api.model.AppArmorProfile;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSecurityContext;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.SecurityContext;
+import io.fabric8.kubernetes.api.model.Sysctl;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
+import kontiki.orchestrator.api.quota.Amounts;
+import kontiki.orchestrator.api.value.AppArmorAnnotation;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.Quantity;
+import kontiki.orchestrator.client.NodeSelectors;
+import kontiki.orchestrator.client.Tolerations;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks that decide whether the node admits a pod bound to it. A pod that requests something
+ * the node cannot provide is rejected, with the same reasons as in the upstream kubelet.
+ */
+public final class PodAdmissionChecks {
+  /**
+   * Sysctls that have no effect outside the pod (docs: "Using sysctls in a Kubernetes Cluster").
+   */
+  private static final Set<String> SAFE_SYSCTLS =
+      Set.of(
+          "kernel.shm_rmid_forced",
+          "net.ipv4.ip_local_port_range",
+          "net.ipv4.ip_local_reserved_ports",
+          "net.ipv4.ip_unprivileged_port_start",
+          "net.ipv4.ping_group_range",
+          "net.ipv4.tcp_fin_timeout",
+          "net.ipv4.tcp_keepalive_intvl",
+          "net.ipv4.tcp_keepalive_probes",
+          "net.ipv4.tcp_keepalive_time",
+          "net.ipv4.tcp_rmem",
+          "net.ipv4.tcp_syncookies",
+          "net.ipv4.tcp_wmem");
+
+  private static final Quantity ZERO = Quantity.parse("0");
+
+  private final PodSpec spec;
+  private final Supplier<NodeFeatures> node;
+
+  /**
+   * Optional features of a node.
+   *
+   * @param checkAppArmor whether the kernel and the container runtime enforce AppArmor profiles
+   * @param seLinux whether the kernel and the container runtime apply SELinux labels
+   * @param strictGroups whether the runtime can run a process without the groups defined in its
+   *     image
+   */
+  public record NodeFeatures(boolean checkAppArmor, boolean seLinux, boolean strictGroups) {}
+
+  private PodAdmissionChecks(PodSpec spec, Supplier<NodeFeatures> node) {
+    this.spec = spec;
+    this.node = node;
+  }
+
+  /** Returns why the pod is rejected, or empty if it is admitted. */
+  public static Optional<StatusReason> check(Pod pod, NodeFeatures node) {
+    return PodSizeLimits.checkLimits(pod)
+        .map(message -> new StatusReason("PodTooLarge", message))
+        .or(() -> check(pod.getSpec(), node))
+        .or(() ->
+            PodSpecContainers.all(pod.getSpec()).stream()
+                .flatMap(container -> check(pod, container, () -> node).stream())
+                .findFirst());
+  }
+
+  /**
+   * Returns why a container may not start, if so. Checked before each start, because ephemeral
+   * containers and annotations can be added, and the container runtime can change, after admission.
+   */
+  public static Optional<StatusReason> check(
+      Pod pod, Container container, Supplier<NodeFeatures> node) {
+    String key = AppArmorAnnotation.PREFIX + container.getName();
+    String value = pod.getMetadata().getAnnotations().getOrDefault(key, "");
+    if (!value.isEmpty() && AppArmorAnnotation.parse(value).isEmpty()) {
+      return Optional.of(
+          new StatusReason(
+              "AppArmor",
+              "Cannot enforce AppArmor: the annotation %s must be runtime/default, unconfined or localhost/NAME"
+                  .formatted(key)));
+    }
+    PodAdmissionChecks admission = new PodAdmissionChecks(pod.getSpec(), node);
+    return admission
+        .checkAppArmor(Stream.of(withAppArmorAnnotation(pod, container)))
+        .or(admission::checkSupplementalGroups);
+  }
+
+  /**
+   * Returns the container with the profile from the pod's AppArmor annotation. The API server
+   * copies the annotation to the field when a pod is created. An annotation can be changed later
+   * without any policy check, so here it applies only to a container that no field confines.
+   */
+  public static Container withAppArmorAnnotation(Pod pod, Container container) {
+    String value =
+        pod.getMetadata()
+            .getAnnotations()
+            .getOrDefault(AppArmorAnnotation.PREFIX + container.getName(), "");
+    return AppArmorAnnotation.parse(value)
+        .map(profile -> new AppArmorProfile(profile.localhostProfile(), profile.type()))
+        .filter(
+            profile -> confines(profile) && !confines(appArmorProfile(pod.getSpec(), container)))
+        .map(profile ->
+            new ContainerBuilder(container)
+                .editOrNewSecurityContext()
+                .withAppArmorProfile(profile)
+                .endSecurityContext()
+                .build())
+        .orElse(container);
+  }
+
+  private static boolean confines(@Nullable AppArmorProfile profile) {
+    return profile != null && !"Unconfined".equals(profile.getType());
+  }
+
+  /** Runs the checks that depend only on the pod spec. */
+  public static Optional<StatusReason> check(PodSpec spec, NodeFeatures node) {
+    PodAdmissionChecks admission = new PodAdmissionChecks(spec, () -> node);
+    return admission
+        .checkOs()
+        .or(admission::checkSysctls)
+        .or(() ->
+            admission.checkAppArmor(
+                Stream.concat(
+                    PodSpecContainers.all(spec).stream(),
+                    PodSpecContainers.ephemeral(spec).stream())))
+        .or(admission::checkSupplementalGroups)
+        .or(admission::checkResourceClaims)
+        .or(admission::checkHostIps);
+  }
+
+  /** Returns why the pod does not match the node's labels and taints, or empty if it does. */
+  public static Optional<StatusReason> checkNodePredicates(Pod pod, Node node) {
+    if (!NodeSelectors.matches(pod.getSpec(), node)) {
+      return Optional.of(
+          new StatusReason(
+              "NodeAffinity",
+              "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"));
+    }
+    if (PodTypes.isStatic(pod) || node.getSpec() == null) {
+      return Optional.empty();
+    }
+    return node.getSpec().getTaints().stream()
+        .filter(taint -> "NoExecute".equals(taint.getEffect()))
+        .filter(taint -> !Tolerations.tolerated(taint, pod.getSpec().getTolerations()))
+        .findFirst()
+        .map(taint ->
+            new StatusReason(
+                "TaintToleration",
+                "Predicate TaintToleration failed: node(s) had untolerated taint "
+                    + taint.getKey()));
+  }
+
+  private Optional<StatusReason> checkOs() {
+    return spec.getOs() == null || "linux".equals(spec.getOs().getName())
+        ? Optional.empty()
+        : Optional.of(
+            new StatusReason(
+                "PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS"));
+  }
+
+  private Optional<StatusReason> checkResourceClaims() {
+    return spec.getResourceClaims().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new StatusReason(
+                "DynamicResourcesNotSupported",
+                "resource claims (dynamic resource allocation) are not supported on this node"));
+  }
+
+  private Optional<StatusReason> checkSysctls() {
+    PodSecurityContext context = spec.getSecurityContext();
+    return context == null || context.getSysctls() == null
+        ? Optional.empty()
+        : context.getSysctls().stream()
+            .map(Sysctl::getName)
+            .filter(name -> !SAFE_SYSCTLS.contains(name.replace('/', '.')))
+            .findFirst()
+            .map(name ->
+                new StatusReason(
+                    "SysctlForbidden", "forbidden sysctl: \"" + name + "\" not allowlisted"));
+  }
+
+  /** Validates each hostIP, because the network plugin passes it on to iptables or nft. */
+  private Optional<StatusReason> checkHostIps() {
+    return PodSpecContainers.all(spec).stream()
+        .flatMap(container -> container.getPorts().stream())
+        .filter(port -> port.getHostPort() != null && port.getHostPort() > 0)
+        .map(ContainerPort::getHostIP)
+        .filter(address -> address != null && !address.isEmpty() && !IpAddresses.isAddress(address))
+        .findFirst()
+        .map(address ->
+            new StatusReason("InvalidHostIP", "hostIP \"" + address + "\" is not an IP address"));
+  }
+
+  private Optional<StatusReason> checkAppArmor(Stream<Container> containers) {
+    boolean requested =
+        containers.anyMatch(container -> confines(appArmorProfile(spec, container)));
+    return requested && !node.get().checkAppArmor
+        ? Optional.of(
+            new StatusReason(
+                "AppArmor",
+                "Cannot enforce AppArmor: AppArmor is not enabled on the host or in its container"
+                    + " runtime, which also needs apparmor_parser"))
+        : Optional.empty();
+  }
+
+  /** Returns the container's effective profile: its own, or else the pod's. */
+  public static @Nullable AppArmorProfile appArmorProfile(PodSpec spec, Container container) {
+    SecurityContext own = container.getSecurityContext();
+    if (own != null && own.getAppArmorProfile() != null) {
+      return own.getAppArmorProfile();
+    }
+    return spec.getSecurityContext() == null
+        ? null
+        : spec.getSecurityContext().getAppArmorProfile();
+  }
+
+  /**
+   * Returns whether the pod or one of its containers has SELinux options. They never cause a
+   * rejection: without SELinux they have no effect (docs: "Assign SELinux labels to a Container").
+   */
+  public static boolean hasSeLinuxOptions(PodSpec spec) {
+    return spec.getSecurityContext() != null
+            && spec.getSecurityContext().getSeLinuxOptions() != null
+        || Stream.concat(
+                PodSpecContainers.all(spec).stream(), PodSpecContainers.ephemeral(spec).stream())
+            .map(Container::getSecurityContext)
+            .anyMatch(context -> context != null && context.getSeLinuxOptions() != null);
+  }
+
+  private Optional<StatusReason> checkSupplementalGroups() {
+    PodSecurityContext context = spec.getSecurityContext();
+    return context != null
+            && "Strict".equals(context.getSupplementalGroupsPolicy())
+            && !node.get().strictGroups
+        ? Optional.of(
+            new StatusReason(
+                "SupplementalGroupsPolicyNotSupported",
+                "SupplementalGroupsPolicy=Strict is not supported in this node"))
+        : Optional.empty();
+  }
+
+  /**
+   * Returns why the pod does not fit next to the other pods, or empty if it fits. Only resources
+   * that the node advertises are checked.
+   */
+  public static Optional<StatusReason> checkResources(
+      PodResourceRequests pod, List<PodResourceRequests> others, Amounts allocatable) {
+    Amounts used =
+        others.stream().map(PodResourceRequests::amounts).reduce(Amounts.NONE, Amounts::plus);
+    for (String name : pod.amounts().names()) {
+      Quantity capacity = allocatable.get(name);
+      Quantity requested = pod.amounts().get(name);
+      if (capacity == null || requested == null || requested.signum() == 0) {
+        continue;
+      }
+      Quantity inUse = Objects.requireNonNullElse(used.get(name), ZERO);
+      if (requested.plus(inUse).compareTo(capacity) > 0) {
+        return Optional.of(
+            new StatusReason(
+                "OutOf" + name,
+                "Node didn't have enough resource: %s, requested: %s, used: %s, capacity: %s"
+                    .formatted(name, requested, inUse, capacity)));
+      }
+    }
+    boolean collides =
+        pod.ports().stream()
+            .anyMatch(port ->
+                others.stream().flatMap(one -> one.ports().stream()).anyMatch(port::conflictsWith));
+    return collides
+        ? Optional.of(
+            new StatusReason(
+                "NodePorts",
+                "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod"
+                    + " ports"))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,101 @@
+package kontiki.node.kubelet.plan;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.ContainerResizePolicy;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Plans in-place CPU and memory resizes of running containers (KEP-1287). Has no side effects. */
+public final class PodResizePlanner {
+  private static final List<String> RESIZABLE = List.of("cpu", "memory");
+
+  /** How a container is resized. */
+  public enum ResizeAction {
+    NONE,
+    IN_PLACE,
+    RESTART
+  }
+
+  private PodResizePlanner() {}
+
+  /** Returns the resources of each container, by name. */
+  public static Map<String, ResourceRequirements> resources(PodSpec spec) {
+    Map<String, ResourceRequirements> resources = new LinkedHashMap<>();
+    PodSpecContainers.all(spec)
+        .forEach(container -> resources.put(container.getName(), resources(container)));
+    return resources;
+  }
+
+  private static ResourceRequirements resources(Container container) {
+    return Objects.requireNonNullElseGet(container.getResources(), ResourceRequirements::new);
+  }
+
+  /** Returns the pod with its container resources replaced by these. */
+  public static Pod with(Pod pod, Map<String, ResourceRequirements> resources) {
+    return resources.equals(resources(pod.getSpec()))
+        ? pod
+        : new PodBuilder(pod)
+            .withSpec(
+                new PodSpecBuilder(pod.getSpec())
+                    .withInitContainers(
+                        with(PodSpecContainers.initContainers(pod.getSpec()), resources))
+                    .withContainers(with(pod.getSpec().getContainers(), resources))
+                    .build())
+            .build();
+  }
+
+  private static List<Container> with(
+      List<Container> containers, Map<String, ResourceRequirements> resources) {
+    return containers.stream()
+        .map(container ->
+            new ContainerBuilder(container)
+                .withResources(
+                    resources.getOrDefault(container.getName(), container.getResources()))
+                .build())
+        .toList();
+  }
+
+  /**
+   * Returns how to move a running container to the desired resources, according to its resize
+   * policy.
+   */
+  public static ResizeAction actionFor(
+      Container container, ResourceRequirements current, ResourceRequirements desired) {
+    ResizeAction action = ResizeAction.NONE;
+    for (String resource : RESIZABLE) {
+      boolean same =
+          Objects.equals(of(current.getRequests(), resource), of(desired.getRequests(), resource))
+              && Objects.equals(
+                  of(current.getLimits(), resource), of(desired.getLimits(), resource));
+      if (!same) {
+        if (requiresRestart(container, resource)) {
+          return ResizeAction.RESTART;
+        }
+        action = ResizeAction.IN_PLACE;
+      }
+    }
+    return action;
+  }
+
+  private static boolean requiresRestart(Container container, String resource) {
+    return Objects.requireNonNullElse(container.getResizePolicy(), List.<ContainerResizePolicy>of())
+        .stream()
+        .anyMatch(policy ->
+            resource.equals(policy.getResourceName())
+                && "RestartContainer".equals(policy.getRestartPolicy()));
+  }
+
+  private static @Nullable Quantity of(@Nullable Map<String, Quantity> amounts, String resource) {
+    return amounts == null ? null : amounts.get(resource);
+  }
+}

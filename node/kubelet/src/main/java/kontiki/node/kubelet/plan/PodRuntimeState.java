@@ -1,0 +1,68 @@
+package kontiki.node.kubelet.plan;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The sandboxes and containers that the container runtime has for one pod, newest first. */
+public record PodRuntimeState(List<SandboxInstance> sandboxes, List<ContainerInstance> containers) {
+  public static final PodRuntimeState NONE = new PodRuntimeState(List.of(), List.of());
+
+  public PodRuntimeState {
+    sandboxes =
+        sandboxes.stream()
+            .sorted(
+                Comparator.comparing(SandboxInstance::createdAt)
+                    .thenComparing(SandboxInstance::attempt)
+                    .reversed())
+            .toList();
+    containers =
+        containers.stream()
+            .sorted(
+                Comparator.comparing(ContainerInstance::attempt)
+                    .thenComparing(ContainerInstance::createdAt)
+                    .reversed())
+            .toList();
+  }
+
+  public @Nullable SandboxInstance newestSandbox() {
+    return sandboxes.isEmpty() ? null : sandboxes.getFirst();
+  }
+
+  /** Returns all instances of a container, newest first. */
+  public List<ContainerInstance> instancesOf(String container) {
+    return containers.stream().filter(run -> run.name().equals(container)).toList();
+  }
+
+  public @Nullable ContainerInstance newest(String container) {
+    List<ContainerInstance> runs = instancesOf(container);
+    return runs.isEmpty() ? null : runs.getFirst();
+  }
+
+  /** Returns the newest instance of a container in the given sandbox. */
+  public @Nullable ContainerInstance newestIn(String sandboxId, String container) {
+    return instancesOf(container).stream()
+        .filter(run -> run.sandboxId().equals(sandboxId))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns a copy in which these containers count as created but not yet running. */
+  public PodRuntimeState withNotStarted(Set<String> ids) {
+    return new PodRuntimeState(
+        sandboxes,
+        containers.stream()
+            .map(run -> run.running() && ids.contains(run.id()) ? run.asCreated() : run)
+            .toList());
+  }
+
+  public boolean anyRunning() {
+    return containers.stream().anyMatch(ContainerInstance::running);
+  }
+
+  /** Returns whether no container is running and no sandbox is ready. */
+  public boolean isStopped() {
+    return !anyRunning() && sandboxes.stream().noneMatch(SandboxInstance::ready);
+  }
+}

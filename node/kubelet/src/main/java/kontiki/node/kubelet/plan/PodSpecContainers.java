@@ -1,0 +1,99 @@
+package kontiki.node.kubelet.plan;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.EphemeralContainer;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Accessors for the containers in a pod spec. */
+public final class PodSpecContainers {
+  private PodSpecContainers() {}
+
+  /** Returns the init containers in order, including sidecars. */
+  public static List<Container> initContainers(PodSpec spec) {
+    return spec.getInitContainers() == null ? List.of() : spec.getInitContainers();
+  }
+
+  /**
+   * Returns the init containers followed by the regular containers, without ephemeral containers.
+   */
+  public static List<Container> all(PodSpec spec) {
+    return Stream.concat(initContainers(spec).stream(), spec.getContainers().stream()).toList();
+  }
+
+  /**
+   * Returns the ephemeral containers as regular containers, omitting those over the limit. They
+   * have no restarts, probes, hooks, ports or resources (KEP-277).
+   */
+  public static List<Container> ephemeral(PodSpec spec) {
+    return spec.getEphemeralContainers() == null
+        ? List.of()
+        : spec.getEphemeralContainers().stream()
+            .limit(PodSizeLimits.MAX_EPHEMERAL_CONTAINERS)
+            .map(PodSpecContainers::container)
+            .toList();
+  }
+
+  /**
+   * Returns the name of an ephemeral container's target, or null if it has none or is not
+   * ephemeral.
+   */
+  public static @Nullable String target(PodSpec spec, String name) {
+    if (spec.getEphemeralContainers() == null) {
+      return null;
+    }
+    return spec.getEphemeralContainers().stream()
+        .limit(PodSizeLimits.MAX_EPHEMERAL_CONTAINERS)
+        .filter(container -> container.getName().equals(name))
+        .map(EphemeralContainer::getTargetContainerName)
+        .filter(target -> target != null && !target.isEmpty())
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static Container container(EphemeralContainer ephemeral) {
+    return new ContainerBuilder()
+        .withName(ephemeral.getName())
+        .withImage(ephemeral.getImage())
+        .withImagePullPolicy(ephemeral.getImagePullPolicy())
+        .withCommand(ephemeral.getCommand())
+        .withArgs(ephemeral.getArgs())
+        .withWorkingDir(ephemeral.getWorkingDir())
+        .withEnv(ephemeral.getEnv())
+        .withEnvFrom(ephemeral.getEnvFrom())
+        .withVolumeMounts(ephemeral.getVolumeMounts())
+        .withVolumeDevices(ephemeral.getVolumeDevices())
+        .withSecurityContext(ephemeral.getSecurityContext())
+        .withTerminationMessagePath(ephemeral.getTerminationMessagePath())
+        .withTerminationMessagePolicy(ephemeral.getTerminationMessagePolicy())
+        .withStdin(ephemeral.getStdin())
+        .withStdinOnce(ephemeral.getStdinOnce())
+        .withTty(ephemeral.getTty())
+        .build();
+  }
+
+  /** Returns the init, regular or ephemeral container with this name, or null. */
+  public static @Nullable Container named(PodSpec spec, String name) {
+    return Stream.concat(all(spec).stream(), ephemeral(spec).stream())
+        .filter(container -> container.getName().equals(name))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns whether an init container is a sidecar (KEP-753). */
+  public static boolean isSidecar(Container init) {
+    return "Always".equals(init.getRestartPolicy());
+  }
+
+  /** Returns the pod's restart policy, which defaults to Always. */
+  public static RestartPolicy restartPolicy(PodSpec spec) {
+    return switch (spec.getRestartPolicy()) {
+      case "OnFailure" -> RestartPolicy.ON_FAILURE;
+      case "Never" -> RestartPolicy.NEVER;
+      case null, default -> RestartPolicy.ALWAYS;
+    };
+  }
+}

@@ -1,0 +1,297 @@
+package kontiki.node.kubelet.plan;
+
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.HostIPBuilder;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.PodConditionBuilder;
+import io.fabric8.kubernetes.api.model.PodIPBuilder;
+import io.fabric8.kubernetes.api.model.PodReadinessGate;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.PodStatusBuilder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Generates the pod status that the kubelet reports. */
+public final class PodStatusGenerator {
+  private static final Set<String> KUBELET_CONDITIONS =
+      Set.of(
+          "PodReadyToStartContainers",
+          "Initialized",
+          "Ready",
+          "ContainersReady",
+          "PodScheduled",
+          "PodResizePending",
+          "PodResizeInProgress");
+
+  /**
+   * The condition that marks a termination as a disruption rather than a pod failure (KEP-3329).
+   */
+  private static final String DISRUPTION_TARGET = "DisruptionTarget";
+
+  /** The reasons for which the kubelet disrupts running pods. */
+  private static final Set<String> DISRUPTION_REASONS = Set.of("Evicted", "Terminated");
+
+  private final PodStatusInputs inputs;
+  private final PodSpec spec;
+  private final @Nullable PodStatus previous;
+
+  private PodStatusGenerator(PodStatusInputs inputs) {
+    this.inputs = inputs;
+    this.spec = inputs.pod().getSpec();
+    this.previous = inputs.pod().getStatus();
+  }
+
+  /**
+   * Generates the status. Conditions owned by other components are preserved, and a transition time
+   * changes only when the condition's status does. The status and each condition record the
+   * observed generation (KEP-5067).
+   *
+   * @param runtime the container runtime's name, used as the scheme of container IDs
+   */
+  public static PodStatus of(PodStatusInputs inputs, String runtime) {
+    return new PodStatusGenerator(inputs).status(new ContainerStatusGenerator(inputs, runtime));
+  }
+
+  /**
+   * Returns the status with the conditions that the kubelet does not own taken from the given list.
+   */
+  public static PodStatus withExternalConditions(PodStatus own, List<PodCondition> current) {
+    List<PodCondition> conditions = new ArrayList<>();
+    boolean disrupted = current.stream().anyMatch(one -> one.getType().equals(DISRUPTION_TARGET));
+    own.getConditions().stream()
+        .filter(condition ->
+            KUBELET_CONDITIONS.contains(condition.getType())
+                || condition.getType().equals(DISRUPTION_TARGET) && !disrupted)
+        .forEach(conditions::add);
+    current.stream()
+        .filter(condition -> !KUBELET_CONDITIONS.contains(condition.getType()))
+        .forEach(conditions::add);
+    return new PodStatusBuilder(own).withConditions(conditions).build();
+  }
+
+  private PodStatus status(ContainerStatusGenerator statuses) {
+    List<ContainerStatus> inits =
+        PodSpecContainers.initContainers(spec).stream().map(statuses::ofInit).toList();
+    List<String> notInitialized = new ArrayList<>();
+    for (int i = 0; i < inits.size(); i++) {
+      boolean sidecar = PodSpecContainers.isSidecar(PodSpecContainers.initContainers(spec).get(i));
+      if (sidecar ? !inits.get(i).getStarted() : !inits.get(i).getReady()) {
+        notInitialized.add(inits.get(i).getName());
+      }
+    }
+    boolean initialized =
+        notInitialized.isEmpty()
+            || spec.getContainers().stream()
+                .anyMatch(container -> inputs.runs().newest(container.getName()) != null);
+    List<ContainerStatus> mains =
+        spec.getContainers().stream()
+            .map(container -> statuses.ofMain(container, initialized))
+            .toList();
+    String phase = phase(inits, mains);
+    PodStatusBuilder status =
+        (previous == null ? new PodStatusBuilder() : new PodStatusBuilder(previous))
+            .withObservedGeneration(inputs.pod().getMetadata().getGeneration())
+            .withPhase(phase)
+            .withHostIP(inputs.hostIps().getFirst())
+            .withHostIPs(
+                inputs.hostIps().stream()
+                    .map(ip -> new HostIPBuilder().withIp(ip).build())
+                    .toList())
+            .withInitContainerStatuses(inits)
+            .withContainerStatuses(mains)
+            .withEphemeralContainerStatuses(
+                PodSpecContainers.ephemeral(spec).stream().map(statuses::ofEphemeral).toList())
+            .withConditions(
+                conditions(phase, initialized ? List.of() : notInitialized, inits, mains));
+    if (previous == null || previous.getStartTime() == null) {
+      status.withStartTime(ContainerStatusGenerator.time(inputs.now()));
+    }
+    if (inputs.failure() != null) {
+      status.withReason(inputs.failure().reason()).withMessage(inputs.failure().message());
+    }
+    if (phase.equals(PodPhase.FAILED) && status.hasReason() && neverRan(inits) && neverRan(mains)) {
+      // Otherwise kubectl would show ContainerCreating forever instead of the rejection reason.
+      status.withInitContainerStatuses(List.of()).withContainerStatuses(List.of());
+    }
+    setPodIps(status);
+    return status.build();
+  }
+
+  private String phase(List<ContainerStatus> inits, List<ContainerStatus> mains) {
+    // A terminal phase is final, even if the container runtime has since removed the containers.
+    if (PodPhase.hasTerminalPhase(inputs.pod())) {
+      return inputs.pod().getStatus().getPhase();
+    }
+    if (inputs.failure() != null && inputs.runs().isStopped()) {
+      return PodPhase.FAILED;
+    }
+    String phase = PodPhase.of(spec, inits, mains, inputs.stopping());
+    if (inputs.stopping() && phase.equals(PodPhase.PENDING)) {
+      // Jobs wait for a terminal phase before they remove their finalizer (KEP-3329).
+      return PodPhase.FAILED;
+    }
+    if (PodPhase.isTerminal(phase)
+        && inits.stream().anyMatch(one -> one.getState().getRunning() != null)) {
+      // A terminal phase frees the pod's resources, which a sidecar still uses.
+      return mains.stream().anyMatch(PodPhase::everRan) ? PodPhase.RUNNING : PodPhase.PENDING;
+    }
+    return phase;
+  }
+
+  private static boolean neverRan(List<ContainerStatus> containers) {
+    return containers.stream()
+        .allMatch(one -> one.getContainerID() == null && one.getState().getWaiting() != null);
+  }
+
+  private void setPodIps(PodStatusBuilder status) {
+    SandboxInstance sandbox = inputs.runs().newestSandbox();
+    List<String> ips = List.of();
+    if (Boolean.TRUE.equals(spec.getHostNetwork())) {
+      ips = inputs.hostIps();
+    } else if (sandbox != null) {
+      ips = sandbox.ips();
+    }
+    if (!ips.isEmpty()) {
+      status
+          .withPodIP(ips.getFirst())
+          .withPodIPs(ips.stream().map(ip -> new PodIPBuilder().withIp(ip).build()).toList());
+    }
+  }
+
+  private List<PodCondition> conditions(
+      String phase,
+      List<String> notInitialized,
+      List<ContainerStatus> inits,
+      List<ContainerStatus> mains) {
+    SandboxInstance sandbox = inputs.runs().newestSandbox();
+    boolean sandboxReady =
+        sandbox != null && sandbox.ready() && (sandbox.hostNetwork() || !sandbox.ips().isEmpty());
+    boolean succeeded = phase.equals(PodPhase.SUCCEEDED);
+    List<String> unready = new ArrayList<>();
+    for (int i = 0; i < inits.size(); i++) {
+      if (PodSpecContainers.isSidecar(PodSpecContainers.initContainers(spec).get(i))
+          && !inits.get(i).getReady()) {
+        unready.add(inits.get(i).getName());
+      }
+    }
+    mains.stream().filter(s -> !s.getReady()).forEach(s -> unready.add(s.getName()));
+
+    List<PodCondition> conditions = new ArrayList<>();
+    conditions.add(condition("PodReadyToStartContainers", sandboxReady, null, null));
+    if (succeeded) {
+      conditions.add(condition("Initialized", true, "PodCompleted", null));
+      conditions.add(condition("Ready", false, "PodCompleted", null));
+      conditions.add(condition("ContainersReady", false, "PodCompleted", null));
+    } else {
+      conditions.add(
+          notInitialized.isEmpty()
+              ? condition("Initialized", true, null, null)
+              : condition(
+                  "Initialized",
+                  false,
+                  "ContainersNotInitialized",
+                  "containers with incomplete status: " + bracketed(notInitialized)));
+      PodCondition containersReady = containersReady(phase, unready);
+      conditions.add(ready(containersReady));
+      conditions.add(containersReady);
+    }
+    conditions.add(condition("PodScheduled", true, null, null));
+    if (previous != null && previous.getConditions() != null) {
+      previous.getConditions().stream()
+          .filter(condition -> !KUBELET_CONDITIONS.contains(condition.getType()))
+          .forEach(conditions::add);
+    }
+    PodStatusInputs.StatusReason failure = inputs.failure();
+    if (failure != null
+        && DISRUPTION_REASONS.contains(failure.reason())
+        && !failure.causedByPod()
+        && !inputs.runs().containers().isEmpty()) {
+      conditions.removeIf(condition -> condition.getType().equals(DISRUPTION_TARGET));
+      conditions.add(condition(DISRUPTION_TARGET, true, "TerminationByKubelet", failure.message()));
+    }
+    return conditions;
+  }
+
+  private PodCondition containersReady(String phase, List<String> unready) {
+    if (phase.equals(PodPhase.FAILED)) {
+      return condition("ContainersReady", false, "PodFailed", null);
+    }
+    return unready.isEmpty()
+        ? condition("ContainersReady", true, null, null)
+        : condition(
+            "ContainersReady",
+            false,
+            "ContainersNotReady",
+            "containers with unready status: " + bracketed(unready));
+  }
+
+  /** Returns the Ready condition, which requires ContainersReady and all readiness gates. */
+  private PodCondition ready(PodCondition containersReady) {
+    if (!containersReady.getStatus().equals("True")) {
+      return condition("Ready", false, containersReady.getReason(), containersReady.getMessage());
+    }
+    List<PodReadinessGate> gates =
+        spec.getReadinessGates() == null ? List.of() : spec.getReadinessGates();
+    for (PodReadinessGate gate : gates) {
+      PodCondition condition = find(gate.getConditionType());
+      if (condition == null) {
+        return condition(
+            "Ready",
+            false,
+            "ReadinessGatesNotReady",
+            "corresponding condition of pod readiness gate \""
+                + gate.getConditionType()
+                + "\" does not exist.");
+      }
+      if (!"True".equals(condition.getStatus())) {
+        return condition(
+            "Ready",
+            false,
+            "ReadinessGatesNotReady",
+            "the status of pod readiness gate \""
+                + gate.getConditionType()
+                + "\" is not \"True\", but "
+                + condition.getStatus());
+      }
+    }
+    return condition("Ready", true, null, null);
+  }
+
+  private PodCondition condition(
+      String type, boolean value, @Nullable String reason, @Nullable String message) {
+    String status = value ? "True" : "False";
+    PodCondition old = find(type);
+    String transitionTime =
+        old != null
+                && Objects.equals(old.getStatus(), status)
+                && old.getLastTransitionTime() != null
+            ? old.getLastTransitionTime()
+            : ContainerStatusGenerator.time(inputs.now());
+    return new PodConditionBuilder()
+        .withType(type)
+        .withStatus(status)
+        .withReason(reason)
+        .withMessage(message)
+        .withObservedGeneration(inputs.pod().getMetadata().getGeneration())
+        .withLastTransitionTime(transitionTime)
+        .build();
+  }
+
+  private @Nullable PodCondition find(String type) {
+    if (previous == null || previous.getConditions() == null) {
+      return null;
+    }
+    return previous.getConditions().stream()
+        .filter(condition -> condition.getType().equals(type))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static String bracketed(List<String> names) {
+    return "[" + String.join(" ", names) + "]";
+  }
+}

@@ -1,0 +1,241 @@
+package kontiki.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.ServiceList;
+import io.fabric8.kubernetes.api.model.ServiceListBuilder;
+import io.fabric8.kubernetes.api.model.authentication.TokenRequest;
+import io.fabric8.kubernetes.api.model.authentication.TokenRequestBuilder;
+import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import kontiki.node.kubelet.runtime.ApiObjectLookup;
+import kontiki.node.kubelet.runtime.ContainerConfigException;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Informer;
+import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.VolumeMatch;
+
+/**
+ * Fetches and caches the objects that pods reference. A ConfigMap or Secret is fetched again once
+ * it is older than {@link #CACHE_TTL}; missing objects are not cached. Tokens are reused for 80% of
+ * their lifetime. While the API server is unavailable, the last response is used. Thread-safe.
+ */
+public final class CachingClusterObjects implements ApiObjectLookup {
+  static final Duration CACHE_TTL = Duration.ofSeconds(10);
+
+  /** Bounds the memory of in-flight responses, each of which can exceed 1 MiB. */
+  private static final int MAX_CONCURRENT_REQUESTS = 8;
+
+  private final Semaphore requests = new Semaphore(MAX_CONCURRENT_REQUESTS, true);
+  private final ApiClient client;
+  private final Informer<Service> services;
+  private final InstantSource clock;
+  private final CheckpointedObjectCache<ConfigMap> configMaps;
+  private final CheckpointedObjectCache<Secret> secrets;
+  private final CheckpointedObjectCache<PersistentVolumeClaim> claims;
+  private final CheckpointedObjectCache<PersistentVolume> volumes;
+  private final CheckpointedObjectCache<RuntimeClass> runtimeClasses;
+  private final CheckpointedObjectCache<Node> nodes;
+  private final CheckpointedObjectCache<String> tokens;
+  private final CheckpointedObjectCache<ServiceList> lastServices;
+
+  /**
+   * Creates the cache.
+   *
+   * @param checkpoints holds the responses cached before the kubelet restarted
+   */
+  public CachingClusterObjects(
+      ApiClient client,
+      Informer<Service> services,
+      PodCheckpointStore checkpoints,
+      InstantSource clock) {
+    this.client = client;
+    this.services = services;
+    this.clock = clock;
+    this.configMaps = new CheckpointedObjectCache<>("configmaps", ConfigMap.class, checkpoints);
+    this.secrets = new CheckpointedObjectCache<>("secrets", Secret.class, checkpoints);
+    this.claims =
+        new CheckpointedObjectCache<>(
+            "persistentvolumeclaims", PersistentVolumeClaim.class, checkpoints);
+    this.volumes =
+        new CheckpointedObjectCache<>("persistentvolumes", PersistentVolume.class, checkpoints);
+    this.runtimeClasses =
+        new CheckpointedObjectCache<>("runtimeclasses", RuntimeClass.class, checkpoints);
+    this.nodes = new CheckpointedObjectCache<>("nodes", Node.class, checkpoints);
+    this.tokens = new CheckpointedObjectCache<>("tokens", String.class, checkpoints);
+    this.lastServices = new CheckpointedObjectCache<>("services", ServiceList.class, checkpoints);
+  }
+
+  @Override
+  public void invalidate(String namespace) {
+    configMaps.invalidate(key -> Store.namespaceOf(key).equals(namespace));
+    claims.invalidate(key -> Store.namespaceOf(key).equals(namespace));
+    volumes.invalidate(_ -> true);
+    secrets.invalidate(key -> Store.namespaceOf(key).equals(namespace));
+  }
+
+  /** Returns whether the failure is about the API server rather than the requested object. */
+  private static boolean isUnavailable(ApiException failure) {
+    return failure.code() == 0 || failure.code() == 429 || failure.code() >= 500;
+  }
+
+  @Override
+  public Optional<ConfigMap> configMap(String namespace, String name) {
+    return find(configMaps, ConfigMap.class, namespace, name);
+  }
+
+  @Override
+  public Optional<Secret> secret(String namespace, String name) {
+    return find(secrets, Secret.class, namespace, name);
+  }
+
+  @Override
+  public Optional<Node> node(String name) {
+    return find(nodes, Node.class, "", name);
+  }
+
+  @Override
+  public Optional<PersistentVolume> volumeOf(String namespace, String claim) {
+    return find(claims, PersistentVolumeClaim.class, namespace, claim)
+        .filter(Claims::isBound)
+        .flatMap(found ->
+            find(volumes, PersistentVolume.class, "", Claims.volumeName(found))
+                .filter(volume -> VolumeMatch.isFor(volume, found)));
+  }
+
+  @Override
+  public String runtimeHandler(String runtimeClass) {
+    return find(runtimeClasses, RuntimeClass.class, "", runtimeClass)
+        .map(RuntimeClass::getHandler)
+        .orElseThrow(
+            () -> new IllegalArgumentException("RuntimeClass \"" + runtimeClass + "\" not found"));
+  }
+
+  @Override
+  public List<Service> services(String namespace) {
+    if (!services.hasSynced()) {
+      CheckpointedObjectCache.CachedValue<ServiceList> last = lastServices.get(namespace);
+      if (last == null) {
+        throw new ContainerConfigException(
+            "services have not yet been read at least once, cannot construct envvars");
+      }
+      return last.value().getItems();
+    }
+    List<Service> now =
+        services.store().list().stream()
+            .filter(service ->
+                service.getMetadata().getNamespace().equals(namespace)
+                    || service.getMetadata().getNamespace().equals("default")
+                        && service.getMetadata().getName().equals("kubernetes"))
+            .map(CachingClusterObjects::addressOnly)
+            .toList();
+    lastServices.put(namespace, new ServiceListBuilder().withItems(now).build(), Instant.MIN);
+    return now;
+  }
+
+  /** Keeps only the Service fields needed for environment variables; the rest can be large. */
+  private static Service addressOnly(Service service) {
+    return new ServiceBuilder()
+        .withNewMetadata()
+        .withNamespace(service.getMetadata().getNamespace())
+        .withName(service.getMetadata().getName())
+        .endMetadata()
+        .withNewSpec()
+        .withClusterIP(service.getSpec().getClusterIP())
+        .withPorts(service.getSpec().getPorts())
+        .endSpec()
+        .build();
+  }
+
+  @Override
+  public String serviceAccountToken(
+      PodRef pod, String serviceAccount, String audience, long seconds) {
+    String key = pod.uid() + "/" + serviceAccount + "/" + audience + "/" + seconds;
+    Instant now = clock.instant();
+    CheckpointedObjectCache.CachedValue<String> cached = tokens.get(key);
+    if (cached != null && now.isBefore(cached.expiresAt())) {
+      return cached.value();
+    }
+    TokenRequest request =
+        new TokenRequestBuilder()
+            .withNewSpec()
+            .withAudiences(audience.isEmpty() ? List.of() : List.of(audience))
+            .withExpirationSeconds(seconds)
+            .withNewBoundObjectRef()
+            .withApiVersion("v1")
+            .withKind("Pod")
+            .withName(pod.name())
+            .withUid(pod.uid())
+            .endBoundObjectRef()
+            .endSpec()
+            .build();
+    byte[] responseBody;
+    try {
+      responseBody =
+          client
+              .resource(ServiceAccount.class)
+              .inNamespace(pod.namespace())
+              .subresource("POST", serviceAccount, "token", request);
+    } catch (ApiException e) {
+      if (cached != null && isUnavailable(e)) {
+        return cached.value();
+      }
+      throw e;
+    }
+    TokenRequest response = Json.read(responseBody, TokenRequest.class);
+    String token = response.getStatus().getToken();
+    Instant expires = Instant.parse(response.getStatus().getExpirationTimestamp());
+    tokens.put(key, token, now.plus(Duration.between(now, expires).multipliedBy(4).dividedBy(5)));
+    return token;
+  }
+
+  private <T extends HasMetadata> Optional<T> find(
+      CheckpointedObjectCache<T> cached, Class<T> type, String namespace, String name) {
+    String key = Store.key(namespace, name);
+    Instant now = clock.instant();
+    if (!cached.isFresh(key, now) && awaitRequestSlot(cached.has(key))) {
+      try {
+        Optional<T> fetched = client.resource(type).inNamespace(namespace).find(name);
+        fetched.ifPresentOrElse(
+            value -> cached.put(key, value, now.plus(CACHE_TTL)), () -> cached.remove(key));
+        return fetched;
+      } catch (ApiException e) {
+        if (!cached.has(key) || !isUnavailable(e)) {
+          throw e;
+        }
+      } finally {
+        requests.release();
+      }
+    }
+    CheckpointedObjectCache.CachedValue<T> found = cached.get(key);
+    // The entry may have just been evicted, which does not mean that the object was deleted.
+    return found == null ? find(cached, type, namespace, name) : Optional.of(found.value());
+  }
+
+  /** Returns false if the server is so slow that the last response should be used instead. */
+  private boolean awaitRequestSlot(boolean hasLastResponse) {
+    try {
+      return requests.tryAcquire(
+          hasLastResponse ? CACHE_TTL.toSeconds() : Long.MAX_VALUE, TimeUnit.SECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new ContainerConfigException("interrupted while waiting for the API server");
+    }
+  }
+}

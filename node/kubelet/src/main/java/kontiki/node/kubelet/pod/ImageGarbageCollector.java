@@ -1,0 +1,200 @@
+package kontiki.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.ImageVolumeSource;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import kontiki.node.cri.CriException;
+import kontiki.node.cri.CriRuntime;
+import kontiki.node.cri.pb.Container;
+import kontiki.node.cri.pb.ContainerFilter;
+import kontiki.node.cri.pb.FilesystemUsage;
+import kontiki.node.cri.pb.Image;
+import kontiki.node.cri.pb.ImageSpec;
+import kontiki.node.kubelet.PeriodicTask;
+import kontiki.node.kubelet.plan.PodPhase;
+import kontiki.node.kubelet.settings.NodeLimits;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Garbage collects images (docs: "Container image lifecycle"). When disk usage exceeds the
+ * threshold in {@link NodeLimits}, images that no container or volume uses are removed, least
+ * recently used first. Imported images are kept, because they cannot be pulled again. Runs every
+ * {@link #PERIOD} on one virtual thread.
+ */
+public final class ImageGarbageCollector implements AutoCloseable {
+
+  static final Duration PERIOD = Duration.ofMinutes(5);
+
+  private static final Logger LOG = LoggerFactory.getLogger(ImageGarbageCollector.class);
+
+  private final CriRuntime runtime;
+  private final String pauseImage;
+  private final NodeLimits limits;
+  private final Supplier<List<Pod>> pods;
+  private final InstantSource clock;
+  private final PeriodicTask loop = new PeriodicTask("image-collection", this::runOnce);
+
+  /** When each image was last used, or else first seen, by image ID. */
+  private Map<String, Instant> lastUsed = Map.of();
+
+  public ImageGarbageCollector(CriRuntime runtime, String pauseImage, InstantSource clock) {
+    this(runtime, pauseImage, NodeLimits.DEFAULT, List::of, clock);
+  }
+
+  /**
+   * Creates the collector.
+   *
+   * @param pods supplies the node's pods; the runtime does not know which images are used as
+   *     volumes
+   */
+  public ImageGarbageCollector(
+      CriRuntime runtime,
+      String pauseImage,
+      NodeLimits limits,
+      Supplier<List<Pod>> pods,
+      InstantSource clock) {
+    this.limits = limits;
+    this.pods = pods;
+    this.runtime = runtime;
+    this.pauseImage = pauseImage;
+    this.clock = clock;
+  }
+
+  public void start() {
+    loop.start();
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+
+  private Duration runOnce() {
+    try {
+      collect();
+    } catch (CriException | IOException failure) {
+      LOG.warn("event=images-not-collected error={}", failure.toString());
+    }
+    return PERIOD;
+  }
+
+  /** Removes all unused images, regardless of disk usage. */
+  public synchronized void removeUnused() {
+    List<Image> images = runtime.listImages();
+    Instant now = clock.instant();
+    lastUsed = lastUseTimes(images, now);
+    remove(selectForRemoval(images, Long.MAX_VALUE, now.minus(limits.imageMinimumGcAge())));
+  }
+
+  private synchronized void collect() throws IOException {
+    List<Image> images = runtime.listImages();
+    Instant now = clock.instant();
+    lastUsed = lastUseTimes(images, now);
+    for (FilesystemUsage disk : runtime.imageFilesystems()) {
+      Path mountPoint = Path.of(disk.getFsId().getMountpoint());
+      if (Files.exists(mountPoint)) {
+        FileStore store = Files.getFileStore(mountPoint);
+        long bytesToFree = bytesToFree(limits, store.getTotalSpace(), store.getUsableSpace());
+        remove(selectForRemoval(images, bytesToFree, now.minus(limits.imageMinimumGcAge())));
+      }
+    }
+  }
+
+  private void remove(List<Image> images) {
+    for (Image image : images) {
+      LOG.info("image={} bytes={} event=removed", image.getRepoTagsList(), image.getSize());
+      runtime.removeImage(ImageSpec.newBuilder().setImage(image.getId()).build());
+    }
+  }
+
+  /** Returns the IDs of the images that pods use as volumes. */
+  private List<String> volumeImageIds() {
+    return pods.get().stream()
+        .filter(pod -> !PodPhase.hasTerminalPhase(pod))
+        .flatMap(pod -> pod.getSpec().getVolumes().stream())
+        .map(Volume::getImage)
+        .filter(Objects::nonNull)
+        .map(ImageVolumeSource::getReference)
+        .filter(name -> name != null && ImageNames.isValid(name))
+        .distinct()
+        .flatMap(
+            name -> runtime.imageStatus(ImageSpec.newBuilder().setImage(name).build()).stream())
+        .map(Image::getId)
+        .toList();
+  }
+
+  private Map<String, Instant> lastUseTimes(List<Image> images, Instant now) {
+    Set<String> inUse = new LinkedHashSet<>(volumeImageIds());
+    for (Container container : runtime.listContainers(ContainerFilter.getDefaultInstance())) {
+      inUse.add(container.getImageRef());
+      inUse.add(container.getImage().getImage());
+    }
+    Map<String, Instant> uses = new LinkedHashMap<>();
+    for (Image image : images) {
+      String id = image.getId();
+      uses.put(id, inUse.contains(id) ? now : lastUsed.getOrDefault(id, now));
+    }
+    return uses;
+  }
+
+  /** Returns how many bytes to free, or 0 if usage is below the high threshold. */
+  static long bytesToFree(NodeLimits limits, long capacity, long available) {
+    long usedBytes = capacity - available;
+    long high = limits.imagesHighPercent();
+    return high == 100 || usedBytes * 100 < capacity * high
+        ? 0
+        : usedBytes - capacity / 100 * limits.imagesLowPercent();
+  }
+
+  /** Selects images unused since the given time, until they add up to the given size. */
+  private List<Image> selectForRemoval(List<Image> images, long bytes, Instant unusedSince) {
+    return selectForRemoval(
+        images.stream().filter(image -> !image.getRepoTagsList().contains(pauseImage)).toList(),
+        lastUsed,
+        bytes,
+        unusedSince);
+  }
+
+  static List<Image> selectForRemoval(
+      List<Image> images, Map<String, Instant> lastUsed, long bytes, Instant unusedSince) {
+    List<Image> selected = new ArrayList<>();
+    long remaining = bytes;
+    for (Image image :
+        images.stream()
+            .filter(one -> !one.getPinned() && isPulled(one))
+            .filter(one -> lastUsed.getOrDefault(one.getId(), Instant.MAX).isBefore(unusedSince))
+            .sorted(Comparator.comparing(one -> lastUsed.getOrDefault(one.getId(), Instant.MAX)))
+            .toList()) {
+      if (remaining <= 0) {
+        break;
+      }
+      selected.add(image);
+      remaining -= image.getSize();
+    }
+    return selected;
+  }
+
+  /** Returns whether every tag of the image was pulled from a registry. */
+  private static boolean isPulled(Image image) {
+    return image.getRepoDigestsCount() > 0
+        && image.getRepoTagsList().stream()
+            .noneMatch(tag -> ImagePullManager.isImported(tag, image));
+  }
+}

@@ -1,0 +1,133 @@
+package kontiki.node.kubelet.pod;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import kontiki.node.cri.CriException;
+import kontiki.node.cri.CriRuntime;
+import kontiki.node.cri.pb.AuthConfig;
+import kontiki.node.cri.pb.ImageSpec;
+import kontiki.node.cri.pb.PodSandboxConfig;
+
+/**
+ * Runs image pulls: at most {@link ImagePullManager#MAX_PARALLEL} at once per namespace, so that
+ * one namespace's slow registries leave slots for others, and {@link #MAX_PER_NODE} in total.
+ * Callers in a namespace that request the same image with the same credentials share one pull,
+ * which is cancelled when the last of them is interrupted. Thread-safe.
+ */
+final class ParallelImagePuller {
+  static final int MAX_PER_NODE = 2 * ImagePullManager.MAX_PARALLEL;
+
+  /** Holds credentials: never log it. */
+  private record Key(String namespace, String image, List<AuthConfig> credentials) {}
+
+  private static final class Pull {
+    final FutureTask<Duration> task;
+    final Semaphore namespaceSlots;
+    int callers;
+
+    Pull(FutureTask<Duration> task, Semaphore namespaceSlots) {
+      this.namespaceSlots = namespaceSlots;
+      this.task = task;
+    }
+  }
+
+  private final CriRuntime runtime;
+  private final InstantSource clock;
+  private final Semaphore slots = new Semaphore(MAX_PER_NODE, true);
+
+  /** Guarded by itself, as are the caller counts. */
+  private final Map<Key, Pull> pulls = new HashMap<>();
+
+  ParallelImagePuller(CriRuntime runtime, InstantSource clock) {
+    this.runtime = runtime;
+    this.clock = clock;
+  }
+
+  /**
+   * Pulls with the first credentials that the registry accepts.
+   *
+   * @return how long the pull took, excluding the wait for a slot
+   * @throws ExecutionException if the pull failed
+   */
+  Duration pull(String namespace, String image, List<AuthConfig> credentials)
+      throws InterruptedException, ExecutionException {
+    Key key = new Key(namespace, ImageNames.normalized(image), credentials);
+    Pull pull;
+    synchronized (pulls) {
+      pull = pulls.get(key);
+      if (pull == null || pull.task.isDone()) {
+        Semaphore namespaceSlots = slotsOf(namespace);
+        pull =
+            new Pull(
+                new FutureTask<>(() ->
+                    withSlot(namespaceSlots, () -> withSlot(slots, () -> run(image, credentials)))),
+                namespaceSlots);
+        pulls.put(key, pull);
+        Thread.ofVirtual().name("pull-" + image).start(pull.task);
+      }
+      pull.callers++;
+    }
+    try {
+      return pull.task.get();
+    } finally {
+      synchronized (pulls) {
+        if (--pull.callers == 0) {
+          pulls.remove(key, pull);
+          pull.task.cancel(true);
+        }
+      }
+    }
+  }
+
+  /** Returns the slots that the namespace's pulls share. They are dropped with its last pull. */
+  private Semaphore slotsOf(String namespace) {
+    return pulls.entrySet().stream()
+        .filter(one -> one.getKey().namespace.equals(namespace))
+        .map(one -> one.getValue().namespaceSlots)
+        .findAny()
+        .orElseGet(() -> new Semaphore(ImagePullManager.MAX_PARALLEL, true));
+  }
+
+  private static Duration withSlot(Semaphore slots, Callable<Duration> pull) throws Exception {
+    slots.acquire();
+    try {
+      return pull.call();
+    } finally {
+      slots.release();
+    }
+  }
+
+  private Duration run(String image, List<AuthConfig> credentials) {
+    List<AuthConfig> candidates =
+        credentials.isEmpty() ? List.of(AuthConfig.getDefaultInstance()) : credentials;
+    Instant startedAt = clock.instant();
+    for (int i = 0; ; i++) {
+      try {
+        String unused =
+            runtime.pullImage(
+                ImageSpec.newBuilder().setImage(image).build(),
+                candidates.get(i),
+                PodSandboxConfig.getDefaultInstance());
+        return Duration.between(startedAt, clock.instant());
+      } catch (CriException failure) {
+        if (i + 1 == candidates.size() || !mayNeedOtherCredentials(failure)) {
+          throw failure;
+        }
+      }
+    }
+  }
+
+  private static boolean mayNeedOtherCredentials(CriException failure) {
+    return !Thread.currentThread().isInterrupted()
+        && failure.reason() != CriException.Reason.UNAVAILABLE
+        && failure.reason() != CriException.Reason.DEADLINE_EXCEEDED;
+  }
+}

@@ -1,0 +1,236 @@
+package kontiki.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import kontiki.node.kubelet.plan.PodAdmissionChecks;
+import kontiki.node.kubelet.plan.PodPhase;
+import kontiki.node.kubelet.plan.PodResizePlanner;
+import kontiki.node.kubelet.plan.PodResourceRequests;
+import kontiki.node.kubelet.plan.PodRuntimeState;
+import kontiki.node.kubelet.plan.PodSizeLimits;
+import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
+import kontiki.orchestrator.api.quota.Amounts;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits or rejects pods and tracks the resources allocated to them. Each pod is decided once, and
+ * a pod admitted before a kubelet restart stays admitted. Thread-safe.
+ */
+final class PodAdmissionManager {
+  private final RuntimeFeatureDetector features;
+  private final PodAdmitHandler admitHandler;
+  private final PodEventSink events;
+  private final Amounts allocatable;
+
+  /** Decisions by pod UID. Guarded by itself. */
+  private final Map<String, Decision> decisions = new LinkedHashMap<>();
+
+  /** Wake-up callbacks of pods with a deferred resize, by UID. Guarded by {@link #decisions}. */
+  private final Map<String, Runnable> deferred = new LinkedHashMap<>();
+
+  /** Defers all resizes until every pod on the node is known. Guarded by {@link #decisions}. */
+  private Optional<StatusReason> startupDeferral =
+      Optional.of(new StatusReason("Deferred", "The node has not finished syncing its pods"));
+
+  /**
+   * An admission decision.
+   *
+   * @param requests the resources that the pod holds, or null if it holds none
+   */
+  private record Decision(Optional<StatusReason> admit, @Nullable PodResourceRequests requests) {}
+
+  PodAdmissionManager(
+      RuntimeFeatureDetector features,
+      PodAdmitHandler admitHandler,
+      PodEventSink events,
+      Map<String, Quantity> allocatable) {
+    this.features = features;
+    this.admitHandler = admitHandler;
+    this.events = events;
+    this.allocatable = PodResourceRequests.amounts(allocatable);
+  }
+
+  /** Accounts for a pod admitted before a kubelet restart, ahead of any new admission. */
+  void restore(Pod pod) {
+    PodStatus status = pod.getStatus();
+    if (status != null && status.getStartTime() != null) {
+      boolean terminal = status.getPhase() != null && PodPhase.isTerminal(status.getPhase());
+      Decision admitted = new Decision(Optional.empty(), terminal ? null : allocatedRequests(pod));
+      synchronized (decisions) {
+        decisions.putIfAbsent(pod.getMetadata().getUid(), admitted);
+      }
+    }
+  }
+
+  /** Returns the resources allocated according to the pod's status; the spec may request more. */
+  private static PodResourceRequests allocatedRequests(Pod pod) {
+    Map<String, ResourceRequirements> allocated =
+        new LinkedHashMap<>(PodResizePlanner.resources(pod.getSpec()));
+    Stream.concat(
+            pod.getStatus().getInitContainerStatuses().stream(),
+            pod.getStatus().getContainerStatuses().stream())
+        .filter(
+            one -> one.getAllocatedResources() != null && !one.getAllocatedResources().isEmpty())
+        .forEach(one ->
+            allocated.replace(
+                one.getName(),
+                new ResourceRequirementsBuilder()
+                    .withRequests(one.getAllocatedResources())
+                    .build()));
+    return PodResourceRequests.of(PodResizePlanner.with(pod, allocated).getSpec());
+  }
+
+  /** Runs admission for a pod. Returns why it is rejected, or null if it is admitted. */
+  @Nullable StatusReason admit(Pod pod, PodRuntimeState runs) {
+    String uid = pod.getMetadata().getUid();
+    synchronized (decisions) {
+      Decision decided = decisions.get(uid);
+      if (decided != null) {
+        return decided.admit.orElse(null);
+      }
+    }
+    PodAdmissionChecks.NodeFeatures nodeFeatures = features.detect();
+    PodResourceRequests requests = PodResourceRequests.of(pod.getSpec());
+    Optional<StatusReason> handlerRejection =
+        runs.sandboxes().isEmpty() ? admitHandler.admissionFailure(pod) : Optional.empty();
+    boolean extended =
+        runs.sandboxes().isEmpty()
+            && requests.amounts().names().stream().anyMatch(PodResourceRequests::isExtended);
+    Amounts available =
+        requests.effectiveAllocatable(
+            extended ? allocatable.orElse(admitHandler.extendedResources(pod)) : allocatable);
+    Optional<StatusReason> reason;
+    synchronized (decisions) {
+      List<PodResourceRequests> others =
+          decisions.values().stream().map(Decision::requests).filter(Objects::nonNull).toList();
+      reason =
+          runs.sandboxes().isEmpty()
+              ? handlerRejection
+                  .or(() -> PodAdmissionChecks.check(pod, nodeFeatures))
+                  .or(() -> PodAdmissionChecks.checkResources(requests, others, available))
+              : Optional.empty();
+      reason =
+          reason.map(one -> new StatusReason(one.reason(), "Pod was rejected: " + one.message()));
+      decisions.put(uid, new Decision(reason, reason.isEmpty() ? requests : null));
+    }
+    reason.ifPresent(rejected -> events.warning(pod, null, rejected.reason(), rejected.message()));
+    return reason.orElse(null);
+  }
+
+  /**
+   * Emits warnings for fields of an admitted pod that have no effect. Ephemeral containers can add
+   * more.
+   */
+  void warnAboutIgnoredFields(Pod pod) {
+    if (PodAdmissionChecks.hasSeLinuxOptions(pod.getSpec()) && !features.detect().seLinux()) {
+      events.warning(
+          pod,
+          null,
+          "SELinuxDisabled",
+          "seLinuxOptions have no effect: SELinux is not enabled on the host or in its container"
+              + " runtime");
+    }
+    if (pod.getSpec().getEphemeralContainers().size() > PodSizeLimits.MAX_EPHEMERAL_CONTAINERS) {
+      events.warning(
+          pod,
+          null,
+          "PodTooLarge",
+          "Only the first %d ephemeral containers of a pod are started; recreate the pod to add more"
+              .formatted(PodSizeLimits.MAX_EPHEMERAL_CONTAINERS));
+    }
+  }
+
+  /**
+   * Checks that the network is ready for an admitted pod's sandbox.
+   *
+   * @throws UncheckedIOException if it is not
+   */
+  void requireNetwork(Pod pod) {
+    Optional<String> reason = admitHandler.networkError();
+    if (reason.isPresent() && !Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
+      String message = "network is not ready: " + reason.get();
+      events.warning(pod, null, "NetworkNotReady", message);
+      throw new UncheckedIOException(new IOException(message));
+    }
+  }
+
+  /**
+   * Allocates the resources that an admitted pod now requests, if they fit.
+   *
+   * @param wake called once when resources may have become free, if they do not fit now
+   * @return the reason for the PodResizePending condition, or empty if the resources were allocated
+   */
+  Optional<StatusReason> resize(Pod pod, Runnable wake) {
+    PodResourceRequests requests = PodResourceRequests.of(pod.getSpec());
+    synchronized (decisions) {
+      List<PodResourceRequests> others =
+          decisions.entrySet().stream()
+              .filter(one -> !one.getKey().equals(pod.getMetadata().getUid()))
+              .map(one -> one.getValue().requests)
+              .filter(Objects::nonNull)
+              .toList();
+      Optional<StatusReason> reason =
+          PodAdmissionChecks.checkResources(requests, List.of(), allocatable)
+              .map(infeasible -> new StatusReason("Infeasible", infeasible.message()))
+              .or(() ->
+                  PodAdmissionChecks.checkResources(requests, others, allocatable)
+                      .map(insufficient -> new StatusReason("Deferred", insufficient.message())))
+              .or(() -> startupDeferral);
+      if (reason.isPresent()) {
+        deferred.put(pod.getMetadata().getUid(), wake);
+        return reason;
+      }
+      decisions.put(pod.getMetadata().getUid(), new Decision(Optional.empty(), requests));
+    }
+    wakeDeferred();
+    return Optional.empty();
+  }
+
+  /** Signals that all previously admitted pods have been restored. */
+  void markSourcesReady() {
+    synchronized (decisions) {
+      startupDeferral = Optional.empty();
+    }
+    wakeDeferred();
+  }
+
+  private void wakeDeferred() {
+    List<Runnable> waiting;
+    synchronized (decisions) {
+      waiting = List.copyOf(deferred.values());
+      deferred.clear();
+    }
+    waiting.forEach(Runnable::run);
+  }
+
+  /** Frees the resources of a pod that has terminated or was removed from the node. */
+  void release(String uid) {
+    synchronized (decisions) {
+      deferred.remove(uid);
+      Decision old = decisions.get(uid);
+      if (old == null || old.requests == null) {
+        return;
+      }
+      decisions.put(uid, new Decision(old.admit, null));
+    }
+    wakeDeferred();
+  }
+
+  /** Drops the decision for a pod that has been fully cleaned up. */
+  void forget(String uid) {
+    synchronized (decisions) {
+      decisions.remove(uid);
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package kontiki.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import org.jspecify.annotations.Nullable;
+
+/** Records events about pods. Never blocks. */
+public interface PodEventSink {
+  /** The event type. */
+  enum Kind {
+    NORMAL,
+    WARNING
+  }
+
+  /**
+   * Records an event.
+   *
+   * @param container the container that the event is about, or null for the pod as a whole
+   */
+  void event(Pod pod, @Nullable String container, Kind kind, String reason, String message);
+
+  default void normal(Pod pod, @Nullable String container, String reason, String message) {
+    event(pod, container, Kind.NORMAL, reason, message);
+  }
+
+  default void warning(Pod pod, @Nullable String container, String reason, String message) {
+    event(pod, container, Kind.WARNING, reason, message);
+  }
+}

@@ -1,0 +1,108 @@
+package kontiki.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import kontiki.node.kubelet.files.PathHandle;
+import kontiki.node.kubelet.plan.SandboxInstance;
+import kontiki.node.kubelet.runtime.ContainerConfigException;
+import kontiki.node.kubelet.runtime.DownwardApiResolver;
+import kontiki.node.kubelet.volume.VolumeException;
+import kontiki.node.kubelet.volume.VolumeManager;
+import org.jspecify.annotations.Nullable;
+
+/** Prepares the volumes and the hosts file of one pod. Used only by the pod worker thread. */
+final class PodFileManager {
+  private final PodWorkerServices services;
+  private Map<String, Path> volumes = Map.of();
+  private Instant preparedAt = Instant.MIN;
+  private boolean preparedForSandbox;
+
+  PodFileManager(PodWorkerServices services) {
+    this.services = services;
+  }
+
+  /** Returns the host path of each volume, as last prepared. */
+  Map<String, Path> volumes() {
+    return volumes;
+  }
+
+  boolean preparedBefore(Instant time) {
+    return preparedAt.isBefore(time);
+  }
+
+  /** Sets up the volumes and refreshes their contents. */
+  void prepare(Pod pod, @Nullable SandboxInstance sandbox) {
+    VolumeManager.PreparedVolumes prepared = services.volumes().prepare(pod, fields(pod, sandbox));
+    volumes = prepared.hostPathsByName();
+    for (VolumeException outdated : prepared.refreshFailures()) {
+      services
+          .events()
+          .warning(
+              pod,
+              null,
+              "FailedMount",
+              outdated.getMessage() + "; the volume keeps its last content");
+    }
+    preparedAt = services.clock().instant();
+    preparedForSandbox = sandbox == null;
+  }
+
+  /**
+   * Prepares the files for a container start. Skips the volumes if they were just prepared for the
+   * sandbox.
+   */
+  void prepareStart(Pod pod, SandboxInstance sandbox) {
+    if (!preparedForSandbox) {
+      prepare(pod, sandbox);
+    }
+    preparedForSandbox = false;
+    writeHosts(pod, sandbox);
+  }
+
+  private void writeHosts(Pod pod, SandboxInstance sandbox) {
+    Path file = services.paths().hosts(pod.getMetadata().getUid());
+    try {
+      byte[] text = services.hosts(pod, sandbox.ips()).getBytes(StandardCharsets.UTF_8);
+      if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
+        Files.createDirectories(file.getParent());
+        Files.createFile(file);
+      }
+      // Write in place: the file is bind-mounted into containers, which would not see a
+      // replacement.
+      try (PathHandle hosts = PathHandle.of(file)) {
+        hosts.setPermissions(0644);
+        if (!hosts.hasContent(text)) {
+          hosts.overwrite(text);
+        }
+      }
+    } catch (IOException | ContainerConfigException unusable) {
+      throw new VolumeException("etc-hosts", String.valueOf(unusable.getMessage()));
+    }
+  }
+
+  /** Returns the downward API values for the pod. */
+  DownwardApiResolver fields(Pod pod, @Nullable SandboxInstance sandbox) {
+    List<String> ips = List.of();
+    if (Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
+      ips = services.config().nodeIps();
+    } else if (sandbox != null) {
+      ips = sandbox.ips();
+    }
+    return new DownwardApiResolver(ips, services.config().nodeIps(), services.nodeAllocatable());
+  }
+
+  /** Returns the pod's IP address, or an empty string if it has none yet. */
+  String podIp(Pod pod, @Nullable SandboxInstance sandbox) {
+    if (Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
+      return services.config().nodeIp();
+    }
+    return sandbox == null || sandbox.ips().isEmpty() ? "" : sandbox.ips().getFirst();
+  }
+}

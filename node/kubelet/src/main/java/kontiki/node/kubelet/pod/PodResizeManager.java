@@ -1,0 +1,226 @@
+package kontiki.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.PodConditionBuilder;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.PodStatusBuilder;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import kontiki.node.cri.CriException;
+import kontiki.node.kubelet.plan.ContainerInstance;
+import kontiki.node.kubelet.plan.PodActions;
+import kontiki.node.kubelet.plan.PodResizePlanner;
+import kontiki.node.kubelet.plan.PodRuntimeState;
+import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.plan.PodStatusInputs;
+import kontiki.orchestrator.client.Json;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the resources allocated to one pod, which can lag behind its spec (KEP-1287). The
+ * allocation is checkpointed in the pod directory, so it survives kubelet restarts. Used only by
+ * the pod worker thread.
+ */
+final class PodResizeManager {
+  private final PodWorkerServices services;
+  private final Path file;
+  private final Runnable wake;
+  private volatile @Nullable Allocation allocation;
+  private Optional<ResizeCondition> pending = Optional.empty();
+  private Optional<ResizeCondition> inProgress = Optional.empty();
+
+  /**
+   * The checkpointed allocation.
+   *
+   * @param allocated the allocated resources, by container name
+   * @param applied the resources last applied to running containers, by container ID
+   */
+  record Allocation(
+      Map<String, ResourceRequirements> allocated, Map<String, ResourceRequirements> applied) {}
+
+  /** A PodResizePending or PodResizeInProgress condition. */
+  private record ResizeCondition(String type, String reason, String message, Instant since) {}
+
+  PodResizeManager(PodWorkerServices services, String uid, Runnable wake) {
+    this.services = services;
+    this.wake = wake;
+    this.file = services.paths().pod(uid).resolve("resources.json");
+  }
+
+  /**
+   * Allocates the resources in the spec if they fit, and returns the pod with its allocated
+   * resources.
+   */
+  Pod allocated(Pod pod, PodRuntimeState runs) {
+    Map<String, ResourceRequirements> desired = PodResizePlanner.resources(pod.getSpec());
+    Allocation previous =
+        allocation == null ? load().orElse(new Allocation(desired, Map.of())) : allocation;
+    Map<String, ResourceRequirements> applied = new LinkedHashMap<>();
+    for (ContainerInstance run : runs.containers()) {
+      ResourceRequirements initial = previous.allocated.get(run.name());
+      if (run.running() && initial != null) {
+        // A new container instance was created with the previous allocation.
+        applied.put(run.id(), previous.applied.getOrDefault(run.id(), initial));
+      }
+    }
+    Map<String, ResourceRequirements> allocated = previous.allocated;
+    if (desired.equals(allocated)) {
+      pending = Optional.empty();
+    } else {
+      Optional<PodStatusInputs.StatusReason> reason = services.admissions().resize(pod, wake);
+      pending =
+          reason.map(one -> condition(pending, "PodResizePending", one.reason(), one.message()));
+      allocated = reason.isEmpty() ? desired : allocated;
+    }
+    save(new Allocation(allocated, applied));
+    return PodResizePlanner.with(pod, allocated);
+  }
+
+  /**
+   * Returns the pod with its last allocated resources. A resize that does not fit must not raise
+   * its CPU weight or protect it from eviction. Thread-safe.
+   */
+  Pod withAllocatedResources(Pod pod) {
+    Allocation current = allocation;
+    return current == null ? pod : PodResizePlanner.with(pod, current.allocated);
+  }
+
+  /**
+   * Resizes containers in place where possible, and adds kills to the actions for those that need a
+   * restart.
+   */
+  PodActions apply(Pod pod, PodRuntimeState runs, PodActions actions) {
+    Allocation current = Objects.requireNonNull(allocation);
+    Map<String, ResourceRequirements> applied = new LinkedHashMap<>(current.applied);
+    List<PodActions.Kill> kills = new ArrayList<>(actions.kills());
+    Optional<ResizeCondition> unfinished = Optional.empty();
+    for (ContainerInstance run : runs.containers()) {
+      Container container = PodSpecContainers.named(pod.getSpec(), run.name());
+      ResourceRequirements actual = applied.get(run.id());
+      ResourceRequirements desired = current.allocated.get(run.name());
+      if (container == null || actual == null || desired == null) {
+        continue;
+      }
+      switch (PodResizePlanner.actionFor(container, actual, desired)) {
+        case NONE -> {}
+        case RESTART -> {
+          kills.add(
+              new PodActions.Kill(
+                  run.id(),
+                  run.name(),
+                  "Container " + run.name() + " resize requires restart",
+                  null));
+          unfinished = Optional.of(condition(inProgress, "PodResizeInProgress", "", ""));
+        }
+        case IN_PLACE -> {
+          try {
+            services.executor().resize(pod, container, run);
+            applied.put(run.id(), desired);
+          } catch (CriException | UncheckedIOException failure) {
+            String reason = "resizing " + run.name() + ": " + failure.getMessage();
+            unfinished = Optional.of(condition(inProgress, "PodResizeInProgress", "Error", reason));
+          }
+        }
+      }
+    }
+    inProgress = unfinished;
+    save(new Allocation(current.allocated, applied));
+    return new PodActions(
+        actions.stopPod(),
+        actions.sandboxAttempt(),
+        kills,
+        actions.starts(),
+        actions.crashLoops(),
+        actions.backingOff(),
+        actions.requeueAt());
+  }
+
+  /** Creates a condition, keeping the transition time of the previous one. */
+  private ResizeCondition condition(
+      Optional<ResizeCondition> previous, String type, String reason, String message) {
+    Instant since = previous.map(ResizeCondition::since).orElse(services.clock().instant());
+    return new ResizeCondition(type, reason, message, since);
+  }
+
+  /** Adds the resize conditions and the container resources to a status. */
+  PodStatus applyToStatus(PodStatus status, @Nullable Long generation) {
+    Allocation current = allocation;
+    if (current == null) {
+      return status;
+    }
+    List<PodCondition> conditions = new ArrayList<>(status.getConditions());
+    for (ResizeCondition condition :
+        List.of(pending, inProgress).stream().flatMap(Optional::stream).toList()) {
+      conditions.add(
+          new PodConditionBuilder()
+              .withType(condition.type)
+              .withStatus("True")
+              .withReason(condition.reason.isEmpty() ? null : condition.reason)
+              .withMessage(condition.message.isEmpty() ? null : condition.message)
+              .withObservedGeneration(generation)
+              .withLastTransitionTime(condition.since.truncatedTo(ChronoUnit.SECONDS).toString())
+              .build());
+    }
+    return new PodStatusBuilder(status)
+        .withConditions(conditions)
+        .withInitContainerStatuses(
+            status.getInitContainerStatuses().stream().map(one -> of(one, current)).toList())
+        .withContainerStatuses(
+            status.getContainerStatuses().stream().map(one -> of(one, current)).toList())
+        .build();
+  }
+
+  private static ContainerStatus of(ContainerStatus status, Allocation current) {
+    ResourceRequirements allocated = current.allocated.get(status.getName());
+    if (allocated == null) {
+      return status;
+    }
+    String id = Objects.requireNonNullElse(status.getContainerID(), "").replaceFirst("^.*://", "");
+    return new ContainerStatusBuilder(status)
+        .withAllocatedResources(allocated.getRequests())
+        .withResources(current.applied.getOrDefault(id, allocated))
+        .build();
+  }
+
+  private Optional<Allocation> load() {
+    try {
+      return Files.exists(file)
+          ? Optional.of(Json.read(Files.readAllBytes(file), Allocation.class))
+          : Optional.empty();
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException("cannot read " + file, unreadable);
+    }
+  }
+
+  private void save(Allocation current) {
+    if (current.equals(allocation)) {
+      return;
+    }
+    try {
+      Files.createDirectories(file.getParent());
+      Path temporary = file.resolveSibling("resources.new");
+      Files.write(temporary, Json.write(current));
+      Files.move(
+          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException failure) {
+      throw new UncheckedIOException("cannot write " + file, failure);
+    }
+    allocation = current;
+  }
+}

@@ -1,0 +1,286 @@
+package kontiki.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import kontiki.node.cri.CriException;
+import kontiki.node.cri.CriRuntime;
+import kontiki.node.cri.pb.Image;
+import kontiki.node.kubelet.plan.ContainerInstance;
+import kontiki.node.kubelet.plan.PodActions;
+import kontiki.node.kubelet.plan.PodAdmissionChecks;
+import kontiki.node.kubelet.plan.PodRuntimeState;
+import kontiki.node.kubelet.plan.PodSizeLimits;
+import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.plan.PodStatusInputs;
+import kontiki.node.kubelet.plan.SandboxInstance;
+import kontiki.node.kubelet.runtime.ApiObjectLookup;
+import kontiki.node.kubelet.runtime.CgroupManager;
+import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
+import kontiki.node.kubelet.runtime.ContainerConfigException;
+import kontiki.node.kubelet.runtime.DownwardApiResolver;
+import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.runtime.PodResources;
+import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
+import kontiki.node.kubelet.settings.NodeLimits;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Performs a pod's actions in the container runtime, on the calling pod worker thread, and records
+ * events for them. Calls block until the runtime responds. Thread-safe.
+ */
+final class PodRuntimeManager {
+  private static final Logger LOG = LoggerFactory.getLogger(PodRuntimeManager.class);
+
+  private final CriRuntime runtime;
+  private final RuntimeFeatureDetector features;
+  private final SandboxConfigBuilder sandboxes;
+  private final ContainerConfigBuilder containers;
+  private final CgroupManager cgroups;
+
+  private final PodPaths paths;
+  private final ApiObjectLookup objects;
+  private final PodEventSink events;
+
+  /** The dependencies. */
+  record Dependencies(
+      CriRuntime runtime,
+      RuntimeFeatureDetector features,
+      SandboxConfigBuilder sandboxes,
+      ContainerConfigBuilder containers,
+      CgroupManager cgroups,
+      PodPaths paths,
+      ApiObjectLookup objects,
+      PodEventSink events) {}
+
+  PodRuntimeManager(Dependencies deps) {
+    this.runtime = deps.runtime;
+    this.features = deps.features;
+    this.sandboxes = deps.sandboxes;
+    this.containers = deps.containers;
+    this.cgroups = deps.cgroups;
+
+    this.paths = deps.paths;
+    this.objects = deps.objects;
+    this.events = deps.events;
+  }
+
+  /** Thrown if a container could not be started. The reason is used in the container's status. */
+  static final class StartFailure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    private final String reason;
+
+    StartFailure(String reason, String message) {
+      super(message);
+      this.reason = reason;
+    }
+
+    String reason() {
+      return reason;
+    }
+  }
+
+  /** Creates the pod's cgroup, log directory and sandbox. */
+  void createSandbox(Pod pod, int attempt, NodeLimits limits) {
+    try {
+      cgroups.create(sandboxes.cgroupParent(pod), PodResources.ofPod(pod.getSpec()));
+      for (String resource : PodResources.limitedByPod(pod.getSpec())) {
+        cgroups.requireController(sandboxes.cgroupParent(pod), resource);
+      }
+      if (limits.podPidsLimit() > 0) {
+        cgroups.limitProcesses(sandboxes.cgroupParent(pod), limits.podPidsLimit());
+      }
+      Files.createDirectories(paths.logs(pod.getMetadata()));
+      Files.createDirectories(paths.pod(pod.getMetadata().getUid()));
+    } catch (IOException unusable) {
+      String message = "cannot prepare the pod's cgroup and directories: " + unusable.getMessage();
+      events.warning(pod, null, "FailedCreatePodContainer", message);
+      throw new UncheckedIOException(message, unusable);
+    }
+    sandboxes
+        .dnsSettings(pod)
+        .warnings()
+        .forEach(message -> events.warning(pod, null, "DNSConfigForming", message));
+    try {
+      // Labels and annotations may have grown since the pod was admitted.
+      PodSizeLimits.checkLimits(pod)
+          .ifPresent(detail -> {
+            throw new IllegalArgumentException(detail);
+          });
+      String id = runtime.runPodSandbox(sandboxes.of(pod, attempt), runtimeHandler(pod));
+      LOG.debug("pod={} event=sandbox-created id={}", name(pod), id);
+    } catch (CriException | IllegalArgumentException failure) {
+      checkInterrupted("creating a sandbox");
+      events.warning(
+          pod,
+          null,
+          "FailedCreatePodSandBox",
+          "Failed to create pod sandbox: " + withoutId(failure.getMessage()));
+      throw failure instanceof CriException
+          ? failure
+          : new ContainerConfigException(String.valueOf(failure.getMessage()));
+    }
+  }
+
+  /** Returns the pod's runtime handler, or an empty string for the default. */
+  private String runtimeHandler(Pod pod) {
+    String name = pod.getSpec().getRuntimeClassName();
+    return name == null || name.isEmpty() ? "" : objects.runtimeHandler(name);
+  }
+
+  /** The inputs for starting a container, other than the pod. */
+  record StartRequest(
+      Container container,
+      PodActions.Start start,
+      SandboxInstance sandbox,
+      Image image,
+      DownwardApiResolver fields,
+      Map<String, Path> volumes) {}
+
+  /**
+   * Creates and starts a container, and returns its ID.
+   *
+   * @throws StartFailure if the container could not be started
+   */
+  String start(Pod pod, StartRequest request) {
+    Container container = PodAdmissionChecks.withAppArmorAnnotation(pod, request.container());
+    String name = container.getName();
+    boolean ephemeral =
+        PodSpecContainers.all(pod.getSpec()).stream().noneMatch(one -> one.getName().equals(name));
+    Optional<String> rejection =
+        PodAdmissionChecks.check(pod, container, features::detect)
+            .map(PodStatusInputs.StatusReason::message)
+            .or(() -> ephemeral ? PodSizeLimits.checkLimits(pod) : Optional.empty());
+    if (rejection.isPresent()) {
+      throw startFailure(pod, name, "CreateContainerConfigError", rejection.get());
+    }
+    String id;
+    try {
+      Files.createDirectories(paths.logs(pod.getMetadata()).resolve(name));
+      id =
+          containers.build(
+              pod,
+              container,
+              new ContainerConfigBuilder.RunContext(
+                  request.fields(),
+                  request.volumes(),
+                  request.image(),
+                  request.start().attempt(),
+                  request.start().target(),
+                  () -> features.supportsRecursiveReadOnly(runtimeHandler(pod))),
+              config ->
+                  runtime.createContainer(
+                      request.sandbox().id(),
+                      config,
+                      sandboxes.of(pod, request.sandbox().attempt())));
+    } catch (ContainerConfigException | IOException unusable) {
+      throw startFailure(pod, name, "CreateContainerConfigError", unusable.getMessage());
+    } catch (CriException failure) {
+      throw startFailure(pod, name, "CreateContainerError", failure.getMessage());
+    }
+    events.normal(pod, name, "Created", "Created container: " + name);
+    try {
+      runtime.startContainer(id);
+    } catch (CriException failure) {
+      throw startFailure(pod, name, "RunContainerError", failure.getMessage());
+    }
+    events.normal(pod, name, "Started", "Started container " + name);
+    LOG.info("pod={} container={} event=started id={}", name(pod), name, id);
+    return id;
+  }
+
+  /**
+   * Aborts the current operation if the thread was interrupted because the pod is terminating.
+   *
+   * @throws CriException if the calling thread was interrupted
+   */
+  static void checkInterrupted(String operation) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new CriException(CriException.Reason.UNAVAILABLE, "interrupted while " + operation);
+    }
+  }
+
+  private StartFailure startFailure(Pod pod, String name, String reason, @Nullable String detail) {
+    checkInterrupted("starting " + name);
+    String message = withoutId(detail);
+    events.warning(pod, name, "Failed", "Error: " + message);
+    return new StartFailure(reason, message);
+  }
+
+  /**
+   * Strips IDs, which differ on each attempt and would make a repeated failure look like a new one.
+   */
+  static String withoutId(@Nullable String message) {
+    return String.valueOf(message).replaceAll("(container|sandbox) \"[0-9a-f]{64}\"", "$1");
+  }
+
+  /**
+   * Applies the pod's current resources to a running container. The pod cgroup's limits are lifted
+   * first and set again after the container is updated.
+   */
+  void resize(Pod pod, Container container, ContainerInstance run) {
+    String cgroup = sandboxes.cgroupParent(pod);
+    try {
+      cgroups.create(cgroup, PodResources.ofPod(pod.getSpec()).withoutLimits());
+      try {
+        runtime.updateContainerResources(run.id(), containers.resources(pod, container));
+      } finally {
+        cgroups.create(cgroup, PodResources.ofPod(pod.getSpec()));
+      }
+    } catch (IOException failure) {
+      throw new UncheckedIOException("cannot change " + cgroup + ": " + failure, failure);
+    }
+    events.normal(pod, run.name(), "Resized", "Resized container " + run.name());
+    LOG.info("pod={} container={} event=resized", name(pod), run.name());
+  }
+
+  /** Removes a stopped pod's containers, sandboxes and cgroup. */
+  void removeFromRuntime(Pod pod, PodRuntimeState runs) {
+    runs.containers().forEach(run -> runtime.removeContainer(run.id()));
+    runs.sandboxes().forEach(sandbox -> runtime.removePodSandbox(sandbox.id()));
+    try {
+      for (PodResources.Qos qos : PodResources.Qos.values()) {
+        cgroups.remove(sandboxes.cgroupParent(qos, pod.getMetadata().getUid()));
+      }
+    } catch (IOException busy) {
+      LOG.warn("pod={} event=cgroup-not-removed error={}", name(pod), busy.toString());
+    }
+  }
+
+  /** Removes all but the two newest instances of each container, and unused sandboxes. */
+  void removeOldInstances(PodRuntimeState runs) {
+    SandboxInstance newest = runs.newestSandbox();
+    List<ContainerInstance> retained = new ArrayList<>();
+    runs.containers().stream()
+        .map(ContainerInstance::name)
+        .distinct()
+        .forEach(name -> retained.addAll(runs.instancesOf(name).stream().limit(2).toList()));
+    for (ContainerInstance run : runs.containers()) {
+      if (!retained.contains(run) && !run.running()) {
+        runtime.removeContainer(run.id());
+      }
+    }
+    for (SandboxInstance sandbox : runs.sandboxes()) {
+      boolean inUse =
+          sandbox.equals(newest)
+              || sandbox.ready()
+              || retained.stream().anyMatch(run -> run.sandboxId().equals(sandbox.id()));
+      if (!inUse) {
+        runtime.removePodSandbox(sandbox.id());
+      }
+    }
+  }
+
+  static String name(Pod pod) {
+    return pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
+  }
+}

@@ -1,0 +1,107 @@
+package kontiki.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import java.util.Map;
+import kontiki.node.kubelet.plan.PodActions;
+import kontiki.node.kubelet.plan.PodPhase;
+import kontiki.node.kubelet.plan.PodRuntimeState;
+import kontiki.node.kubelet.plan.PodStatusGenerator;
+import kontiki.node.kubelet.plan.PodStatusInputs;
+import kontiki.node.kubelet.probe.PodProbeManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Generates and reports the status of one pod, and remembers the last one. Used only by the pod
+ * worker thread.
+ */
+final class PodStatusReporter {
+  private final PodWorkerServices services;
+  private final PodProbeManager probes;
+  private final ContainerStarter starter;
+  private final PodResizeManager resizer;
+  private @Nullable PodStatus lastReported;
+
+  PodStatusReporter(
+      PodWorkerServices services,
+      PodProbeManager probes,
+      ContainerStarter starter,
+      PodResizeManager resizer) {
+    this.services = services;
+    this.probes = probes;
+    this.starter = starter;
+    this.resizer = resizer;
+  }
+
+  /** Returns whether a terminal phase was reported, including before a kubelet restart. */
+  boolean isTerminal(Pod pod) {
+    return lastReported == null
+        ? PodPhase.hasTerminalPhase(pod)
+        : PodPhase.isTerminal(lastReported.getPhase());
+  }
+
+  /** Starts and stops probes to match the running containers. */
+  void updateProbes(Pod pod, PodRuntimeState runs, String podIp) {
+    probes.update(
+        pod,
+        runs.withNotStarted(starter.awaitingHook()),
+        podIp,
+        lastReported == null ? pod.getStatus() : null);
+  }
+
+  /** Returns the last reported status, or the one from the pod's source if none was reported. */
+  @Nullable PodStatus latestStatus(Pod pod) {
+    return lastReported == null ? pod.getStatus() : lastReported;
+  }
+
+  /**
+   * Reports the pod's status.
+   *
+   * @param actions the computed actions, or null if the pod is terminating
+   * @param stopping whether the pod has stopped for good
+   * @param failure why the kubelet terminated the pod, or null
+   */
+  void report(
+      Pod pod,
+      PodRuntimeState runs,
+      @Nullable PodActions actions,
+      boolean stopping,
+      PodStatusInputs.@Nullable StatusReason failure) {
+    Pod current =
+        lastReported == null
+            ? pod
+            : new PodBuilder(pod).withStatus(merged(pod, lastReported)).build();
+    PodStatus own =
+        PodStatusGenerator.of(
+            new PodStatusInputs(
+                current,
+                runs.withNotStarted(starter.awaitingHook()),
+                probes.health(),
+                starter.waiting(),
+                actions == null ? Map.of() : actions.backingOff(),
+                services.terminationMessages().of(pod, runs),
+                stopping,
+                failure,
+                services.config().nodeIps(),
+                services.clock().instant()),
+            services.runtimeName());
+    PodStatus status = resizer.applyToStatus(own, pod.getMetadata().getGeneration());
+    lastReported = status;
+    if (PodPhase.isTerminal(status.getPhase())) {
+      // Release first: once the phase is visible, another pod can be scheduled in this one's place.
+      services.admissions().release(pod.getMetadata().getUid());
+    }
+    services.statuses().report(pod, status);
+  }
+
+  /**
+   * Merges the last reported status, which may be newer than the source's, with external
+   * conditions.
+   */
+  private static PodStatus merged(Pod pod, PodStatus own) {
+    return pod.getStatus() == null || pod.getStatus().getConditions() == null
+        ? own
+        : PodStatusGenerator.withExternalConditions(own, pod.getStatus().getConditions());
+  }
+}

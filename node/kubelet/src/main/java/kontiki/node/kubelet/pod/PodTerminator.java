@@ -1,0 +1,106 @@
+package kontiki.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.plan.PodRuntimeState;
+import kontiki.node.kubelet.plan.PodStatusInputs;
+import kontiki.node.kubelet.probe.PodProbeManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Terminates one pod: stops its containers, reports its final status and frees its resources on the
+ * node. Used only by the pod worker thread.
+ */
+final class PodTerminator {
+  /** How often to check whether the pod's final status has been stored. */
+  private static final Duration STATUS_POLL_INTERVAL = Duration.ofMillis(100);
+
+  private final PodWorkerServices services;
+  private final PodProbeManager probes;
+  private final PodStatusReporter reporter;
+  private final PodFileManager files;
+  private final PodStopper stopper;
+
+  PodTerminator(
+      PodWorkerServices services,
+      PodProbeManager probes,
+      PodStatusReporter reporter,
+      PodFileManager files,
+      PodStopper stopper) {
+    this.services = services;
+    this.probes = probes;
+    this.reporter = reporter;
+    this.files = files;
+    this.stopper = stopper;
+  }
+
+  /**
+   * Performs the next step of the termination.
+   *
+   * @param failure why the kubelet is terminating the pod, or null
+   * @return when to sync again, or null if the pod is fully cleaned up
+   */
+  @Nullable Instant advance(
+      PodWorkerMailbox.DesiredState desired,
+      PodRuntimeState runs,
+      PodStatusInputs.@Nullable StatusReason failure) {
+    Pod pod = desired.pod();
+    boolean removed = desired.removed();
+    Instant now = services.clock().instant();
+    String uid = pod.getMetadata().getUid();
+    services.pulls().forget(uid);
+    if (!runs.isStopped() || stopper.isStoppingPod()) {
+      String podIp = files.podIp(pod, runs.newestSandbox());
+      probes.stopLivenessAndStartup();
+      stopper.stopPod(pod, runs, desired.graceSeconds(), podIp);
+      reporter.updateProbes(pod, runs, podIp);
+      // The final status, with the reason for the failure, follows when the stop has finished.
+      if (runs.anyRunning()) {
+        reporter.report(pod, runs, null, false, null);
+      }
+      return now.plus(KubeletConfig.RESYNC_PERIOD);
+    }
+    probes.close();
+    services.admissions().release(uid);
+    // Free the space before reporting termination, or a node under pressure would evict another
+    // pod.
+    cleanUpVolumes(pod, services.volumes()::deleteEmptyDirs);
+    if (!runs.containers().isEmpty() || failure != null || !reporter.isTerminal(pod)) {
+      reporter.report(pod, runs, null, true, failure);
+    }
+    cleanUpVolumes(pod, services.volumes()::release);
+    if (!desired.deleted()) {
+      return now.plus(KubeletConfig.RESYNC_PERIOD);
+    }
+    if (!removed && !services.statuses().settled(uid)) {
+      return now.plus(STATUS_POLL_INTERVAL);
+    }
+    services.executor().removeFromRuntime(pod, runs);
+    cleanUpVolumes(pod, services.volumes()::remove);
+    if (!removed) {
+      services.statuses().finished(pod);
+      return now.plus(KubeletConfig.RESYNC_PERIOD);
+    }
+    services.removeLogs(pod.getMetadata());
+    services.statuses().forget(uid);
+    services.admissions().forget(uid);
+    return null;
+  }
+
+  /** A step in cleaning up a pod's volumes. */
+  private interface VolumeCleanup {
+    void run(String uid) throws IOException;
+  }
+
+  private static void cleanUpVolumes(Pod pod, VolumeCleanup cleanup) {
+    try {
+      cleanup.run(pod.getMetadata().getUid());
+    } catch (IOException busy) {
+      throw new IllegalStateException(
+          "cannot remove the volumes of pod " + PodRuntimeManager.name(pod) + ": " + busy, busy);
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package kontiki.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.time.InstantSource;
+import java.util.Map;
+import kontiki.node.cri.CriRuntime;
+import kontiki.node.kubelet.csi.CsiVolumeManager;
+import kontiki.node.kubelet.runtime.ApiObjectLookup;
+import kontiki.node.kubelet.runtime.CgroupManager;
+import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
+import kontiki.node.kubelet.volume.Mounter;
+
+/** The dependencies that the kubelet passes to its pod workers. All are thread-safe. */
+public record PodWorkerDependencies(
+    CriRuntime runtime,
+    ApiObjectLookup objects,
+    ImagePullManager.Credentials credentials,
+    CgroupManager cgroups,
+    Mounter mounts,
+    CsiVolumeManager drivers,
+    SandboxConfigBuilder.NodeDnsConfigSource resolver,
+    PodEventSink events,
+    PodStatusSink statuses,
+    PodAdmitHandler admitHandler,
+    Map<String, Quantity> nodeAllocatable,
+    long nodeMemoryBytes,
+    InstantSource clock) {}

@@ -1,0 +1,116 @@
+package kontiki.node.kubelet.pod;
+
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.files.TreeDeleter;
+import kontiki.node.kubelet.probe.HandlerRunner;
+import kontiki.node.kubelet.probe.ProbeMetrics;
+import kontiki.node.kubelet.runtime.ApiObjectLookup;
+import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
+import kontiki.node.kubelet.runtime.HostsFile;
+import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.runtime.RuntimeStateReader;
+import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
+import kontiki.node.kubelet.volume.ImageVolumes;
+import kontiki.node.kubelet.volume.SubPathMounter;
+import kontiki.node.kubelet.volume.VolumeManager;
+import kontiki.orchestrator.api.value.IpFamily;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The services that all pod workers share. All are thread-safe. */
+record PodWorkerServices(
+    KubeletConfig config,
+    PodPaths paths,
+    RuntimeStateReader reader,
+    PodRuntimeManager executor,
+    ContainerLifecycle lifecycle,
+    PodAdmissionManager admissions,
+    HandlerRunner handlers,
+    ProbeMetrics probeCounts,
+    ImagePullManager pulls,
+    VolumeManager volumes,
+    TerminationMessageReader terminationMessages,
+    PodEventSink events,
+    PodStatusSink statuses,
+    ApiObjectLookup objects,
+    String runtimeName,
+    Map<String, Quantity> nodeAllocatable,
+    InstantSource clock) {
+  private static final Logger LOG = LoggerFactory.getLogger(PodWorkerServices.class);
+  private static final Path NODE_HOSTS = Path.of("/etc/hosts");
+
+  static PodWorkerServices of(KubeletConfig config, PodWorkerDependencies deps) {
+    PodPaths paths = new PodPaths(config.rootDir(), config.logDir());
+    HandlerRunner handlers = new HandlerRunner(deps.runtime());
+    RuntimeFeatureDetector features = new RuntimeFeatureDetector(deps.runtime());
+    PodRuntimeManager executor =
+        new PodRuntimeManager(
+            new PodRuntimeManager.Dependencies(
+                deps.runtime(),
+                features,
+                new SandboxConfigBuilder(config, paths, deps.resolver()),
+                new ContainerConfigBuilder(
+                    paths,
+                    deps.objects(),
+                    new SubPathMounter(deps.mounts()),
+                    new ContainerConfigBuilder.NodeInfo(
+                        config.rootDir().resolve("seccomp"),
+                        deps.nodeMemoryBytes(),
+                        deps.cgroups().unified())),
+                deps.cgroups(),
+                paths,
+                deps.objects(),
+                deps.events()));
+    return new PodWorkerServices(
+        config,
+        paths,
+        new RuntimeStateReader(deps.runtime(), IpFamily.of(config.nodeIp())),
+        executor,
+        new ContainerLifecycle(deps.runtime(), handlers, deps.events(), deps.clock()),
+        new PodAdmissionManager(
+            features, deps.admitHandler(), deps.events(), deps.nodeAllocatable()),
+        handlers,
+        new ProbeMetrics(),
+        new ImagePullManager(deps.runtime(), deps.events(), deps.credentials(), deps.clock()),
+        new VolumeManager(
+            paths,
+            deps.objects(),
+            deps.mounts(),
+            deps.drivers(),
+            new ImageVolumes(paths, deps.mounts(), deps.runtime())),
+        new TerminationMessageReader(paths),
+        deps.events(),
+        deps.statuses(),
+        deps.objects(),
+        deps.runtime().version().getRuntimeName(),
+        deps.nodeAllocatable(),
+        deps.clock());
+  }
+
+  String hosts(Pod pod, List<String> podIps) throws IOException {
+    String node = Files.isReadable(NODE_HOSTS) ? Files.readString(NODE_HOSTS) : "";
+    return HostsFile.of(pod, podIps, node, config.clusterDomain());
+  }
+
+  /** Deletes a pod's log directory. Failures are only logged. */
+  void removeLogs(ObjectMeta pod) {
+    removeTree(paths.logs(pod));
+  }
+
+  static void removeTree(Path root) {
+    try {
+      TreeDeleter.delete(root);
+    } catch (IOException failure) {
+      LOG.warn("path={} event=not-deleted error={}", root, failure.toString());
+    }
+  }
+}

@@ -1,0 +1,249 @@
+package kontiki.node.kubelet.pressure;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Toleration;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import kontiki.node.cri.CriException;
+import kontiki.node.kubelet.PeriodicTask;
+import kontiki.node.kubelet.plan.PodStatusInputs;
+import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.pod.PodAdmitHandler;
+import kontiki.node.kubelet.pod.PodKillRequest;
+import kontiki.node.kubelet.pressure.PressureState.ThresholdBreach;
+import kontiki.node.kubelet.runtime.PodResources;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks for node pressure every {@link #PERIOD}, on one virtual thread. Under pressure it first
+ * removes unused containers and images if that can help, then evicts pods one at a time. Pods that
+ * exceed their ephemeral storage limits are evicted regardless of pressure. Any thread may read the
+ * node conditions.
+ */
+public final class EvictionManager implements PodAdmitHandler, AutoCloseable {
+  static final Duration PERIOD = Duration.ofSeconds(10);
+
+  /** The check interval while resources are being reclaimed. */
+  private static final Duration SHORT_PERIOD = Duration.ofSeconds(1);
+
+  /** How long to wait for an evicted pod to stop before evicting the next. */
+  private static final Duration POD_CLEANUP_TIMEOUT = Duration.ofSeconds(30);
+
+  /** How long an eviction for disk space waits for large volumes to be counted. */
+  static final Duration COUNT_TIMEOUT = Duration.ofSeconds(30);
+
+  /** A hard eviction threshold allows no graceful termination. */
+  private static final long HARD_GRACE_SECONDS = 1;
+
+  private static final String REASON = "Evicted";
+  private static final Logger LOG = LoggerFactory.getLogger(EvictionManager.class);
+
+  private final EvictionSettings settings;
+  private final StatsSource stats;
+  private final ResourceReclaimer reclaimer;
+  private final InstantSource clock;
+  private final PeriodicTask loop = new PeriodicTask("evictor", this::synchronize);
+
+  /** UIDs of pods that were evicted for node pressure and have not terminated yet. */
+  private final Set<String> evicted = new LinkedHashSet<>();
+
+  /** UIDs of pods that were evicted for exceeding a storage limit and have not terminated yet. */
+  private final Set<String> evictedOverLimit = new LinkedHashSet<>();
+
+  private Instant lastEvictionAt = Instant.MIN;
+  private @Nullable Instant countingSince;
+  private volatile PressureState plan = PressureState.NONE;
+
+  /** Provides node and pod stats. Each call reads fresh values. */
+  public interface StatsSource {
+    /** Returns the current observation of each signal, omitting signals that cannot be measured. */
+    Map<EvictionSignal, SignalObservation> observations();
+
+    /** Returns the usage of the non-terminal pods that match the filter. */
+    List<PodUsage> pods(Predicate<Pod> filter);
+
+    /** Whether large volumes are still being counted, so that pods may use more than reported. */
+    boolean isCounting();
+  }
+
+  /** The actions that reclaim resources under pressure. */
+  public interface ResourceReclaimer {
+    /** Removes the containers of terminated pods, and unused images. */
+    void removeUnused();
+
+    void evict(Pod pod, PodKillRequest termination);
+  }
+
+  public EvictionManager(
+      EvictionSettings settings,
+      StatsSource stats,
+      ResourceReclaimer reclaimer,
+      InstantSource clock) {
+    this.settings = settings;
+    this.stats = stats;
+    this.reclaimer = reclaimer;
+    this.clock = clock;
+  }
+
+  /** Starts monitoring. The node conditions are initialized when this returns. */
+  public void start() {
+    updateConditions();
+    loop.start();
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+
+  /** Returns the node's current pressure conditions. */
+  public Set<PressureCondition> pressures() {
+    return plan.pressures();
+  }
+
+  @Override
+  public Optional<PodStatusInputs.StatusReason> admissionFailure(Pod pod) {
+    Set<PressureCondition> now = pressures();
+    if (now.isEmpty() || PodTypes.isCritical(pod)) {
+      return Optional.empty();
+    }
+    boolean onlyMemory = now.equals(EnumSet.of(PressureCondition.MEMORY));
+    if (onlyMemory
+        && (PodResources.qos(pod.getSpec()) != PodResources.Qos.BEST_EFFORT
+            || toleratesMemoryPressure(pod))) {
+      return Optional.empty();
+    }
+    String names = now.stream().map(PressureCondition::condition).collect(Collectors.joining(" "));
+    return Optional.of(
+        new PodStatusInputs.StatusReason(REASON, "The node had condition: [" + names + "]. "));
+  }
+
+  private static boolean toleratesMemoryPressure(Pod pod) {
+    return Objects.requireNonNullElse(pod.getSpec().getTolerations(), List.<Toleration>of())
+        .stream()
+        .anyMatch(one ->
+            (one.getEffect() == null
+                    || one.getEffect().isEmpty()
+                    || one.getEffect().equals("NoSchedule"))
+                && ("node.kubernetes.io/memory-pressure".equals(one.getKey())
+                    || "Exists".equals(one.getOperator())
+                        && (one.getKey() == null || one.getKey().isEmpty())));
+  }
+
+  /** Runs one check and returns the delay until the next. */
+  Duration synchronize() {
+    updateConditions();
+    try {
+      if (evictPodsOverLimit()) {
+        return SHORT_PERIOD;
+      }
+      if (plan.worst().filter(this::reclaim).isPresent()) {
+        return SHORT_PERIOD;
+      }
+      countingSince = null;
+      Instant now = clock.instant();
+      return plan.nextDeadline(now).isBefore(now.plus(PERIOD)) ? SHORT_PERIOD : PERIOD;
+    } catch (CriException | UncheckedIOException failure) {
+      LOG.warn("event=reclaim-failed error={}", failure.toString());
+      return PERIOD;
+    }
+  }
+
+  private void updateConditions() {
+    Set<PressureCondition> before = pressures();
+    try {
+      plan = plan.next(settings, stats.observations(), clock.instant());
+    } catch (CriException | UncheckedIOException unknown) {
+      LOG.warn("event=pressure-check-failed error={}", unknown.toString());
+    }
+    if (!before.equals(pressures())) {
+      LOG.warn("event=pressure-changed before={} now={}", before, pressures());
+    }
+  }
+
+  /** Reclaims resources for a crossed threshold, and returns whether to check again soon. */
+  private boolean reclaim(ThresholdBreach breach) {
+    // A count that finishes during the next call may be missing from its result.
+    boolean wasCounting = stats.isCounting();
+    List<PodUsage> pods = stats.pods(_ -> true);
+    evicted.retainAll(pods.stream().map(EvictionManager::uid).toList());
+    if (!evicted.isEmpty() && clock.instant().isBefore(lastEvictionAt.plus(POD_CLEANUP_TIMEOUT))) {
+      return true;
+    }
+    if (breach.signal().pressure() == PressureCondition.DISK) {
+      reclaimer.removeUnused();
+      if (breach.isResolved(stats.observations())
+          || shouldWaitForVolumeCounts(wasCounting || stats.isCounting())) {
+        return true;
+      }
+    }
+    Optional<PodUsage> victim =
+        EvictionRanking.rank(breach.signal(), pods).stream()
+            .filter(usage -> !evicted.contains(uid(usage)))
+            .findFirst();
+    if (victim.isEmpty()) {
+      // Memory can run out within seconds.
+      return breach.signal() == EvictionSignal.MEMORY;
+    }
+    String message = EvictionRanking.message(breach, victim.get());
+    long grace = breach.threshold().isHard() ? HARD_GRACE_SECONDS : settings.softGraceSeconds();
+    evict(victim.get().pod(), new PodStatusInputs.StatusReason(REASON, message), grace);
+    evicted.add(uid(victim.get()));
+    lastEvictionAt = clock.instant();
+    return true;
+  }
+
+  /** With an incomplete count, a pod that uses less could be evicted first. */
+  private boolean shouldWaitForVolumeCounts(boolean counting) {
+    Instant now = clock.instant();
+    countingSince = counting ? Objects.requireNonNullElse(countingSince, now) : null;
+    return countingSince != null && now.isBefore(countingSince.plus(COUNT_TIMEOUT));
+  }
+
+  /**
+   * Evicts the pods that exceed their ephemeral storage limits, and returns whether there were any.
+   */
+  private boolean evictPodsOverLimit() {
+    List<PodUsage> limited =
+        stats.pods(pod -> EphemeralStorageLimits.hasLimits(pod) && !PodTypes.isCritical(pod));
+    evictedOverLimit.retainAll(limited.stream().map(EvictionManager::uid).toList());
+    boolean any = false;
+    for (PodUsage usage : limited) {
+      Optional<String> breach = EphemeralStorageLimits.violation(usage);
+      if (breach.isPresent() && evictedOverLimit.add(uid(usage))) {
+        any = true;
+        evict(
+            usage.pod(),
+            new PodStatusInputs.StatusReason(REASON, breach.get(), true),
+            HARD_GRACE_SECONDS);
+      }
+    }
+    return any;
+  }
+
+  private void evict(Pod pod, PodStatusInputs.StatusReason reason, long graceSeconds) {
+    LOG.warn(
+        "pod={}/{} event=evicted reason={}",
+        pod.getMetadata().getNamespace(),
+        pod.getMetadata().getName(),
+        reason.message());
+    reclaimer.evict(pod, new PodKillRequest(reason, graceSeconds));
+  }
+
+  private static String uid(PodUsage usage) {
+    return usage.pod().getMetadata().getUid();
+  }
+}

@@ -1,4 +1,0 @@
-package kontiki.node.kubelet.pressure;
-
-/** The available amount and the capacity of a resource, in bytes, inodes or PIDs. */
-public record Supply(long available, long capacity) {}

@@ -1,0 +1,43 @@
+package kontiki.node.kubelet.pressure;
+
+import java.math.BigDecimal;
+import kontiki.orchestrator.api.value.Quantity;
+
+/**
+ * An eviction threshold value: a fixed quantity plus a fraction of the capacity.
+ *
+ * @param fraction from 0 to 1
+ */
+public record ThresholdValue(long fixed, double fraction) {
+  static final ThresholdValue NONE = new ThresholdValue(0, 0);
+
+  /**
+   * Parses a value such as {@code 100Mi} or {@code 10%}.
+   *
+   * @throws IllegalArgumentException if the text is neither a quantity nor a percentage
+   */
+  static ThresholdValue parse(String text) {
+    if (text.endsWith("%")) {
+      BigDecimal percent;
+      try {
+        percent = new BigDecimal(text.substring(0, text.length() - 1));
+      } catch (NumberFormatException invalid) {
+        throw new IllegalArgumentException("\"" + text + "\" is not a valid percentage", invalid);
+      }
+      if (percent.signum() < 0 || percent.compareTo(BigDecimal.valueOf(100)) > 0) {
+        throw new IllegalArgumentException("\"" + text + "\" is not between 0% and 100%");
+      }
+      return new ThresholdValue(0, percent.doubleValue() / 100);
+    }
+    Quantity quantity = Quantity.parse(text);
+    if (quantity.signum() < 0) {
+      throw new IllegalArgumentException("\"" + text + "\" must not be negative");
+    }
+    return new ThresholdValue(quantity.units(), 0);
+  }
+
+  /** Returns the absolute value for the given capacity. */
+  public long resolve(long capacity) {
+    return fixed + (long) (capacity * fraction);
+  }
+}

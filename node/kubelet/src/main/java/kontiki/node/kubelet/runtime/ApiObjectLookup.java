@@ -1,0 +1,48 @@
+package kontiki.node.kubelet.runtime;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Looks up the API objects that pods reference. Results may be cached, and stay cached while the
+ * API server is unreachable, so a pod keeps the objects it has already read. Thread-safe.
+ */
+public interface ApiObjectLookup {
+  /** Invalidates the cached objects of a namespace, so that a new pod reads current values. */
+  void invalidate(String namespace);
+
+  Optional<ConfigMap> configMap(String namespace, String name);
+
+  Optional<Secret> secret(String namespace, String name);
+
+  Optional<Node> node(String name);
+
+  /** Returns the PV that a PVC is bound to, or empty while the PVC is unbound. */
+  Optional<PersistentVolume> volumeOf(String namespace, String claim);
+
+  /**
+   * Returns the runtime handler of a RuntimeClass.
+   *
+   * @throws IllegalArgumentException if the RuntimeClass does not exist
+   */
+  String runtimeHandler(String runtimeClass);
+
+  /** Returns the Services that pods in the namespace get environment variables for. */
+  List<Service> services(String namespace);
+
+  /**
+   * Returns a token for a pod's service account, valid for at least a fifth of the requested
+   * lifetime.
+   *
+   * @param audience empty for the API server's own audience
+   */
+  String serviceAccountToken(PodRef pod, String serviceAccount, String audience, long seconds);
+
+  /** The pod that a token is bound to. */
+  record PodRef(String namespace, String name, String uid) {}
+}

@@ -1,0 +1,59 @@
+package kontiki.node.kubelet.runtime;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.util.List;
+import kontiki.node.kubelet.plan.PodPhase;
+import kontiki.node.kubelet.runtime.PodResources.PodLimits;
+import kontiki.node.kubelet.runtime.PodResources.Qos;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sets the CPU weights of the QoS cgroups, which compete with the cgroups of Guaranteed pods:
+ * BestEffort gets the minimum, and Burstable the sum of its pods' requests. Not thread-safe.
+ */
+public final class QosCgroupManager {
+  private static final Logger LOG = LoggerFactory.getLogger(QosCgroupManager.class);
+
+  private final CgroupManager cgroups;
+  private final String parent;
+  private long appliedMillis = -1;
+  private boolean failing;
+
+  /** Manages the QoS cgroups under the given parent, such as {@code /kubepods}. */
+  public QosCgroupManager(CgroupManager cgroups, String parent) {
+    this.cgroups = cgroups;
+    this.parent = parent;
+  }
+
+  /** Writes the weights if they have changed, or if the last attempt failed. */
+  public void update(List<Pod> pods) {
+    long millis =
+        pods.stream()
+            .filter(pod -> !PodPhase.hasTerminalPhase(pod))
+            .map(Pod::getSpec)
+            .filter(spec -> PodResources.qos(spec) == Qos.BURSTABLE)
+            .mapToLong(PodResources::cpuRequestMillis)
+            .sum();
+    if (millis == appliedMillis && !failing) {
+      return;
+    }
+    try {
+      setWeight(Qos.BEST_EFFORT, 0);
+      setWeight(Qos.BURSTABLE, millis);
+      appliedMillis = millis;
+      failing = false;
+    } catch (IOException failure) {
+      if (!failing) {
+        LOG.warn("cgroup={} event=qos-weights-not-set error={}", parent, failure.toString());
+      }
+      failing = true;
+    }
+  }
+
+  private void setWeight(Qos qos, long cpuMillis) throws IOException {
+    cgroups.create(
+        parent + qos.cgroup(), new PodLimits(PodResources.shares(cpuMillis), null, null));
+  }
+}

@@ -1,0 +1,175 @@
+package kontiki.node.kubelet.runtime;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import kontiki.node.cri.CriException;
+import kontiki.node.cri.CriRuntime;
+import kontiki.node.cri.pb.Container;
+import kontiki.node.cri.pb.ContainerFilter;
+import kontiki.node.cri.pb.ContainerStatus;
+import kontiki.node.cri.pb.PodIP;
+import kontiki.node.cri.pb.PodSandbox;
+import kontiki.node.cri.pb.PodSandboxFilter;
+import kontiki.node.cri.pb.PodSandboxState;
+import kontiki.node.cri.pb.PodSandboxStatus;
+import kontiki.node.kubelet.plan.ContainerInstance;
+import kontiki.node.kubelet.plan.PodRuntimeState;
+import kontiki.node.kubelet.plan.SandboxInstance;
+import kontiki.orchestrator.api.value.IpFamily;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the state of pods from the container runtime, without caching. Thread-safe. */
+public final class RuntimeStateReader {
+  /** A pod's identity, taken from the labels of its sandboxes and containers. */
+  public record PodIdentity(String uid, String namespace, String name) {}
+
+  private final CriRuntime runtime;
+  private final IpFamily family;
+
+  /**
+   * Creates a reader.
+   *
+   * @param family the node's primary IP family, which comes first in a pod's IPs
+   */
+  public RuntimeStateReader(CriRuntime runtime, IpFamily family) {
+    this.runtime = runtime;
+    this.family = family;
+  }
+
+  /** Returns all sandboxes and container runs of one pod. */
+  public PodRuntimeState read(String uid) {
+    List<SandboxInstance> sandboxes = new ArrayList<>();
+    for (PodSandbox sandbox :
+        runtime.listPodSandboxes(
+            PodSandboxFilter.newBuilder().putLabelSelector(CriLabels.POD_UID, uid).build())) {
+      sandboxes.add(sandbox(sandbox));
+    }
+    List<ContainerInstance> containers = new ArrayList<>();
+    for (Container container :
+        runtime.listContainers(
+            ContainerFilter.newBuilder().putLabelSelector(CriLabels.POD_UID, uid).build())) {
+      ContainerInstance run = container(container);
+      if (run != null) {
+        containers.add(run);
+      }
+    }
+    return new PodRuntimeState(sandboxes, containers);
+  }
+
+  /** Returns every pod that has a sandbox or a container, with a fingerprint of its state. */
+  public Map<PodIdentity, String> states() {
+    // Sorted, because the container runtime lists them in arbitrary order.
+    Map<PodIdentity, Set<String>> states = new LinkedHashMap<>();
+    for (PodSandbox sandbox : runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance())) {
+      states
+          .computeIfAbsent(identity(sandbox.getLabelsMap()), id -> new TreeSet<>())
+          .add(sandbox.getId() + sandbox.getStateValue());
+    }
+    for (Container container : runtime.listContainers(ContainerFilter.getDefaultInstance())) {
+      states
+          .computeIfAbsent(identity(container.getLabelsMap()), id -> new TreeSet<>())
+          .add(container.getId() + container.getStateValue());
+    }
+    Map<PodIdentity, String> fingerprints = new LinkedHashMap<>();
+    states.forEach((identity, text) -> {
+      if (!identity.uid().isEmpty()) {
+        fingerprints.put(identity, text.toString());
+      }
+    });
+    return fingerprints;
+  }
+
+  /**
+   * Returns the grace period that a pod's containers were created with, or empty if it has no
+   * containers.
+   */
+  public OptionalLong gracePeriodSeconds(String uid) {
+    return runtime
+        .listContainers(
+            ContainerFilter.newBuilder().putLabelSelector(CriLabels.POD_UID, uid).build())
+        .stream()
+        .map(container -> container.getAnnotationsMap().getOrDefault(CriLabels.GRACE_PERIOD, ""))
+        .filter(text -> text.matches("\\d{1,9}"))
+        .mapToLong(Long::parseLong)
+        .max();
+  }
+
+  private static PodIdentity identity(Map<String, String> labels) {
+    return new PodIdentity(
+        labels.getOrDefault(CriLabels.POD_UID, ""),
+        labels.getOrDefault(CriLabels.POD_NAMESPACE, ""),
+        labels.getOrDefault(CriLabels.POD_NAME, ""));
+  }
+
+  private SandboxInstance sandbox(PodSandbox sandbox) {
+    boolean ready = sandbox.getState() == PodSandboxState.SANDBOX_READY;
+    List<String> ips = new ArrayList<>();
+    if (ready) {
+      try {
+        PodSandboxStatus status = runtime.podSandboxStatus(sandbox.getId());
+        if (!status.getNetwork().getIp().isEmpty()) {
+          ips.add(status.getNetwork().getIp());
+        }
+        status.getNetwork().getAdditionalIpsList().stream().map(PodIP::getIp).forEach(ips::add);
+        ready = status.getState() == PodSandboxState.SANDBOX_READY;
+      } catch (CriException failure) {
+        if (failure.reason() != CriException.Reason.NOT_FOUND) {
+          throw failure;
+        }
+        ready = false;
+      }
+    }
+    return new SandboxInstance(
+        sandbox.getId(),
+        sandbox.getMetadata().getAttempt(),
+        ready,
+        "true".equals(sandbox.getAnnotationsMap().get(CriLabels.HOST_NETWORK)),
+        instant(sandbox.getCreatedAt()),
+        // Runtimes order IPs differently. In Kubernetes, the node's primary IP family comes first.
+        family.first(ips));
+  }
+
+  private @Nullable ContainerInstance container(Container container) {
+    ContainerStatus status;
+    try {
+      status = runtime.containerStatus(container.getId());
+    } catch (CriException failure) {
+      if (failure.reason() == CriException.Reason.NOT_FOUND) {
+        return null;
+      }
+      throw failure;
+    }
+    Map<String, String> annotations = container.getAnnotationsMap();
+    return new ContainerInstance(
+        container.getId(),
+        container.getPodSandboxId(),
+        container.getMetadata().getName(),
+        container.getMetadata().getAttempt(),
+        switch (status.getState()) {
+          case CONTAINER_CREATED -> ContainerInstance.State.CREATED;
+          case CONTAINER_RUNNING -> ContainerInstance.State.RUNNING;
+          case CONTAINER_EXITED -> ContainerInstance.State.EXITED;
+          case CONTAINER_UNKNOWN, UNRECOGNIZED -> ContainerInstance.State.UNKNOWN;
+        },
+        instant(container.getCreatedAt()),
+        status.getStartedAt() == 0 ? null : instant(status.getStartedAt()),
+        status.getFinishedAt() == 0 ? null : instant(status.getFinishedAt()),
+        status.getExitCode(),
+        status.getReason(),
+        status.getMessage(),
+        status.getImage().getImage(),
+        status.getImageRef(),
+        annotations.getOrDefault(CriLabels.HASH, ""),
+        annotations.get(CriLabels.TERMINATION_FILE));
+  }
+
+  private static Instant instant(long nanos) {
+    return Instant.ofEpochSecond(nanos / 1_000_000_000, nanos % 1_000_000_000);
+  }
+}

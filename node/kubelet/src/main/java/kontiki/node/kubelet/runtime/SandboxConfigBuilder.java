@@ -1,0 +1,202 @@
+package kontiki.node.kubelet.runtime;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import kontiki.node.cri.pb.DNSConfig;
+import kontiki.node.cri.pb.LinuxPodSandboxConfig;
+import kontiki.node.cri.pb.PodSandboxConfig;
+import kontiki.node.cri.pb.PodSandboxMetadata;
+import kontiki.node.cri.pb.PortMapping;
+import kontiki.node.cri.pb.Protocol;
+import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.plan.PodSizeLimits;
+import kontiki.node.kubelet.plan.PodSpecContainers;
+
+/** Builds the CRI configuration of a pod's sandbox. */
+public final class SandboxConfigBuilder {
+  /** A hostname is a DNS label. */
+  private static final int MAX_HOSTNAME = 63;
+
+  /** The limit of sethostname(2). */
+  private static final int MAX_KERNEL_HOSTNAME = 64;
+
+  private final KubeletConfig config;
+  private final PodPaths paths;
+  private final NodeDnsConfigSource nodeDnsConfig;
+
+  /** Provides the node's DNS settings, for pods that inherit them. */
+  public interface NodeDnsConfigSource {
+    DNSConfig read();
+  }
+
+  public SandboxConfigBuilder(
+      KubeletConfig config, PodPaths paths, NodeDnsConfigSource nodeDnsConfig) {
+    this.config = config;
+    this.paths = paths;
+    this.nodeDnsConfig = nodeDnsConfig;
+  }
+
+  /**
+   * Builds the configuration, which is deterministic for a given pod and attempt.
+   *
+   * @throws IllegalArgumentException if this node cannot run the pod as specified
+   */
+  public PodSandboxConfig of(Pod pod, int attempt) {
+    PodSpec spec = pod.getSpec();
+    if (Boolean.FALSE.equals(spec.getHostUsers())) {
+      throw new IllegalArgumentException(
+          "hostUsers: false requires a user namespace, which this node does not support");
+    }
+    boolean hostNetwork = Boolean.TRUE.equals(spec.getHostNetwork());
+    String uid = pod.getMetadata().getUid();
+    PodSandboxConfig.Builder sandbox =
+        PodSandboxConfig.newBuilder()
+            .setMetadata(
+                PodSandboxMetadata.newBuilder()
+                    .setName(pod.getMetadata().getName())
+                    .setNamespace(pod.getMetadata().getNamespace())
+                    .setUid(uid)
+                    .setAttempt(attempt))
+            // A hostNetwork pod has no UTS namespace of its own, so runc would reject a hostname.
+            .setHostname(hostNetwork ? "" : kernelHostname(pod))
+            .setLogDirectory(paths.logs(pod.getMetadata()).toString())
+            .setDnsConfig(dnsSettings(pod).config())
+            .putAllLabels(Objects.requireNonNullElse(pod.getMetadata().getLabels(), Map.of()))
+            .putLabels(CriLabels.POD_NAME, pod.getMetadata().getName())
+            .putLabels(CriLabels.POD_NAMESPACE, pod.getMetadata().getNamespace())
+            .putLabels(CriLabels.POD_UID, uid)
+            .putAllAnnotations(PodSizeLimits.runtimeAnnotations(pod))
+            .putAnnotations(CriLabels.HOST_NETWORK, Boolean.toString(hostNetwork))
+            .setLinux(
+                LinuxPodSandboxConfig.newBuilder()
+                    .setCgroupParent(cgroupParent(pod))
+                    .setSecurityContext(SecurityContextConverter.ofSandbox(spec))
+                    .putAllSysctls(SecurityContextConverter.sysctls(spec)));
+    if (!hostNetwork) {
+      sandbox.addAllPortMappings(ports(spec));
+    }
+    return sandbox.build();
+  }
+
+  /** Returns a pod's cgroup path, under the cgroup root. */
+  public String cgroupParent(Pod pod) {
+    return cgroupParent(config, pod);
+  }
+
+  /** Returns a pod's cgroup path, under the cgroup root. */
+  public static String cgroupParent(KubeletConfig config, Pod pod) {
+    return cgroupParent(config, PodResources.qos(pod.getSpec()), pod.getMetadata().getUid());
+  }
+
+  /** Returns the parent cgroup of all pods. */
+  public static String kubepodsCgroup(KubeletConfig config) {
+    return (config.cgroupRoot().equals("/") ? "" : config.cgroupRoot()) + "/kubepods";
+  }
+
+  /** Returns the cgroup path of a pod in the given QoS class. */
+  public String cgroupParent(PodResources.Qos qos, String uid) {
+    return cgroupParent(config, qos, uid);
+  }
+
+  private static String cgroupParent(KubeletConfig config, PodResources.Qos qos, String uid) {
+    return kubepodsCgroup(config) + qos.cgroup() + "/pod" + uid;
+  }
+
+  /**
+   * Returns the hostname that the pod's processes see: the FQDN if the pod sets setHostnameAsFQDN
+   * and a subdomain, otherwise the short name.
+   *
+   * @throws IllegalArgumentException if the name is too long for Linux
+   */
+  private String kernelHostname(Pod pod) {
+    PodSpec spec = pod.getSpec();
+    if (hasHostnameOverride(pod)) {
+      return spec.getHostnameOverride();
+    }
+    boolean useFqdn = Boolean.TRUE.equals(spec.getSetHostnameAsFQDN());
+    if (!useFqdn || spec.getSubdomain() == null || spec.getSubdomain().isEmpty()) {
+      return hostname(pod);
+    }
+    String name =
+        String.join(
+            ".",
+            hostname(pod),
+            spec.getSubdomain(),
+            pod.getMetadata().getNamespace(),
+            "svc",
+            config.clusterDomain());
+    if (name.length() > MAX_KERNEL_HOSTNAME) {
+      throw new IllegalArgumentException(
+          "failed to construct FQDN from pod hostname and cluster domain, FQDN "
+              + name
+              + " is too long ("
+              + MAX_KERNEL_HOSTNAME
+              + " characters is the max, "
+              + name.length()
+              + " characters requested)");
+    }
+    return name;
+  }
+
+  /**
+   * Returns whether the pod sets hostnameOverride, which is independent of its DNS name (KEP-4762).
+   */
+  static boolean hasHostnameOverride(Pod pod) {
+    String override = pod.getSpec().getHostnameOverride();
+    return override != null && !override.isEmpty();
+  }
+
+  /** Returns the pod's hostname: spec.hostname or else the pod's name, truncated to a DNS label. */
+  public static String hostname(Pod pod) {
+    String specified = pod.getSpec().getHostname();
+    String name =
+        specified == null || specified.isEmpty() ? pod.getMetadata().getName() : specified;
+    if (name.length() > MAX_HOSTNAME) {
+      name = name.substring(0, MAX_HOSTNAME);
+    }
+    return name.replaceAll("[-.]+$", "");
+  }
+
+  /** Returns the settings for the pod's resolv.conf. */
+  public PodDnsSettings dnsSettings(Pod pod) {
+    return PodDnsSettings.of(pod, config, nodeDnsConfig::read);
+  }
+
+  private static List<PortMapping> ports(PodSpec spec) {
+    List<PortMapping> mappings = new ArrayList<>();
+    for (Container container :
+        Stream.concat(
+                PodSpecContainers.initContainers(spec).stream()
+                    .filter(PodSpecContainers::isSidecar),
+                spec.getContainers().stream())
+            .toList()) {
+      for (ContainerPort port : container.getPorts()) {
+        if (port.getHostPort() != null && port.getHostPort() > 0) {
+          mappings.add(
+              PortMapping.newBuilder()
+                  .setProtocol(protocol(port.getProtocol()))
+                  .setContainerPort(port.getContainerPort())
+                  .setHostPort(port.getHostPort())
+                  .setHostIp(Objects.requireNonNullElse(port.getHostIP(), ""))
+                  .build());
+        }
+      }
+    }
+    return mappings;
+  }
+
+  private static Protocol protocol(String name) {
+    return switch (name) {
+      case "UDP" -> Protocol.UDP;
+      case "SCTP" -> Protocol.SCTP;
+      case null, default -> Protocol.TCP;
+    };
+  }
+}

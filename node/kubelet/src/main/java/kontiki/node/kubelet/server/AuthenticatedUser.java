@@ -1,0 +1,29 @@
+package kontiki.node.kubelet.server;
+
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import kontiki.pki.ca.CertificateSubject;
+
+/**
+ * The authenticated user of a request.
+ *
+ * @param uid empty if the user has none
+ * @param extra additional attributes from the authenticator
+ */
+record AuthenticatedUser(
+    String user, String uid, List<String> groups, Map<String, List<String>> extra) {
+  /**
+   * Returns the user of a verified certificate: the common name is the user name, and the
+   * organizations are the groups.
+   *
+   * @throws PkiException if the subject is ambiguous
+   */
+  static AuthenticatedUser of(X509Certificate certificate) {
+    CertificateSubject subject = CertificateSubject.of(certificate);
+    List<String> groups = new ArrayList<>(subject.organizations());
+    groups.add("system:authenticated");
+    return new AuthenticatedUser(subject.user(), "", groups, Map.of());
+  }
+}

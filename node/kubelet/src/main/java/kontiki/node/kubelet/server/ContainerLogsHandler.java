@@ -1,0 +1,183 @@
+package kontiki.node.kubelet.server;
+
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import kontiki.node.kubelet.plan.ContainerInstance;
+import kontiki.node.kubelet.plan.PodRuntimeState;
+import kontiki.node.kubelet.pod.PodWorkers;
+import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.HttpExchange;
+import kontiki.pki.transport.ResponseBody;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves container logs. Thread-safe; blocks while following a log. */
+public final class ContainerLogsHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(ContainerLogsHandler.class);
+
+  private final PodWorkers pods;
+  private final PodPaths paths;
+  private final InstantSource clock;
+
+  public ContainerLogsHandler(PodWorkers pods, PodPaths paths, InstantSource clock) {
+    this.pods = pods;
+    this.paths = paths;
+    this.clock = clock;
+  }
+
+  /** Handles {@code /containerLogs/NAMESPACE/POD/CONTAINER}. */
+  void logs(HttpExchange exchange, String[] path) throws IOException {
+    if (path.length != 4) {
+      throw new KubeletHttpException(
+          400, "the path must be /containerLogs/NAMESPACE/POD/CONTAINER");
+    }
+    Pod pod =
+        pods.find(path[1], path[2])
+            .orElseThrow(
+                () -> new KubeletHttpException(404, "pod \"%s\" not found".formatted(path[2])));
+    String container = path[3];
+    String uid = pod.getMetadata().getUid();
+    PodRuntimeState runs = pods.runtimeState(uid);
+    boolean previous = exchange.query("previous").map("true"::equals).orElse(false);
+    ContainerInstance run = selectRun(pod, runs, container, previous);
+    ContainerLogStreamer.Options options = options(exchange);
+    Path file = paths.logs(pod.getMetadata()).resolve(PodPaths.logFile(container, run.attempt()));
+    if (Files.notExists(file) && ContainerLogStreamer.rotated(file).isEmpty() && run.exited()) {
+      throw new KubeletHttpException(
+          404, "the log of container \"" + container + "\" no longer exists");
+    }
+    ResponseBody body =
+        exchange.stream(200, Headers.of("content-type", "text/plain; charset=utf-8"));
+    Thread reader = Thread.currentThread();
+    if (options.follow()) {
+      exchange.onClose(reader::interrupt);
+    }
+    try {
+      ContainerLogStreamer.write(
+          file,
+          options,
+          () -> {
+            ContainerInstance now = currentState(uid, run);
+            return now != null && !now.exited();
+          },
+          body);
+    } catch (IOException disconnected) {
+      LOG.debug(
+          "container={} event=log-client-disconnected error={}",
+          container,
+          disconnected.toString());
+    }
+  }
+
+  private @Nullable ContainerInstance currentState(String uid, ContainerInstance run) {
+    return pods.runtimeState(uid).containers().stream()
+        .filter(now -> now.id().equals(run.id()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static ContainerInstance selectRun(
+      Pod pod, PodRuntimeState runs, String container, boolean previous) {
+    List<ContainerInstance> all = runs.instancesOf(container);
+    String name = pod.getMetadata().getName();
+    if (previous) {
+      return all.stream()
+          .filter(ContainerInstance::exited)
+          .filter(run -> all.size() == 1 || !run.equals(all.getFirst()))
+          .findFirst()
+          .orElseThrow(() ->
+              new KubeletHttpException(
+                  400,
+                  "previous terminated container \"%s\" in pod \"%s\" not found"
+                      .formatted(container, name)));
+    }
+    if (all.isEmpty()) {
+      throw new KubeletHttpException(
+          400,
+          "container \"%s\" in pod \"%s\" is waiting to start: %s"
+              .formatted(container, name, waitingReason(pod, container)));
+    }
+    return all.getFirst();
+  }
+
+  /** Returns the waiting reason from the pod's status, worded as in the upstream kubelet. */
+  private static String waitingReason(Pod pod, String container) {
+    PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+    String reason =
+        Stream.of(
+                status.getInitContainerStatuses(),
+                status.getContainerStatuses(),
+                status.getEphemeralContainerStatuses())
+            .flatMap(List::stream)
+            .filter(one -> container.equals(one.getName()))
+            .findFirst()
+            .map(ContainerStatus::getState)
+            .map(ContainerState::getWaiting)
+            .map(ContainerStateWaiting::getReason)
+            .orElse("ContainerCreating");
+    return switch (reason) {
+      case "ErrImagePull" -> "image can't be pulled";
+      case "ImagePullBackOff" -> "trying and failing to pull image";
+      default -> reason;
+    };
+  }
+
+  private ContainerLogStreamer.Options options(HttpExchange exchange) {
+    Instant since =
+        exchange
+            .query("sinceSeconds")
+            .map(seconds ->
+                clock
+                    .instant()
+                    .minusSeconds(Math.min(number("sinceSeconds", seconds), Integer.MAX_VALUE)))
+            .or(() -> exchange.query("sinceTime").map(ContainerLogsHandler::time))
+            .orElse(null);
+    return new ContainerLogStreamer.Options(
+        flag(exchange, "follow"),
+        flag(exchange, "timestamps"),
+        exchange
+            .query("tailLines")
+            .or(() -> exchange.query("tail"))
+            .filter(text -> !text.equals("all"))
+            .map(text -> number("tailLines", text))
+            .orElse(-1L),
+        exchange.query("limitBytes").map(text -> number("limitBytes", text)).orElse(-1L),
+        since);
+  }
+
+  private static boolean flag(HttpExchange exchange, String name) {
+    Optional<String> value = exchange.query(name);
+    return value.isPresent() && !value.get().equals("false") && !value.get().equals("0");
+  }
+
+  private static long number(String name, String text) {
+    if (!text.matches("\\d{1,18}")) {
+      throw new KubeletHttpException(400, name + " must be a non-negative integer: " + text);
+    }
+    return Long.parseLong(text);
+  }
+
+  private static Instant time(String text) {
+    try {
+      return OffsetDateTime.parse(text).toInstant();
+    } catch (DateTimeException invalid) {
+      throw new KubeletHttpException(400, "sinceTime must be an RFC 3339 timestamp: " + text);
+    }
+  }
+}

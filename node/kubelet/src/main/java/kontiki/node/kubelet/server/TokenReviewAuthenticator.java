@@ -1,0 +1,112 @@
+package kontiki.node.kubelet.server;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import kontiki.orchestrator.api.value.Sha256;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.Json;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Authenticates bearer tokens with a TokenReview (Kubernetes: kubelet webhook authentication).
+ * Successful results are cached as long as in Kubernetes, keyed by the token's hash; the token is
+ * not stored. Thread-safe; blocks during a review.
+ */
+final class TokenReviewAuthenticator {
+  private static final Duration CACHE_TTL = Duration.ofMinutes(2);
+
+  /** The cache is cleared when it reaches this size. */
+  private static final int MAX_CACHE_SIZE = 1_000;
+
+  /**
+   * Anyone can send tokens, and reviews must not starve the API client that the kubelet needs for
+   * its pods.
+   */
+  private static final int MAX_CONCURRENT_REVIEWS = 4;
+
+  private static final String REVIEWS = "/apis/authentication.k8s.io/v1/tokenreviews";
+
+  private final ApiClient client;
+  private final InstantSource clock;
+  private final Semaphore permits = new Semaphore(MAX_CONCURRENT_REVIEWS);
+  private final Map<String, CacheEntry> cache = new ConcurrentHashMap<>();
+
+  private record CacheEntry(AuthenticatedUser authenticate, Instant expiresAt) {}
+
+  TokenReviewAuthenticator(ApiClient client, InstantSource clock) {
+    this.client = client;
+    this.clock = clock;
+  }
+
+  /** Returns the token's user. Throws a 401 error if the token is invalid. */
+  AuthenticatedUser authenticate(String token) {
+    byte[] hash = Sha256.of(token.getBytes(StandardCharsets.UTF_8));
+    String key = Base64.getEncoder().encodeToString(hash);
+    CacheEntry cached = cache.get(key);
+    if (cached != null && clock.instant().isBefore(cached.expiresAt())) {
+      return cached.authenticate();
+    }
+    if (!permits.tryAcquire()) {
+      throw new KubeletHttpException(503, "too many concurrent token reviews: try again");
+    }
+    AuthenticatedUser caller;
+    try {
+      caller = reviewToken(token);
+    } finally {
+      permits.release();
+    }
+    if (cache.size() >= MAX_CACHE_SIZE) {
+      cache.clear();
+    }
+    cache.put(key, new CacheEntry(caller, clock.instant().plus(CACHE_TTL)));
+    return caller;
+  }
+
+  private AuthenticatedUser reviewToken(String token) {
+    Map<String, Object> review =
+        Map.of(
+            "apiVersion",
+            "authentication.k8s.io/v1",
+            "kind",
+            "TokenReview",
+            "spec",
+            Map.of("token", token));
+    JsonNode status;
+    try {
+      byte[] response =
+          client.send(ApiRequest.of("POST", REVIEWS, "application/json", Json.write(review)));
+      status = Json.tree(response).path("status");
+    } catch (ApiException failure) {
+      throw new KubeletHttpException(
+          500, "Authentication error: the TokenReview failed: " + failure.getMessage());
+    }
+    if (!status.path("authenticated").asBoolean(false)) {
+      throw new KubeletHttpException(401, "Unauthorized");
+    }
+    JsonNode user = status.path("user");
+    Map<String, List<String>> extra = new LinkedHashMap<>();
+    user.path("extra").forEachEntry((name, values) -> extra.put(name, strings(values)));
+    return new AuthenticatedUser(
+        user.path("username").asString(""),
+        user.path("uid").asString(""),
+        strings(user.path("groups")),
+        extra);
+  }
+
+  private static List<String> strings(JsonNode array) {
+    List<String> all = new ArrayList<>();
+    array.forEach(each -> all.add(each.asString()));
+    return all;
+  }
+}

@@ -1,0 +1,267 @@
+package kontiki.node.kubelet.settings;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import kontiki.node.kubelet.credential.CredentialProviderPlugins;
+import kontiki.orchestrator.api.tree.JsonObject;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Option;
+
+/**
+ * The flags that locate the kubelet's configuration files, and the flags that override their
+ * fields.
+ */
+public final class KubeletConfigFlags {
+  private static final Logger LOG = LoggerFactory.getLogger(KubeletConfigFlags.class);
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "A KubeletConfiguration file in YAML. Flags override it.")
+  private @Nullable Path file;
+
+  @Option(
+      names = "--config-dir",
+      paramLabel = "DIR",
+      description = "Directory of *.conf drop-in files that override --config, in name order.")
+  private @Nullable Path directory;
+
+  @Option(
+      names = "--pod-manifest-path",
+      paramLabel = "PATH",
+      description = "Run static pods from the manifests in this directory (staticPodPath).")
+  private @Nullable String staticPodPath;
+
+  @Option(
+      names = "--resolv-conf",
+      paramLabel = "FILE",
+      description = {
+        "The DNS settings that pods inherit; \"\" for none (resolvConf; default: /etc/resolv.conf,",
+        "or /run/systemd/resolve/resolv.conf if that lists only systemd-resolved's stub)."
+      })
+  private @Nullable String resolvConf;
+
+  @Option(
+      names = "--eviction-hard",
+      paramLabel = "SIGNAL<AMOUNT,...",
+      description = {
+        "Evict pods immediately below these thresholds (evictionHard; default:"
+            + " memory.available<100Mi,",
+        "nodefs.available<10%%,nodefs.inodesFree<5%%,imagefs.available<15%%,imagefs.inodesFree<5%%)."
+      })
+  private @Nullable String evictionHard;
+
+  @Option(
+      names = "--eviction-soft",
+      paramLabel = "SIGNAL<AMOUNT,...",
+      description = "Evict pods below these thresholds after a grace period (evictionSoft).")
+  private @Nullable String evictionSoft;
+
+  @Option(
+      names = "--eviction-soft-grace-period",
+      paramLabel = "SIGNAL=TIME,...",
+      description = "Grace period for each signal of --eviction-soft (evictionSoftGracePeriod).")
+  private @Nullable String evictionSoftGracePeriod;
+
+  @Option(
+      names = "--eviction-max-pod-grace-period",
+      paramLabel = "SECONDS",
+      description =
+          "Maximum pod grace period in a soft eviction (evictionMaxPodGracePeriod; default: 0).")
+  private @Nullable Long evictionMaxPodGracePeriod;
+
+  @Option(
+      names = "--eviction-minimum-reclaim",
+      paramLabel = "SIGNAL=AMOUNT,...",
+      description = "Amount to reclaim beyond each threshold (evictionMinimumReclaim).")
+  private @Nullable String evictionMinimumReclaim;
+
+  @Option(
+      names = "--eviction-pressure-transition-period",
+      paramLabel = "TIME",
+      description = {
+        "How long to wait before clearing a node pressure condition",
+        "(evictionPressureTransitionPeriod; default: 5m)."
+      })
+  private @Nullable String evictionPressureTransitionPeriod;
+
+  @Option(
+      names = "--system-reserved",
+      paramLabel = "RESOURCE=AMOUNT,...",
+      description =
+          "The cpu, memory and ephemeral-storage reserved for the system (systemReserved).")
+  private @Nullable String systemReserved;
+
+  @Option(
+      names = "--kube-reserved",
+      paramLabel = "RESOURCE=AMOUNT,...",
+      description = "Resources reserved for the kubelet and container runtime (kubeReserved).")
+  private @Nullable String kubeReserved;
+
+  @Option(
+      names = "--pod-max-pids",
+      paramLabel = "COUNT",
+      description = "Maximum processes and threads per pod (podPidsLimit; default: -1, unlimited).")
+  private @Nullable String podPidsLimit;
+
+  @Option(
+      names = "--container-log-max-size",
+      paramLabel = "SIZE",
+      description = "Rotate container logs above this size (containerLogMaxSize; default: 10Mi).")
+  private @Nullable String containerLogMaxSize;
+
+  @Option(
+      names = "--container-log-max-files",
+      paramLabel = "COUNT",
+      description = "Maximum log files per container (containerLogMaxFiles; default: 5).")
+  private @Nullable String containerLogMaxFiles;
+
+  @Option(
+      names = "--image-gc-high-threshold",
+      paramLabel = "PERCENT",
+      description =
+          "Disk usage at which image GC starts (imageGCHighThresholdPercent; default: 85).")
+  private @Nullable String imageGcHighThresholdPercent;
+
+  @Option(
+      names = "--image-gc-low-threshold",
+      paramLabel = "PERCENT",
+      description = "Disk usage at which image GC stops (imageGCLowThresholdPercent; default: 80).")
+  private @Nullable String imageGcLowThresholdPercent;
+
+  @Option(
+      names = "--minimum-image-ttl-duration",
+      paramLabel = "TIME",
+      description = "Minimum time to keep an unused image (imageMinimumGCAge; default: 2m).")
+  private @Nullable String imageMinimumGcAge;
+
+  @Option(
+      names = "--shutdown-grace-period",
+      paramLabel = "TIME",
+      description = {
+        "Time allowed for terminating pods when the node shuts down (shutdownGracePeriod).",
+        "Pods keep running if only the kubelet stops."
+      })
+  private @Nullable String shutdownGracePeriod;
+
+  @Option(
+      names = "--shutdown-grace-period-critical-pods",
+      paramLabel = "TIME",
+      description =
+          "Part of that time reserved for critical pods (shutdownGracePeriodCriticalPods).")
+  private @Nullable String shutdownGracePeriodCriticalPods;
+
+  @Option(
+      names = "--image-credential-provider-config",
+      paramLabel = "FILE",
+      description = "A CredentialProviderConfig file for plugins that fetch registry credentials.")
+  private @Nullable Path credentialProviderConfig;
+
+  @Option(
+      names = "--image-credential-provider-bin-dir",
+      paramLabel = "DIR",
+      description = "Directory of the credential provider plugin binaries.")
+  private @Nullable Path credentialProviderDirectory;
+
+  /**
+   * Returns the merged fields of the configuration files.
+   *
+   * @throws IOException describing the problem
+   */
+  public JsonObject loadFiles() throws IOException {
+    return KubeletConfigLoader.load(Optional.ofNullable(file), Optional.ofNullable(directory));
+  }
+
+  /**
+   * Merges the flags into the files' fields and parses the result. Unsupported fields are logged.
+   *
+   * @param fields the fields of the configuration files
+   * @throws IOException describing the problem
+   */
+  public KubeletSettings read(JsonObject fields) throws IOException {
+    try {
+      JsonObject flags = flags();
+      // A flag replaces the whole field, not individual entries.
+      flags.forEach(fields::put);
+      KubeletSettings settings = KubeletSettings.of(fields);
+      List<String> unused = fields.keys();
+      if (!unused.isEmpty()) {
+        LOG.warn("event=configuration-without-effect fields={}", unused);
+      }
+      return withCredentialProviders(settings);
+    } catch (IllegalArgumentException invalid) {
+      throw new IOException("invalid kubelet configuration: " + invalid.getMessage(), invalid);
+    }
+  }
+
+  private KubeletSettings withCredentialProviders(KubeletSettings settings) {
+    if (credentialProviderConfig == null && credentialProviderDirectory == null) {
+      return settings;
+    }
+    if (credentialProviderConfig == null || credentialProviderDirectory == null) {
+      throw new IllegalArgumentException(
+          "--image-credential-provider-config and --image-credential-provider-bin-dir must be set"
+              + " together");
+    }
+    return settings.withCredentialProviders(
+        new CredentialProviderPlugins.PluginPaths(
+            credentialProviderConfig, credentialProviderDirectory));
+  }
+
+  private JsonObject flags() {
+    JsonObject fields = new JsonObject();
+    put(fields, "staticPodPath", staticPodPath);
+    put(fields, "resolvConf", resolvConf);
+    put(fields, "evictionHard", parsePairs("--eviction-hard", evictionHard, "<"));
+    put(fields, "evictionSoft", parsePairs("--eviction-soft", evictionSoft, "<"));
+    put(
+        fields,
+        "evictionSoftGracePeriod",
+        parsePairs("--eviction-soft-grace-period", evictionSoftGracePeriod, "="));
+    put(fields, "evictionMaxPodGracePeriod", evictionMaxPodGracePeriod);
+    put(
+        fields,
+        "evictionMinimumReclaim",
+        parsePairs("--eviction-minimum-reclaim", evictionMinimumReclaim, "="));
+    put(fields, "evictionPressureTransitionPeriod", evictionPressureTransitionPeriod);
+    put(fields, "systemReserved", parsePairs("--system-reserved", systemReserved, "="));
+    put(fields, "kubeReserved", parsePairs("--kube-reserved", kubeReserved, "="));
+    put(fields, "shutdownGracePeriod", shutdownGracePeriod);
+    put(fields, "shutdownGracePeriodCriticalPods", shutdownGracePeriodCriticalPods);
+    put(fields, "podPidsLimit", podPidsLimit);
+    put(fields, "containerLogMaxSize", containerLogMaxSize);
+    put(fields, "containerLogMaxFiles", containerLogMaxFiles);
+    put(fields, "imageGCHighThresholdPercent", imageGcHighThresholdPercent);
+    put(fields, "imageGCLowThresholdPercent", imageGcLowThresholdPercent);
+    put(fields, "imageMinimumGCAge", imageMinimumGcAge);
+    return fields;
+  }
+
+  private static void put(JsonObject fields, String name, @Nullable Object value) {
+    if (value != null) {
+      fields.put(name, value);
+    }
+  }
+
+  /** Parses a list such as {@code memory.available<100Mi,nodefs.available<10%}. */
+  private static @Nullable JsonObject parsePairs(
+      String flag, @Nullable String text, String separator) {
+    if (text == null) {
+      return null;
+    }
+    JsonObject pairs = new JsonObject();
+    for (String pair : text.isBlank() ? new String[0] : text.split(",")) {
+      String[] parts = pair.strip().split(separator, 2);
+      if (parts.length < 2) {
+        throw new IllegalArgumentException(
+            flag + ": expected NAME" + separator + "VALUE, got \"" + pair + "\"");
+      }
+      pairs.put(parts[0], parts[1]);
+    }
+    return pairs;
+  }
+}

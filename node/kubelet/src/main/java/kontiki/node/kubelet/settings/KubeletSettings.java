@@ -1,0 +1,79 @@
+package kontiki.node.kubelet.settings;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import kontiki.node.kubelet.credential.CredentialProviderPlugins;
+import kontiki.node.kubelet.pressure.EvictionSettings;
+import kontiki.node.kubelet.shutdown.ShutdownSettings;
+import kontiki.orchestrator.api.tree.JsonObject;
+
+/**
+ * The parsed fields of a {@code KubeletConfiguration}.
+ *
+ * @param staticPods a static pod manifest, or a directory of them
+ * @param pressure the eviction settings
+ * @param reserved the resources reserved for system daemons
+ * @param shutdown the graceful node shutdown settings
+ * @param credentialProviders the location of the image credential provider plugins
+ * @param limits the limits for PIDs, logs and images
+ * @param resolvConf the file whose DNS settings pods inherit, if set; the empty string for none
+ */
+public record KubeletSettings(
+    Optional<Path> staticPods,
+    EvictionSettings pressure,
+    ReservedResources reserved,
+    ShutdownSettings shutdown,
+    Optional<CredentialProviderPlugins.PluginPaths> credentialProviders,
+    NodeLimits limits,
+    Optional<String> resolvConf) {
+  public static final KubeletSettings DEFAULT = of(new JsonObject());
+
+  /** Uses the host's DNS settings. */
+  public KubeletSettings(
+      Optional<Path> staticPods,
+      EvictionSettings pressure,
+      ReservedResources reserved,
+      ShutdownSettings shutdown,
+      Optional<CredentialProviderPlugins.PluginPaths> credentialProviders,
+      NodeLimits limits) {
+    this(staticPods, pressure, reserved, shutdown, credentialProviders, limits, Optional.empty());
+  }
+
+  /** Uses the default limits. */
+  public KubeletSettings(
+      Optional<Path> staticPods,
+      EvictionSettings pressure,
+      ReservedResources reserved,
+      ShutdownSettings shutdown,
+      Optional<CredentialProviderPlugins.PluginPaths> credentialProviders) {
+    this(staticPods, pressure, reserved, shutdown, credentialProviders, NodeLimits.DEFAULT);
+  }
+
+  /**
+   * Parses the supported fields and removes them from the object.
+   *
+   * @throws IllegalArgumentException naming the invalid field
+   */
+  public static KubeletSettings of(JsonObject fields) {
+    return new KubeletSettings(
+        path(fields, "staticPodPath"),
+        EvictionSettings.of(fields),
+        ReservedResources.of(fields),
+        ShutdownSettings.of(fields),
+        Optional.empty(),
+        NodeLimits.of(fields),
+        Optional.ofNullable(fields.remove("resolvConf")).map(Object::toString));
+  }
+
+  /** Returns a copy with image credential providers, which can be set only by flags. */
+  public KubeletSettings withCredentialProviders(CredentialProviderPlugins.PluginPaths providers) {
+    return new KubeletSettings(
+        staticPods, pressure, reserved, shutdown, Optional.of(providers), limits, resolvConf);
+  }
+
+  private static Optional<Path> path(JsonObject fields, String name) {
+    return fields.remove(name) instanceof String text && !text.isEmpty()
+        ? Optional.of(Path.of(text).toAbsolutePath())
+        : Optional.empty();
+  }
+}

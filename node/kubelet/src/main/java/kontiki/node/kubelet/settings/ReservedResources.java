@@ -1,0 +1,105 @@
+package kontiki.node.kubelet.settings;
+
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import kontiki.node.kubelet.pressure.EvictionSettings;
+import kontiki.node.kubelet.pressure.EvictionSignal;
+import kontiki.orchestrator.api.quota.Amounts;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Quantity;
+
+/**
+ * The node resources that are not available to pods (docs: "Reserve Compute Resources for System
+ * Daemons").
+ *
+ * @param amounts the total for the kubelet, the container runtime and the system
+ */
+public record ReservedResources(Amounts amounts) {
+  private static final Set<String> RESERVABLE = Set.of("cpu", "memory", "ephemeral-storage", "pid");
+
+  /** Parses kubeReserved and systemReserved and removes them from a KubeletConfiguration. */
+  static ReservedResources of(JsonObject fields) {
+    return new ReservedResources(take(fields, "kubeReserved").plus(take(fields, "systemReserved")));
+  }
+
+  private static Amounts take(JsonObject fields, String name) {
+    Object value = fields.remove(name);
+    if (value == null) {
+      return Amounts.NONE;
+    }
+    if (!(value instanceof JsonObject amounts)) {
+      throw new IllegalArgumentException(name + ": must be a map");
+    }
+    Amounts reserved = Amounts.NONE;
+    for (String resource : amounts.keys()) {
+      if (!RESERVABLE.contains(resource)) {
+        throw new IllegalArgumentException(name + ": cannot reserve \"" + resource + "\"");
+      }
+      Quantity amount;
+      try {
+        amount = Quantity.ofTree(Objects.requireNonNullElse(amounts.get(resource), ""));
+      } catch (IllegalArgumentException invalid) {
+        throw new IllegalArgumentException(
+            name + "." + resource + ": " + invalid.getMessage(), invalid);
+      }
+      if (amount.signum() < 0) {
+        throw new IllegalArgumentException(name + "." + resource + ": must not be negative");
+      }
+      reserved = reserved.with(resource, amount);
+    }
+    return reserved;
+  }
+
+  /**
+   * Returns the resources that all pods together may use.
+   *
+   * @param capacity the node's capacity
+   * @throws IllegalArgumentException if a reservation exceeds the capacity
+   */
+  public Amounts subtractFrom(Amounts capacity) {
+    Amounts remaining = Amounts.NONE;
+    for (String resource : capacity.names()) {
+      Quantity total = Objects.requireNonNull(capacity.get(resource));
+      Quantity taken = Objects.requireNonNullElse(amounts.get(resource), Quantity.ZERO);
+      if (taken.compareTo(total) > 0) {
+        throw new IllegalArgumentException(
+            "Resource \"%s\" has a reservation of %s but capacity of %s"
+                .formatted(resource, taken, total));
+      }
+      remaining = remaining.with(resource, taken.isZero() ? total : total.minus(taken));
+    }
+    return remaining;
+  }
+
+  /**
+   * Returns the node's allocatable: its capacity minus reservations and hard eviction thresholds.
+   *
+   * @return quantities by resource, as in the node's status
+   */
+  public Map<String, io.fabric8.kubernetes.api.model.Quantity> allocatable(
+      Amounts capacity, EvictionSettings pressure) {
+    Amounts remaining = subtractFrom(capacity);
+    Map<String, io.fabric8.kubernetes.api.model.Quantity> allocatable = new LinkedHashMap<>();
+    for (String resource : remaining.names()) {
+      Quantity free = Objects.requireNonNull(remaining.get(resource));
+      long total = Objects.requireNonNull(capacity.get(resource)).units();
+      long evictionThreshold =
+          switch (resource) {
+            case "memory" -> pressure.hardThreshold(EvictionSignal.MEMORY, total);
+            case "ephemeral-storage" -> pressure.hardThreshold(EvictionSignal.NODE_DISK, total);
+            default -> 0;
+          };
+      Quantity rest =
+          evictionThreshold == 0
+              ? free
+              : Quantity.of(
+                  free.value().subtract(BigDecimal.valueOf(evictionThreshold)).max(BigDecimal.ZERO),
+                  free.format());
+      allocatable.put(resource, new io.fabric8.kubernetes.api.model.Quantity(rest.toString()));
+    }
+    return allocatable;
+  }
+}

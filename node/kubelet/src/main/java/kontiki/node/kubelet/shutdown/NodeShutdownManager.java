@@ -1,0 +1,114 @@
+package kontiki.node.kubelet.shutdown;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import kontiki.node.cri.CriException;
+import kontiki.node.kubelet.plan.PodPhase;
+import kontiki.node.kubelet.plan.PodStatusInputs;
+import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.pod.PodAdmitHandler;
+import kontiki.node.kubelet.pod.PodKillRequest;
+import kontiki.node.kubelet.pod.PodWorkers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Terminates pods in priority order when the node shuts down. Thread-safe. */
+public final class NodeShutdownManager implements PodAdmitHandler {
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /** How long to wait for the final pod statuses to reach the API server. */
+  private static final Duration STATUS_REPORT_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final PodStatusInputs.StatusReason TERMINATION_REASON =
+      new PodStatusInputs.StatusReason(
+          "Terminated", "Pod was terminated in response to imminent node shutdown.");
+  private static final Logger LOG = LoggerFactory.getLogger(NodeShutdownManager.class);
+
+  private final ShutdownSettings settings;
+  private final PodWorkers pods;
+  private final InstantSource clock;
+  private volatile boolean shuttingDown;
+
+  public NodeShutdownManager(ShutdownSettings settings, PodWorkers pods, InstantSource clock) {
+    this.settings = settings;
+    this.pods = pods;
+    this.clock = clock;
+  }
+
+  /** Returns why the node rejects pods, or an empty string if it is not shutting down. */
+  public String shutdownMessage() {
+    return shuttingDown ? "node is shutting down" : "";
+  }
+
+  @Override
+  public Optional<PodStatusInputs.StatusReason> admissionFailure(Pod pod) {
+    return shuttingDown
+        ? Optional.of(
+            new PodStatusInputs.StatusReason(
+                "NodeShutdown", "Pod was rejected as the node is shutting down."))
+        : Optional.empty();
+  }
+
+  /**
+   * Terminates all pods if the host is shutting down. Returns when they have stopped or their grace
+   * periods have expired.
+   */
+  public void run(HostShutdownDetector detector) {
+    if (settings.groups().isEmpty() || !detector.isShuttingDown()) {
+      return;
+    }
+    shuttingDown = true;
+    try {
+      settings
+          .grouped(pods.pods().stream().filter(pod -> !PodPhase.hasTerminalPhase(pod)).toList())
+          .forEach((group, groupPods) -> {
+            LOG.info("priority={} pods={} event=shutdown", group.priority(), groupPods.size());
+            terminate(groupPods, group.gracePeriod());
+          });
+      boolean reported =
+          await(
+              () ->
+                  pods.pods().stream()
+                      .allMatch(pod -> PodTypes.isStatic(pod) || PodPhase.hasTerminalPhase(pod)),
+              STATUS_REPORT_TIMEOUT);
+      LOG.info("event=shutdown-done statusReported={}", reported);
+    } catch (CriException failure) {
+      LOG.warn("event=shutdown-aborted error={}", failure.toString());
+    }
+  }
+
+  private void terminate(List<Pod> groupPods, Duration timeout) {
+    PodKillRequest termination = new PodKillRequest(TERMINATION_REASON, timeout.toSeconds());
+    groupPods.forEach(pod -> pods.requestKill(pod.getMetadata().getUid(), termination));
+    Predicate<Pod> stopped = pod -> pods.runtimeState(pod.getMetadata().getUid()).isStopped();
+    if (!await(() -> groupPods.stream().allMatch(stopped), timeout)) {
+      LOG.warn("event=shutdown-grace-period-expired timeMillis={}", timeout.toMillis());
+    }
+  }
+
+  private interface Condition {
+    boolean holds();
+  }
+
+  /** Waits for the condition, and returns whether it held before the timeout. */
+  private boolean await(Condition condition, Duration timeout) {
+    Instant deadline = clock.instant().plus(timeout);
+    try {
+      while (!condition.holds()) {
+        if (clock.instant().isAfter(deadline)) {
+          return false;
+        }
+        Thread.sleep(POLL);
+      }
+      return true;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

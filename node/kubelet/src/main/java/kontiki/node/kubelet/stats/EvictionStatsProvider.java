@@ -1,0 +1,146 @@
+package kontiki.node.kubelet.stats;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import kontiki.node.cri.CriRuntime;
+import kontiki.node.cri.pb.FilesystemUsage;
+import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.plan.PodPhase;
+import kontiki.node.kubelet.pressure.EvictionManager;
+import kontiki.node.kubelet.pressure.EvictionSignal;
+import kontiki.node.kubelet.pressure.PodUsage;
+import kontiki.node.kubelet.pressure.SignalObservation;
+import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
+
+/** Provides the node's available resources and the pods' usage for eviction. Not thread-safe. */
+public final class EvictionStatsProvider implements EvictionManager.StatsSource {
+  private final KubeletConfig config;
+  private final CriRuntime runtime;
+  private final PodPaths paths;
+  private final long nodeMemory;
+  private final InstantSource clock;
+  private final Supplier<List<Pod>> pods;
+  private final StatsProvider stats;
+  private final CgroupStatsReader cgroups =
+      new CgroupStatsReader(Path.of("/sys/fs/cgroup"), Path.of("/proc"));
+  private final VolumeStatsProvider volumes = new VolumeStatsProvider();
+
+  public EvictionStatsProvider(
+      KubeletConfig config,
+      CriRuntime runtime,
+      Supplier<List<Pod>> pods,
+      long nodeMemoryBytes,
+      InstantSource clock) {
+    this.config = config;
+    this.runtime = runtime;
+    this.paths = new PodPaths(config.rootDir(), config.logDir());
+    this.nodeMemory = nodeMemoryBytes;
+    this.clock = clock;
+    this.pods = pods;
+    this.stats =
+        new StatsProvider(
+            runtime, pods, pod -> SandboxConfigBuilder.cgroupParent(config, pod), clock);
+  }
+
+  @Override
+  public Map<EvictionSignal, SignalObservation> observations() {
+    Instant now = clock.instant();
+    Map<EvictionSignal, SignalObservation> observations = new EnumMap<>(EvictionSignal.class);
+    cgroups
+        .usage("/", now)
+        .ifPresent(usage ->
+            observations.put(
+                EvictionSignal.MEMORY,
+                new SignalObservation(
+                    Math.max(0, nodeMemory - usage.workingSetBytes()), nodeMemory)));
+    put(
+        observations,
+        EvictionSignal.NODE_DISK,
+        EvictionSignal.NODE_INODES,
+        FilesystemStats.of(config.rootDir(), now));
+    for (FilesystemUsage images : runtime.imageFilesystems()) {
+      Path mountPoint = Path.of(images.getFsId().getMountpoint());
+      if (Files.exists(mountPoint)) {
+        put(
+            observations,
+            EvictionSignal.IMAGE_DISK,
+            EvictionSignal.IMAGE_INODES,
+            FilesystemStats.of(mountPoint, now));
+      }
+    }
+    observations.put(EvictionSignal.PROCESSES, processes());
+    return observations;
+  }
+
+  /** Some file systems allocate inodes dynamically and report zero inodes. */
+  private static void put(
+      Map<EvictionSignal, SignalObservation> observations,
+      EvictionSignal bytes,
+      EvictionSignal inodes,
+      FilesystemStats disk) {
+    observations.put(bytes, new SignalObservation(disk.availableBytes(), disk.capacityBytes()));
+    if (disk.inodes() > 0) {
+      observations.put(inodes, new SignalObservation(disk.inodesFree(), disk.inodes()));
+    }
+  }
+
+  private static SignalObservation processes() {
+    long max = HostStats.maxProcesses();
+    return new SignalObservation(max - HostStats.runningProcesses(), max);
+  }
+
+  @Override
+  public List<PodUsage> pods(Predicate<Pod> filter) {
+    if (pods.get().stream().noneMatch(filter)) {
+      return List.of();
+    }
+    NodeStatsSnapshot reading = stats.read(filter);
+    FilesystemStats disk = FilesystemStats.of(config.rootDir(), reading.at());
+    List<PodUsage> usages = new ArrayList<>();
+    for (NodeStatsSnapshot.PodStats pod : reading.pods()) {
+      if (!PodPhase.hasTerminalPhase(pod.pod())) {
+        usages.add(podUsage(pod, disk));
+      }
+    }
+    return usages;
+  }
+
+  @Override
+  public boolean isCounting() {
+    return volumes.isCounting();
+  }
+
+  private PodUsage podUsage(NodeStatsSnapshot.PodStats reading, FilesystemStats disk) {
+    Pod pod = reading.pod();
+    VolumeStatsProvider.PodVolumeStats mounted =
+        volumes.read(paths.pod(pod.getMetadata().getUid()).resolve("volumes"), disk);
+    DiskUsage total = mounted.total();
+    List<PodUsage.ContainerUsage> containers = new ArrayList<>();
+    for (NodeStatsSnapshot.ContainerSnapshot container : reading.containers()) {
+      Path logs = paths.logs(pod.getMetadata()).resolve(container.name());
+      DiskUsage containerUsage = container.writableLayer().plus(DiskUsage.of(logs));
+      total = total.plus(containerUsage);
+      containers.add(
+          new PodUsage.ContainerUsage(
+              container.name(), container.usage().workingSetBytes(), containerUsage.bytes()));
+    }
+    return new PodUsage(
+        pod,
+        reading.usage().map(CpuMemoryUsage::workingSetBytes).orElse(0L),
+        total.bytes(),
+        total.inodes(),
+        reading.processes(),
+        containers,
+        mounted.bytes());
+  }
+}

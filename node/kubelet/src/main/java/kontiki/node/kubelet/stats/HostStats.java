@@ -1,0 +1,77 @@
+package kontiki.node.kubelet.stats;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Reads host-wide stats from /proc. */
+final class HostStats {
+  private static final Path PROC = Path.of("/proc");
+
+  private HostStats() {}
+
+  static Instant bootTime() {
+    return orFail(() -> {
+      try (Stream<String> lines = Files.lines(PROC.resolve("stat"))) {
+        return lines
+            .filter(line -> line.startsWith("btime "))
+            .map(line -> Instant.ofEpochSecond(Long.parseLong(line.substring(6).strip())))
+            .findFirst()
+            .orElse(Instant.EPOCH);
+      }
+    });
+  }
+
+  /** Returns the maximum and the current number of processes and threads. */
+  static Map<String, Object> processes(Instant now) {
+    Map<String, Object> limit = new LinkedHashMap<>();
+    limit.put("time", now.toString());
+    limit.put("maxpid", maxProcesses());
+    limit.put("curproc", runningProcesses());
+    return limit;
+  }
+
+  static long maxProcesses() {
+    return Math.min(sysctl("kernel/pid_max"), sysctl("kernel/threads-max"));
+  }
+
+  static long runningProcesses() {
+    return orFail(() -> Long.parseLong(Files.readString(PROC.resolve("loadavg")).split("[ /]")[4]));
+  }
+
+  /** A numeric sysctl must be read in one call; Files.readString would get only its first digit. */
+  private static long sysctl(String name) {
+    return orFail(
+        () -> Long.parseLong(Files.readAllLines(PROC.resolve("sys").resolve(name)).getFirst()));
+  }
+
+  /** Returns the resident set size of this process. */
+  static long residentBytes() {
+    return orFail(() -> {
+      try (Stream<String> lines = Files.lines(PROC.resolve("self/status"))) {
+        return lines
+            .filter(line -> line.startsWith("VmRSS:"))
+            .map(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
+            .findFirst()
+            .orElse(0L);
+      }
+    });
+  }
+
+  private interface IoSupplier<T> {
+    T read() throws IOException;
+  }
+
+  private static <T> T orFail(IoSupplier<T> supplier) {
+    try {
+      return supplier.read();
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+}

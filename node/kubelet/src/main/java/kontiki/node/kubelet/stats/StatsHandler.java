@@ -1,0 +1,87 @@
+package kontiki.node.kubelet.stats;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import kontiki.node.cri.CriRuntime;
+import kontiki.node.cri.pb.ContainerFilter;
+import kontiki.node.cri.pb.PodSandboxFilter;
+import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.csi.CsiVolumeStatsProvider;
+import kontiki.node.kubelet.probe.ProbeMetrics;
+import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
+import kontiki.orchestrator.client.Json;
+
+/**
+ * Serves {@code /stats/summary}, {@code /metrics} and its subpaths. Stats are collected on each
+ * request. Thread-safe; blocks on calls to the container runtime.
+ */
+public final class StatsHandler {
+  private final KubeletConfig config;
+  private final CriRuntime runtime;
+  private final ProbeMetrics probes;
+  private final Supplier<List<Pod>> pods;
+  private final CsiVolumeStatsProvider drivers;
+  private final long nodeMemory;
+  private final StatsProvider stats;
+  private final StatsSummaryBuilder summary;
+
+  /** The sources of the stats. */
+  public record Sources(
+      CriRuntime runtime,
+      Supplier<List<Pod>> pods,
+      ProbeMetrics probes,
+      CsiVolumeStatsProvider drivers,
+      long nodeMemoryBytes) {}
+
+  public StatsHandler(KubeletConfig config, Sources sources, InstantSource clock) {
+    this.config = config;
+    this.runtime = sources.runtime();
+    this.probes = sources.probes();
+    this.pods = sources.pods();
+    this.drivers = sources.drivers();
+    this.nodeMemory = sources.nodeMemoryBytes();
+    this.stats =
+        new StatsProvider(
+            runtime, sources.pods(), pod -> SandboxConfigBuilder.cgroupParent(config, pod), clock);
+    this.summary =
+        new StatsSummaryBuilder(config, nodeMemory, new CpuRateTracker(), sources.drivers());
+  }
+
+  /**
+   * Returns the metrics for a path in the Prometheus text format, or empty if the path is unknown.
+   */
+  public Optional<byte[]> metrics(String path) {
+    return switch (path) {
+      case "/metrics" ->
+          Optional.of(
+              KubeletMetricsRenderer.kubelet(
+                  config.nodeName(),
+                  runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance()),
+                  runtime.listContainers(ContainerFilter.getDefaultInstance()),
+                  pods.get().stream().flatMap(pod -> drivers.of(pod).stream()).toList()));
+      case "/metrics/cadvisor" ->
+          Optional.of(KubeletMetricsRenderer.groups(stats.read(), nodeMemory, stats::limits));
+      case "/metrics/resource" ->
+          Optional.of(KubeletMetricsRenderer.resource(stats.readCpuAndMemory()));
+      case "/metrics/probes" ->
+          Optional.of(KubeletMetricsRenderer.probes(probes.counts(), probes.durations()));
+      default -> Optional.empty();
+    };
+  }
+
+  /**
+   * Returns the summary as JSON.
+   *
+   * @param onlyCpuAndMemory whether to include only CPU and memory
+   */
+  public byte[] summary(boolean onlyCpuAndMemory) {
+    NodeStatsSnapshot snapshot = onlyCpuAndMemory ? stats.readCpuAndMemory() : stats.read();
+    return Json.write(
+        onlyCpuAndMemory
+            ? summary.cpuAndMemory(snapshot)
+            : summary.full(snapshot, stats.nodeInterfaces(), runtime.imageFilesystems()));
+  }
+}

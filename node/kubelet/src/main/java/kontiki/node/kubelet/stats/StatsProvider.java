@@ -1,0 +1,144 @@
+package kontiki.node.kubelet.stats;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import kontiki.node.cri.CriRuntime;
+import kontiki.node.cri.pb.Container;
+import kontiki.node.cri.pb.ContainerFilter;
+import kontiki.node.cri.pb.ContainerState;
+import kontiki.node.cri.pb.ContainerStateValue;
+import kontiki.node.cri.pb.ContainerStats;
+import kontiki.node.cri.pb.ContainerStatsFilter;
+import kontiki.node.kubelet.runtime.CriLabels;
+
+/**
+ * Collects node and pod stats from cgroups, and container stats from the container runtime. Nothing
+ * is cached. Thread-safe; blocks on calls to the runtime.
+ */
+final class StatsProvider {
+  private final CriRuntime runtime;
+  private final Supplier<List<Pod>> pods;
+  private final Function<Pod, String> cgroupOf;
+  private final InstantSource clock;
+  private final CgroupStatsReader cgroups =
+      new CgroupStatsReader(Path.of("/sys/fs/cgroup"), Path.of("/proc"));
+
+  /**
+   * Creates a provider.
+   *
+   * @param pods supplies the node's pods
+   * @param cgroupOf returns a pod's cgroup path
+   */
+  StatsProvider(
+      CriRuntime runtime,
+      Supplier<List<Pod>> pods,
+      Function<Pod, String> cgroupOf,
+      InstantSource clock) {
+    this.runtime = runtime;
+    this.pods = pods;
+    this.cgroupOf = cgroupOf;
+    this.clock = clock;
+  }
+
+  /** Returns the node's network interfaces. */
+  List<InterfaceStats> nodeInterfaces() {
+    return cgroups.interfaces(ProcessHandle.current().pid());
+  }
+
+  /** Returns a cgroup's limits and related metrics, such as throttling and OOM kills. */
+  Map<CgroupMetric, Double> limits(String cgroup) {
+    return cgroups.limits(cgroup);
+  }
+
+  NodeStatsSnapshot read() {
+    return read(pod -> true);
+  }
+
+  /** Skips the process and network stats, which take most of the time. */
+  NodeStatsSnapshot readCpuAndMemory() {
+    return read(pod -> true, cgroup -> List.of());
+  }
+
+  /** Reads the stats of the pods that match the filter. */
+  NodeStatsSnapshot read(Predicate<Pod> filter) {
+    return read(filter, cgroups::processes);
+  }
+
+  private NodeStatsSnapshot read(Predicate<Pod> filter, Function<String, List<Long>> processesOf) {
+    Map<String, List<NodeStatsSnapshot.ContainerSnapshot>> containers = containers();
+    Instant now = clock.instant();
+    List<NodeStatsSnapshot.PodStats> podStats = new ArrayList<>();
+    for (Pod pod : pods.get().stream().filter(filter).toList()) {
+      String cgroup = cgroupOf.apply(pod);
+      List<Long> processes = processesOf.apply(cgroup);
+      podStats.add(
+          new NodeStatsSnapshot.PodStats(
+              pod,
+              cgroup,
+              cgroups.usage(cgroup, now),
+              processes.size(),
+              processes.isEmpty() ? List.of() : cgroups.interfaces(processes.getFirst()),
+              containers.getOrDefault(pod.getMetadata().getUid(), List.of())));
+    }
+    return new NodeStatsSnapshot(now, cgroups.usage("/", now), podStats);
+  }
+
+  /** Returns the stats of running containers, by pod UID. */
+  private Map<String, List<NodeStatsSnapshot.ContainerSnapshot>> containers() {
+    Map<String, ContainerStats> stats = new LinkedHashMap<>();
+    runtime
+        .listContainerStats(ContainerStatsFilter.getDefaultInstance())
+        .forEach(each -> stats.put(each.getAttributes().getId(), each));
+    Map<String, List<NodeStatsSnapshot.ContainerSnapshot>> byPod = new LinkedHashMap<>();
+    ContainerFilter running =
+        ContainerFilter.newBuilder()
+            .setState(ContainerStateValue.newBuilder().setState(ContainerState.CONTAINER_RUNNING))
+            .build();
+    for (Container container : runtime.listContainers(running)) {
+      ContainerStats containerStats = stats.get(container.getId());
+      if (containerStats != null) {
+        byPod
+            .computeIfAbsent(
+                container.getLabelsMap().getOrDefault(CriLabels.POD_UID, ""),
+                uid -> new ArrayList<>())
+            .add(
+                new NodeStatsSnapshot.ContainerSnapshot(
+                    container.getMetadata().getName(),
+                    container.getId(),
+                    container.getImage().getUserSpecifiedImage().isEmpty()
+                        ? container.getImage().getImage()
+                        : container.getImage().getUserSpecifiedImage(),
+                    instant(container.getCreatedAt()),
+                    usage(containerStats),
+                    new DiskUsage(
+                        containerStats.getWritableLayer().getUsedBytes().getValue(),
+                        containerStats.getWritableLayer().getInodesUsed().getValue())));
+      }
+    }
+    return byPod;
+  }
+
+  private static CpuMemoryUsage usage(ContainerStats stats) {
+    return new CpuMemoryUsage(
+        instant(stats.getCpu().getTimestamp()),
+        stats.getCpu().getUsageCoreNanoSeconds().getValue(),
+        stats.getMemory().getUsageBytes().getValue(),
+        stats.getMemory().getWorkingSetBytes().getValue(),
+        stats.getMemory().getRssBytes().getValue(),
+        stats.getMemory().getPageFaults().getValue(),
+        stats.getMemory().getMajorPageFaults().getValue());
+  }
+
+  private static Instant instant(long nanos) {
+    return Instant.ofEpochSecond(nanos / 1_000_000_000, nanos % 1_000_000_000);
+  }
+}

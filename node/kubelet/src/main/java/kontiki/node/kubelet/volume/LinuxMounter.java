@@ -1,0 +1,202 @@
+package kontiki.node.kubelet.volume;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.StructLayout;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.VarHandle;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import kontiki.node.cri.ImageMount;
+import kontiki.node.kubelet.files.FileName;
+import kontiki.node.kubelet.files.MountTable;
+import org.jspecify.annotations.Nullable;
+
+/** Calls mount(2) and umount2(2) through the C library. Thread-safe. */
+public final class LinuxMounter implements Mounter {
+  private static final long NOSUID_NODEV = 2 | 4;
+  private static final long READ_ONLY = 1;
+  private static final long REMOUNT = 32;
+  private static final long BIND = 4096;
+  private static final long SHARED = 1 << 20;
+
+  /** MNT_DETACH and UMOUNT_NOFOLLOW. */
+  private static final int DETACH_NOFOLLOW = 2 | 8;
+
+  /** ENODEV: the kernel has neither this file system type nor a module for it. */
+  private static final int NO_SUCH_TYPE = 19;
+
+  static final StructLayout STATE = Linker.Option.captureStateLayout();
+  private static final VarHandle ERRNO =
+      STATE.varHandle(MemoryLayout.PathElement.groupElement("errno"));
+
+  private final MethodHandle mount;
+  private final MethodHandle umount;
+
+  public LinuxMounter() {
+    Linker linker = Linker.nativeLinker();
+    Linker.Option errno = Linker.Option.captureCallState("errno");
+    mount =
+        linker.downcallHandle(
+            linker.defaultLookup().findOrThrow("mount"),
+            FunctionDescriptor.of(
+                ValueLayout.JAVA_INT,
+                ValueLayout.ADDRESS,
+                ValueLayout.ADDRESS,
+                ValueLayout.ADDRESS,
+                ValueLayout.JAVA_LONG,
+                ValueLayout.ADDRESS),
+            errno);
+    umount =
+        linker.downcallHandle(
+            linker.defaultLookup().findOrThrow("umount2"),
+            FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT),
+            errno);
+  }
+
+  @Override
+  public boolean mountTmpfs(Path directory, @Nullable Long maxBytes) throws IOException {
+    // Compares devices, because this runs on every sync of every pod's token and the mount table
+    // grows with the pods.
+    if (!device(directory).equals(device(Objects.requireNonNull(directory.getParent())))) {
+      return false;
+    }
+    String options = maxBytes == null ? "mode=0755" : "mode=0755,size=" + maxBytes;
+    mount("tmpfs", "tmpfs", directory, NOSUID_NODEV, options);
+    return true;
+  }
+
+  private static Object device(Path directory) throws IOException {
+    return Files.getAttribute(directory, "unix:dev");
+  }
+
+  @Override
+  public void bind(Path source, Path target) throws IOException {
+    mount("none", source.toString(), target, BIND, "");
+  }
+
+  @Override
+  public void mountImage(ImageMount image, Path directory) throws IOException {
+    long flags = READ_ONLY | NOSUID_NODEV;
+    if (image.type().equals("bind")) {
+      mount("none", image.source(), directory, BIND, "");
+      // A bind mount becomes read-only only through a remount.
+      mount("none", "none", directory, BIND | REMOUNT | flags, "");
+    } else {
+      String options =
+          image.options().stream()
+              .filter(option -> !option.equals("ro"))
+              .collect(Collectors.joining(","));
+      mount(image.type(), image.source(), directory, flags, options);
+    }
+  }
+
+  @Override
+  public void mountNfs(String export, Path directory, List<String> options) throws IOException {
+    if (tryMount("nfs", export, directory, 0, "") == NO_SUCH_TYPE) {
+      throw new IOException(
+          "this node's kernel does not support \"nfs\" volumes: load the nfs kernel module");
+    }
+    NfsMountCommand.find().mount(export, directory, options);
+  }
+
+  @Override
+  public boolean isMounted(Path target) throws IOException {
+    // Does not access the mount point itself, which may belong to an unresponsive server.
+    Path parent = Objects.requireNonNull(target.getParent());
+    return mountPoints().contains(FileName.of(realPath(parent).resolve(target.getFileName())));
+  }
+
+  @Override
+  public void makeShared(Path unresolved) throws IOException {
+    Path directory = realPath(unresolved);
+    FileName name = FileName.of(directory);
+    List<MountTable.Entry> all = MountTable.read(MountTable.SELF_MOUNTINFO);
+    boolean shared = MountTable.containing(all, name).filter(MountTable.Entry::shared).isPresent();
+    if (!shared && all.stream().noneMatch(entry -> entry.point().isIn(name))) {
+      bind(directory, directory);
+      mount("none", "none", directory, SHARED, "");
+    }
+  }
+
+  private void mount(String type, String source, Path target, long flags, String options)
+      throws IOException {
+    int errno = tryMount(type, source, target, flags, options);
+    if (errno != 0) {
+      throw new IOException("cannot mount " + source + " on " + target + ": errno " + errno);
+    }
+  }
+
+  /** Returns errno, or 0 on success. */
+  private int tryMount(String type, String source, Path target, long flags, String options) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment state = arena.allocate(STATE);
+      int result =
+          (int)
+              mount.invokeExact(
+                  state,
+                  arena.allocateFrom(source),
+                  arena.allocateFrom(target.toString()),
+                  arena.allocateFrom(type),
+                  flags,
+                  arena.allocateFrom(options));
+      return result == 0 ? 0 : errno(state);
+    } catch (Throwable impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  @Override
+  public void unmountBelow(Path unresolved) throws IOException {
+    FileName directory = FileName.of(realPath(unresolved));
+    List<FileName> points =
+        mountPoints().stream()
+            .filter(point -> point.isIn(directory))
+            .sorted(Comparator.comparing(FileName::bytes).reversed())
+            .toList();
+    for (FileName point : points) {
+      try (Arena arena = Arena.ofConfined()) {
+        MemorySegment state = arena.allocate(STATE);
+        MemorySegment path = arena.allocateFrom(point.bytes(), StandardCharsets.ISO_8859_1);
+        int result;
+        try {
+          result = (int) umount.invokeExact(state, path, DETACH_NOFOLLOW);
+        } catch (Throwable impossible) {
+          throw new IllegalStateException(impossible);
+        }
+        check(result, state, "unmount " + point);
+      }
+    }
+  }
+
+  /** Resolves symlinks, because the mount table contains only real paths. */
+  private static Path realPath(Path unresolved) throws IOException {
+    return Files.exists(unresolved) ? unresolved.toRealPath() : unresolved;
+  }
+
+  private static List<FileName> mountPoints() throws IOException {
+    return MountTable.read(MountTable.SELF_MOUNTINFO).stream()
+        .map(MountTable.Entry::point)
+        .toList();
+  }
+
+  static void check(int result, MemorySegment state, String action) throws IOException {
+    if (result != 0) {
+      throw new IOException("cannot " + action + ": errno " + errno(state));
+    }
+  }
+
+  static int errno(MemorySegment state) {
+    return (int) ERRNO.get(state, 0L);
+  }
+}

@@ -1,0 +1,91 @@
+package kontiki.node.kubelet.volume;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Runs mount.nfs from the nfs-common package, which negotiates the protocol with an NFS server and
+ * mounts its export. Blocks the caller for at most {@link #TIMEOUT}.
+ */
+final class NfsMountCommand {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  /**
+   * The kubelet does its own retries. A retry option in the volume's mountOptions overrides this.
+   */
+  private static final String NO_RETRY = "retry=0";
+
+  private final Path program;
+
+  private NfsMountCommand(Path program) {
+    this.program = program;
+  }
+
+  /**
+   * Locates mount.nfs.
+   *
+   * @throws IOException if it is missing; the message says how to install it
+   */
+  static NfsMountCommand find() throws IOException {
+    return Stream.of("/usr/sbin/mount.nfs", "/sbin/mount.nfs")
+        .map(Path::of)
+        .filter(Files::isExecutable)
+        .findFirst()
+        .map(NfsMountCommand::new)
+        .orElseThrow(() ->
+            new IOException(
+                "this node has no mount.nfs for \"nfs\" volumes: install the package nfs-common"));
+  }
+
+  void mount(String export, Path directory, List<String> options) throws IOException {
+    List<String> all = new ArrayList<>(List.of(NO_RETRY));
+    all.addAll(options);
+    Path output = Files.createTempFile("mount-nfs", ".log");
+    try {
+      Process process =
+          new ProcessBuilder(
+                  program.toString(), export, directory.toString(), "-o", String.join(",", all))
+              .redirectErrorStream(true)
+              .redirectOutput(output.toFile())
+              .start();
+      try {
+        if (!process.waitFor(TIMEOUT)) {
+          throw new IOException(
+              "the NFS server of "
+                  + export
+                  + " did not respond within "
+                  + TIMEOUT.toSeconds()
+                  + " s");
+        }
+      } finally {
+        process.destroyForcibly();
+      }
+      if (process.exitValue() != 0) {
+        throw new IOException("cannot mount " + export + ": " + lastLine(output));
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while mounting " + export);
+    } finally {
+      Files.deleteIfExists(output);
+    }
+  }
+
+  /**
+   * Returns the last line of the output. Earlier lines are about other protocol versions that were
+   * tried.
+   */
+  private static String lastLine(Path output) throws IOException {
+    return new String(Files.readAllBytes(output), StandardCharsets.UTF_8)
+        .lines()
+        .reduce((_, last) -> last)
+        .orElse("mount.nfs printed no error message");
+  }
+}

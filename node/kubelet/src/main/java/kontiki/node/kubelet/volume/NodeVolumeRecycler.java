@@ -1,0 +1,82 @@
+package kontiki.node.kubelet.volume;
+
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import kontiki.node.kubelet.csi.KubeletRootDir;
+import kontiki.node.kubelet.files.PathHandle;
+import kontiki.node.kubelet.files.TreeDeleter;
+import kontiki.node.kubelet.runtime.PodPaths;
+
+/** Empties released hostPath and NFS volumes whose reclaim policy is Recycle. Thread-safe. */
+public final class NodeVolumeRecycler {
+  private final Path rootDir;
+  private final Mounter mounts;
+  private final BackgroundVolumeTasks tasks = new BackgroundVolumeTasks();
+
+  public NodeVolumeRecycler(Path rootDir, Mounter mounts) {
+    this.rootDir = rootDir;
+    this.mounts = mounts;
+  }
+
+  /**
+   * Deletes the volume's content in the background.
+   *
+   * @return whether the volume is empty; if not, the caller retries
+   */
+  public boolean recycle(PersistentVolume volume) throws IOException, InterruptedException {
+    PersistentVolumeSpec spec = volume.getSpec();
+    if (spec == null
+        || !"Recycle".equals(spec.getPersistentVolumeReclaimPolicy())
+        || spec.getClaimRef() == null
+        || (spec.getHostPath() == null && spec.getNfs() == null)) {
+      throw new IOException(
+          "only a released hostPath or NFS volume with the reclaim policy Recycle can be recycled");
+    }
+    // The task name includes the PVC's UID, so that the result for one PVC is never reused for the
+    // next.
+    String name = PodPaths.element(volume.getMetadata().getName());
+    return tasks.startOrPoll(
+        name + "-" + spec.getClaimRef().getUid(),
+        () -> spec.getNfs() == null ? emptyHostPath(spec) : emptyExport(name, spec));
+  }
+
+  private Path emptyHostPath(PersistentVolumeSpec spec) throws IOException {
+    Path directory = new KubeletRootDir(rootDir).toHostPath(Path.of(spec.getHostPath().getPath()));
+    if (Files.notExists(directory)) {
+      return directory;
+    }
+    if (!directory.isAbsolute() || rootDir.toRealPath().startsWith(directory.toRealPath())) {
+      throw new IOException(
+          directory
+              + " is relative or contains the kubelet's own directory: change the reclaim policy");
+    }
+    return empty(directory);
+  }
+
+  private Path emptyExport(String name, PersistentVolumeSpec spec) throws IOException {
+    List<String> options = Objects.requireNonNullElse(spec.getMountOptions(), List.of());
+    NfsExport export =
+        NfsExport.of(spec.getNfs().getServer(), spec.getNfs().getPath(), options, false);
+    Path directory = Files.createDirectories(rootDir.resolve("recycle").resolve(name));
+    mounts.unmountBelow(directory);
+    try {
+      mounts.mountNfs(export.source(), directory, export.options());
+      return empty(directory);
+    } finally {
+      mounts.unmountBelow(directory);
+      Files.delete(directory);
+    }
+  }
+
+  private static Path empty(Path directory) throws IOException {
+    try (PathHandle handle = PathHandle.of(directory)) {
+      TreeDeleter.deleteContents(handle);
+    }
+    return directory;
+  }
+}

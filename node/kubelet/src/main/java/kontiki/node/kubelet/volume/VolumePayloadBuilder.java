@@ -1,0 +1,229 @@
+package kontiki.node.kubelet.volume;
+
+import io.fabric8.kubernetes.api.model.DownwardAPIVolumeFile;
+import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSecurityContext;
+import io.fabric8.kubernetes.api.model.SecurityContext;
+import io.fabric8.kubernetes.api.model.ServiceAccountTokenProjection;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeProjection;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.runtime.ApiObjectLookup;
+import kontiki.node.kubelet.runtime.ContainerConfigException;
+import kontiki.node.kubelet.runtime.DownwardApiResolver;
+import kontiki.node.kubelet.runtime.MemoryBudget;
+import kontiki.node.kubelet.volume.AtomicWriter.FileProjection;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the files of configMap, secret, downwardAPI and projected volumes. */
+final class VolumePayloadBuilder {
+  private static final int DEFAULT_MODE = 0644;
+  private static final long DEFAULT_TOKEN_SECONDS = 3600;
+
+  /** The cost of each file and directory besides its content. */
+  private static final int ENTRY_BYTES = 1024;
+
+  private final ApiObjectLookup objects;
+  private final Pod pod;
+  private final DownwardApiResolver fields;
+  private final MemoryBudget budget;
+  private final Map<String, FileProjection> files = new LinkedHashMap<>();
+
+  /** Creates a builder for one volume. */
+  VolumePayloadBuilder(
+      ApiObjectLookup objects, Pod pod, DownwardApiResolver fields, MemoryBudget budget) {
+    this.objects = objects;
+    this.pod = pod;
+    this.fields = fields;
+    this.budget = budget;
+  }
+
+  /**
+   * Returns the files by path.
+   *
+   * @throws ContainerConfigException if a required object or key is missing
+   */
+  Map<String, FileProjection> build(Volume volume) {
+    if (volume.getConfigMap() != null) {
+      var map = volume.getConfigMap();
+      configMap(map.getName(), map.getItems(), map.getOptional(), mode(map.getDefaultMode()));
+    } else if (volume.getSecret() != null) {
+      var secret = volume.getSecret();
+      int mode = mode(secret.getDefaultMode());
+      secret(secret.getSecretName(), secret.getItems(), secret.getOptional(), mode);
+    } else if (volume.getDownwardAPI() != null) {
+      downward(volume.getDownwardAPI().getItems(), mode(volume.getDownwardAPI().getDefaultMode()));
+    } else {
+      int mode = mode(volume.getProjected().getDefaultMode());
+      list(volume.getProjected().getSources()).forEach(source -> project(source, mode));
+    }
+    return files;
+  }
+
+  private void project(VolumeProjection source, int mode) {
+    if (source.getConfigMap() != null) {
+      var map = source.getConfigMap();
+      configMap(map.getName(), map.getItems(), map.getOptional(), mode);
+    }
+    if (source.getSecret() != null) {
+      var secret = source.getSecret();
+      secret(secret.getName(), secret.getItems(), secret.getOptional(), mode);
+    }
+    if (source.getDownwardAPI() != null) {
+      downward(source.getDownwardAPI().getItems(), mode);
+    }
+    if (source.getServiceAccountToken() != null) {
+      token(source.getServiceAccountToken(), mode);
+    }
+    if (source.getClusterTrustBundle() != null) {
+      requireOptional(
+          source.getClusterTrustBundle().getOptional(), unsupported("clusterTrustBundle"));
+    }
+    if (source.getPodCertificate() != null) {
+      throw new ContainerConfigException(unsupported("podCertificate"));
+    }
+  }
+
+  private static String unsupported(String source) {
+    return "the projected source " + source + " is not supported: use a ConfigMap or a Secret";
+  }
+
+  /**
+   * The token file is not world-readable if the pod has an fsGroup, or all its containers run as
+   * one user.
+   */
+  private void token(ServiceAccountTokenProjection projection, int mode) {
+    budget.charge(MemoryBudget.LOOKUP_BYTES);
+    String token =
+        objects.serviceAccountToken(
+            new ApiObjectLookup.PodRef(
+                pod.getMetadata().getNamespace(),
+                pod.getMetadata().getName(),
+                pod.getMetadata().getUid()),
+            Objects.requireNonNullElse(pod.getSpec().getServiceAccountName(), "default"),
+            Objects.requireNonNullElse(projection.getAudience(), ""),
+            Objects.requireNonNullElse(projection.getExpirationSeconds(), DEFAULT_TOKEN_SECONDS));
+    Long user = commonUser();
+    add(projection.getPath(), bytes(token), user != null || hasFsGroup() ? 0600 : mode, user);
+  }
+
+  private @Nullable Long commonUser() {
+    var ofPod = Optional.ofNullable(pod.getSpec().getSecurityContext());
+    List<Optional<Long>> users =
+        Stream.concat(
+                PodSpecContainers.initContainers(pod.getSpec()).stream(),
+                pod.getSpec().getContainers().stream())
+            .map(container ->
+                Optional.ofNullable(container.getSecurityContext())
+                    .map(SecurityContext::getRunAsUser)
+                    .or(() -> ofPod.map(PodSecurityContext::getRunAsUser)))
+            .distinct()
+            .toList();
+    return users.size() == 1 ? users.getFirst().orElse(null) : null;
+  }
+
+  private boolean hasFsGroup() {
+    var context = pod.getSpec().getSecurityContext();
+    return context != null && context.getFsGroup() != null;
+  }
+
+  private void configMap(
+      String name, @Nullable List<KeyToPath> items, @Nullable Boolean optional, int mode) {
+    budget.charge(MemoryBudget.LOOKUP_BYTES);
+    objects
+        .configMap(pod.getMetadata().getNamespace(), name)
+        .ifPresentOrElse(
+            found ->
+                select(
+                    new Data(map(found.getData()), map(found.getBinaryData())),
+                    items,
+                    optional,
+                    mode),
+            () -> requireOptional(optional, "configmap \"" + name + "\" not found"));
+  }
+
+  private void secret(
+      String name, @Nullable List<KeyToPath> items, @Nullable Boolean optional, int mode) {
+    budget.charge(MemoryBudget.LOOKUP_BYTES);
+    objects
+        .secret(pod.getMetadata().getNamespace(), name)
+        .ifPresentOrElse(
+            found -> select(new Data(Map.of(), map(found.getData())), items, optional, mode),
+            () -> requireOptional(optional, "secret \"" + name + "\" not found"));
+  }
+
+  private record Data(Map<String, String> text, Map<String, String> base64) {
+    boolean has(String key) {
+      return text.containsKey(key) || base64.containsKey(key);
+    }
+
+    byte[] value(String key) {
+      return text.containsKey(key)
+          ? bytes(Objects.requireNonNullElse(text.get(key), ""))
+          : Base64.getDecoder().decode(Objects.requireNonNullElse(base64.get(key), ""));
+    }
+  }
+
+  private void select(
+      Data data, @Nullable List<KeyToPath> items, @Nullable Boolean optional, int mode) {
+    if (list(items).isEmpty()) {
+      Stream.concat(data.text.keySet().stream(), data.base64.keySet().stream())
+          .forEach(key -> add(key, data.value(key), mode, null));
+    }
+    for (KeyToPath item : list(items)) {
+      if (data.has(item.getKey())) {
+        int itemMode = Objects.requireNonNullElse(item.getMode(), mode);
+        add(item.getPath(), data.value(item.getKey()), itemMode, null);
+      } else {
+        requireOptional(optional, "references non-existent key: " + item.getKey());
+      }
+    }
+  }
+
+  private void downward(@Nullable List<DownwardAPIVolumeFile> items, int mode) {
+    for (DownwardAPIVolumeFile item : list(items)) {
+      String text =
+          item.getFieldRef() != null
+              ? fields.field(pod, item.getFieldRef().getFieldPath())
+              : fields.resource(pod, null, item.getResourceFieldRef());
+      add(item.getPath(), bytes(text), Objects.requireNonNullElse(item.getMode(), mode), null);
+    }
+  }
+
+  private void add(String path, byte[] content, int mode, @Nullable Long owner) {
+    long entries = 1 + path.chars().filter(each -> each == '/').count();
+    budget.charge(content.length + path.length() + entries * ENTRY_BYTES);
+    files.put(path, new FileProjection(content, (mode & 0777) | (hasFsGroup() ? 0440 : 0), owner));
+  }
+
+  private static void requireOptional(@Nullable Boolean optional, String message) {
+    if (!Boolean.TRUE.equals(optional)) {
+      throw new ContainerConfigException(message);
+    }
+  }
+
+  private static <T> List<T> list(@Nullable List<T> items) {
+    return items == null ? List.of() : items;
+  }
+
+  private static Map<String, String> map(@Nullable Map<String, String> entries) {
+    return entries == null ? Map.of() : entries;
+  }
+
+  private static int mode(@Nullable Integer mode) {
+    return mode == null ? DEFAULT_MODE : mode;
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}

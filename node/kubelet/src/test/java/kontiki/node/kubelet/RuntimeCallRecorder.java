@@ -1,0 +1,81 @@
+package kontiki.node.kubelet;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import kontiki.node.cri.CriException;
+import kontiki.node.cri.CriRuntime;
+
+/** Records the calls to a container runtime, and blocks chosen calls to force an interleaving. */
+public final class RuntimeCallRecorder {
+  private final CriRuntime target;
+  private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
+  private final Queue<Hold> holds = new ConcurrentLinkedQueue<>();
+
+  private record Call(String method, List<Object> arguments) {}
+
+  /** Blocks matching calls until it is released. */
+  public record Hold(String method, Object argument, CountDownLatch released) {
+    public void release() {
+      released.countDown();
+    }
+  }
+
+  public RuntimeCallRecorder(CriRuntime target) {
+    this.target = target;
+  }
+
+  public CriRuntime runtime() {
+    return (CriRuntime)
+        Proxy.newProxyInstance(
+            CriRuntime.class.getClassLoader(),
+            new Class<?>[] {CriRuntime.class},
+            (_, method, arguments) -> call(method, arguments == null ? new Object[0] : arguments));
+  }
+
+  /** Blocks the calls of a method that have this argument. */
+  public Hold hold(String method, Object argument) {
+    Hold hold = new Hold(method, argument, new CountDownLatch(1));
+    holds.add(hold);
+    return hold;
+  }
+
+  /** Returns the arguments of each call of a method so far. */
+  public List<List<Object>> of(String method) {
+    return calls.stream().filter(call -> call.method.equals(method)).map(Call::arguments).toList();
+  }
+
+  /** Returns the arguments of each call of a method so far that has this argument. */
+  public List<List<Object>> of(String method, Object argument) {
+    return of(method).stream().filter(arguments -> arguments.contains(argument)).toList();
+  }
+
+  /** Waits for a matching call to start, and returns its arguments. */
+  public List<Object> await(String method, Object argument) {
+    KubeletUnderTest.await(
+        () -> "no " + method + " with " + argument, () -> !of(method, argument).isEmpty());
+    return of(method, argument).getFirst();
+  }
+
+  private Object call(Method method, Object[] arguments) throws Throwable {
+    Call call = new Call(method.getName(), List.of(arguments));
+    calls.add(call);
+    try {
+      for (Hold hold : holds) {
+        if (hold.method.equals(call.method) && call.arguments.contains(hold.argument)) {
+          hold.released.await();
+        }
+      }
+      return method.invoke(target, arguments);
+    } catch (InterruptedException cancelled) {
+      Thread.currentThread().interrupt();
+      throw new CriException(CriException.Reason.FAILED, "cancelled");
+    } catch (InvocationTargetException failed) {
+      throw failed.getCause();
+    }
+  }
+}

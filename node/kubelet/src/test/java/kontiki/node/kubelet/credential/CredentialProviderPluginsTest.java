@@ -1,0 +1,115 @@
+package kontiki.node.kubelet.credential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import kontiki.node.cri.pb.AuthConfig;
+import kontiki.orchestrator.client.memory.SteppingClock;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CredentialProviderPluginsTest {
+  private static final String CONFIGURATION =
+      """
+      apiVersion: kubelet.config.k8s.io/v1
+      kind: CredentialProviderConfig
+      providers:
+      - name: login
+        apiVersion: credentialprovider.kubelet.k8s.io/v1
+        matchImages: ["*.registry.example", "cloud.example:5000/team"]
+        defaultCacheDuration: 1h
+        args: [token]
+        env: [{name: REGION, value: north}]
+      """;
+
+  @TempDir private Path directory;
+  private final SteppingClock clock = new SteppingClock();
+
+  @BeforeEach
+  void writePlugin() throws IOException {
+    Path program = directory.resolve("login");
+    // The plugin responds with its argument, its environment variable and its invocation count.
+    Files.writeString(
+        program,
+        """
+        #!/bin/sh
+        cd "$(dirname "$0")"
+        cat >> questions
+        echo >> questions
+        cat <<END
+        {"kind": "CredentialProviderResponse", "apiVersion": "credentialprovider.kubelet.k8s.io/v1",
+         "cacheKeyType": "$(cat key)", "cacheDuration": "10m",
+         "auth": {"*.registry.example": {"username": "$1-$REGION",
+                                         "password": "$(wc -l < questions)"},
+                  "other.example": {"username": "x", "password": "y"}}}
+        END
+        """);
+    Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private CredentialProviderPlugins open(String configuration) throws IOException {
+    Path file = Files.writeString(directory.resolve("config.yaml"), configuration);
+    return CredentialProviderPlugins.open(
+        new CredentialProviderPlugins.PluginPaths(file, directory), clock);
+  }
+
+  private static String of(CredentialProviderPlugins programs, String image) {
+    List<AuthConfig> found = programs.of(new Pod(), image);
+    return found.isEmpty()
+        ? "none"
+        : found.getFirst().getUsername() + " " + found.getFirst().getPassword();
+  }
+
+  @Test
+  void invokesPluginForMatchingImagesAndCachesResponse() throws IOException {
+    Files.writeString(directory.resolve("key"), "Registry");
+    CredentialProviderPlugins programs = open(CONFIGURATION);
+    assertThat(of(programs, "nginx")).isEqualTo("none");
+    assertThat(directory.resolve("questions")).doesNotExist();
+    assertThat(of(programs, "a.registry.example/web:1")).isEqualTo("token-north 1");
+    assertThat(directory.resolve("questions"))
+        .content()
+        .contains("\"image\":\"a.registry.example/web:1\"")
+        .contains("\"kind\":\"CredentialProviderRequest\"");
+    assertThat(of(programs, "a.registry.example/db:1")).as("kept").isEqualTo("token-north 1");
+    assertThat(of(programs, "b.registry.example/web:1")).isEqualTo("token-north 2");
+    clock.advance(Duration.ofMinutes(10));
+    assertThat(of(programs, "a.registry.example/web:1")).isEqualTo("token-north 3");
+    assertThat(of(programs, "cloud.example:5000/team/web")).as("for others").isEqualTo("none");
+  }
+
+  @Test
+  void failingPluginProvidesNoCredentials() throws IOException {
+    Files.writeString(directory.resolve("key"), "Nobody");
+    assertThat(of(open(CONFIGURATION), "a.registry.example/web:1")).isEqualTo("none");
+    Files.writeString(directory.resolve("login"), "#!/bin/sh\nexit 3\n");
+    assertThat(of(open(CONFIGURATION), "a.registry.example/web:1")).isEqualTo("none");
+  }
+
+  @ParameterizedTest(name = "{0} -> {1}")
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "name: login|name: ../login|is not a valid file name",
+        "name: login|name: logout|is missing or not executable",
+        "kubelet.k8s.io/v1|kubelet.k8s.io/v9|apiVersion: unknown version",
+        "1h|soon|defaultCacheDuration: a duration is required",
+        "args:|tokenAttributes: {requireServiceAccount: true}\\n"
+            + "  args:|tokenAttributes: service account tokens",
+      })
+  void reportsInvalidConfiguration(String part, String other, String message) {
+    assertThatThrownBy(() -> open(CONFIGURATION.replace(part, other.replace("\\n", "\n"))))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(message);
+  }
+}

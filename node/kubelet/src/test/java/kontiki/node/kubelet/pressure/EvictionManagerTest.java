@@ -1,0 +1,100 @@
+package kontiki.node.kubelet.pressure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import kontiki.node.kubelet.pod.PodKillRequest;
+import org.junit.jupiter.api.Test;
+
+/** Tests eviction while a pod's volume usage is still being measured. */
+class EvictionManagerTest {
+  private final List<String> evicted = new ArrayList<>();
+  private Instant now = Instant.EPOCH;
+  private boolean counting = true;
+
+  private final class FakeNode
+      implements EvictionManager.StatsSource, EvictionManager.ResourceReclaimer {
+    @Override
+    public Map<EvictionSignal, SignalObservation> observations() {
+      return Map.of(
+          EvictionSignal.NODE_DISK,
+          new SignalObservation(1, 100),
+          EvictionSignal.MEMORY,
+          new SignalObservation(1, 100));
+    }
+
+    @Override
+    public List<PodUsage> pods(Predicate<Pod> which) {
+      return List.of(use("small", 10), use("large", counting ? 5 : 80)).stream()
+          .filter(use -> which.test(use.pod()))
+          .toList();
+    }
+
+    @Override
+    public boolean isCounting() {
+      return counting;
+    }
+
+    @Override
+    public void removeUnused() {}
+
+    @Override
+    public void evict(Pod pod, PodKillRequest end) {
+      evicted.add(pod.getMetadata().getUid());
+    }
+  }
+
+  private static PodUsage use(String uid, long bytes) {
+    Pod pod =
+        new PodBuilder()
+            .withNewMetadata()
+            .withUid(uid)
+            .endMetadata()
+            .withNewSpec()
+            .endSpec()
+            .build();
+    return new PodUsage(pod, bytes, bytes, 0, 0, List.of(), Map.of());
+  }
+
+  /** Returns an evictor that has synced once. */
+  private EvictionManager evictorUnderPressure(EvictionSignal signal) {
+    EvictionThreshold threshold =
+        new EvictionThreshold(
+            signal, ThresholdValue.parse("10%"), Duration.ZERO, ThresholdValue.parse("0"));
+    EvictionSettings settings = new EvictionSettings(List.of(threshold), Duration.ZERO, 0);
+    EvictionManager evictor =
+        new EvictionManager(settings, new FakeNode(), new FakeNode(), () -> now);
+    evictor.synchronize();
+    return evictor;
+  }
+
+  @Test
+  void diskEvictionWaitsForUsageMeasurement() {
+    EvictionManager evictor = evictorUnderPressure(EvictionSignal.NODE_DISK);
+    counting = false;
+    evictor.synchronize();
+    assertThat(evicted).containsExactly("large");
+  }
+
+  @Test
+  void waitForUsageMeasurementTimesOut() {
+    EvictionManager evictor = evictorUnderPressure(EvictionSignal.NODE_DISK);
+    assertThat(evicted).isEmpty();
+    now = now.plus(EvictionManager.COUNT_TIMEOUT);
+    evictor.synchronize();
+    assertThat(evicted).hasSize(1);
+  }
+
+  @Test
+  void memoryEvictionDoesNotWait() {
+    evictorUnderPressure(EvictionSignal.MEMORY);
+    assertThat(evicted).hasSize(1);
+  }
+}

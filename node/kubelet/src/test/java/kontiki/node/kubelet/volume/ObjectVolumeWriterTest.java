@@ -1,0 +1,226 @@
+package kontiki.node.kubelet.volume;
+
+import static kontiki.node.kubelet.csi.VolumeFixture.ownership;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import kontiki.node.kubelet.csi.VolumeFixture;
+import kontiki.node.kubelet.files.DeepTree;
+import kontiki.orchestrator.client.DeleteOptions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests ConfigMap, Secret, downward API and projected volumes. */
+class ObjectVolumeWriterTest {
+  @TempDir private Path directory;
+  private VolumeFixture node;
+
+  @BeforeEach
+  void setUp() throws IOException {
+    node = new VolumeFixture(directory);
+  }
+
+  @AfterEach
+  void tearDown() throws IOException {
+    if (node != null) {
+      node.close();
+    }
+  }
+
+  private void configMap(String name, Map<String, String> data) {
+    var maps = node.client().resource(ConfigMap.class).inNamespace("default");
+    var _ = maps.deleteIfPresent(name, DeleteOptions.DEFAULT);
+    maps.create(
+        new ConfigMapBuilder()
+            .withNewMetadata()
+            .withName(name)
+            .withNamespace("default")
+            .endMetadata()
+            .withData(data)
+            .build());
+  }
+
+  private Pod pod(String volumes) {
+    return node.pod("p", "{'volumes':[" + volumes + "]}");
+  }
+
+  private static String repeat(int count, String item) {
+    return IntStream.range(0, count).mapToObj(item::formatted).collect(Collectors.joining(","));
+  }
+
+  @Test
+  void keepsFilesOfDeletedConfigMapAndRefreshesOtherVolumes() {
+    configMap("old", Map.of("key", "1"));
+    configMap("other", Map.of("key", "1"));
+    Pod pod =
+        pod(
+            "{'name':'old','configMap':{'name':'old'}},{'name':'data','configMap':{'name':'other'}}");
+    node.prepare(pod);
+    node.client()
+        .resource(ConfigMap.class)
+        .inNamespace("default")
+        .delete("old", DeleteOptions.DEFAULT);
+    configMap("other", Map.of("key", "2"));
+    VolumeManager.PreparedVolumes prepared = node.prepareAll(pod);
+    assertThat(prepared.hostPathsByName().get("old").resolve("key")).hasContent("1");
+    assertThat(prepared.hostPathsByName().get("data").resolve("key")).hasContent("2");
+    assertThat(prepared.refreshFailures())
+        .singleElement()
+        .asString()
+        .contains("configmap \"old\" not found");
+  }
+
+  @Test
+  void unpopulatedVolumeBlocksPodStart() {
+    Pod pod = pod("{'name':'data','configMap':{'name':'none'}}");
+    assertThatThrownBy(() -> node.prepare(pod))
+        .isInstanceOf(VolumeException.class)
+        .hasMessageContaining("not found");
+  }
+
+  @Test
+  void updateRemovesOldKeysButNotMountPoints() throws IOException {
+    configMap("c", Map.of("a", "1", "b", "1"));
+    Pod pod = pod("{'name':'data','configMap':{'name':'c'}}");
+    Path volume = node.prepare(pod);
+    SubPathMounter parts = new SubPathMounter(new NoOpMounts());
+    parts.createMountPoint(volume, "tls", directory);
+    parts.createMountPoint(volume, "hosts", null);
+    Path before = volume.resolve("..data").toRealPath();
+    configMap("c", Map.of("a", "1"));
+    node.prepare(pod);
+    String data = volume.resolve("..data").toRealPath().getFileName().toString();
+    assertThat(volume.toFile().list())
+        .containsExactlyInAnyOrder("a", "tls", "hosts", "..data", data);
+    assertThat(before).doesNotExist();
+  }
+
+  @Test
+  void doesNotRewriteUnchangedFiles() throws IOException {
+    configMap("c", Map.of("a", "1"));
+    Pod pod =
+        pod(
+            "{'name':'data','configMap':{'name':'c','items':[{'key':'a','path':'./sub//\u00e9'}]}}");
+    Path volume = node.prepare(pod);
+    Path before = volume.resolve("..data").toRealPath();
+    new SubPathMounter(new NoOpMounts()).createMountPoint(volume, "sub/other", null);
+    assertThat(node.prepare(pod).resolve("..data").toRealPath()).isEqualTo(before);
+    assertThat(new SubPathMounter(new NoOpMounts()).readText(volume, "sub/\u00e9")).contains("1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "d=$(readlink ..data); rm -r $d; ln -s $OUT $d",
+        "rm ..data/key; ln -s $OUT/key ..data/key",
+        "rm ..data/key; mkfifo ..data/key",
+        "truncate -s 5G ..data/key",
+        "rm ..data; mkdir -p ..data/x ..data_tmp/y",
+        "ln -sfn .. ..data",
+        "ln -sfn $OUT/key key",
+        "ln -s $OUT ..data/extra; ln -s $OUT ..other"
+      })
+  void replacesFilesPlantedByContainerUnderOlderKubelet(String change) throws Exception {
+    Path outside = Files.createDirectory(directory.resolve("outside"));
+    Files.writeString(outside.resolve("key"), "1");
+    configMap("c", Map.of("key", "1"));
+    Pod pod = pod("{'name':'data','configMap':{'name':'c'}}");
+    Path volume = node.prepare(pod);
+    ShellRunner.run(volume, "OUT=" + outside + "; " + change);
+    assertThat(node.prepareAll(pod).refreshFailures()).isEmpty();
+    assertThat(volume.resolve("key").toRealPath()).startsWith(volume).hasContent("1");
+    assertThat(DeepTree.list(volume)).hasSize(4);
+    assertThat(outside.resolve("key")).hasContent("1");
+  }
+
+  @Test
+  void enforcesVolumeAndPodLimits() {
+    configMap("large", Map.of("key", "x".repeat(1_000_000)));
+    String source = "{'name':'large','items':[" + repeat(15, "{'key':'key','path':'p%d'}") + "]}";
+    Pod twice =
+        node.pod(
+            "twice",
+            "{'volumes':[{'name':'data','projected':{'sources':[%s]}}]}"
+                .formatted(repeat(2, "{'configMap':" + source + "}")));
+    assertThatThrownBy(() -> node.prepare(twice)).hasMessageContaining("more than 16 MiB");
+    Pod many = pod(repeat(6, "{'name':'v%d','configMap':" + source + "}"));
+    assertThatThrownBy(() -> node.prepare(many))
+        .hasMessageContainingAll("\"v4\"", "64 MiB in total");
+    Pod empty =
+        node.pod(
+            "empty",
+            "{'volumes':[%s]}".formatted(repeat(401, "{'name':'v%d','hostPath':{'path':'/'}}")));
+    assertThatThrownBy(() -> node.prepare(empty)).hasMessageContaining("at most 400 volumes");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {}                          | 0:0 644 | 0:0 200
+          {'runAsUser':5}             | 5:0 600 | 0:0 200
+          {'fsGroup':7}               | 0:7 640 | 0:7 640
+          {'runAsUser':5,'fsGroup':7} | 5:7 640 | 0:7 640
+          """)
+  void ownersAndModesMatchKubernetes(String context, String token, String item) throws IOException {
+    node.client()
+        .resource(ServiceAccount.class)
+        .inNamespace("default")
+        .create(
+            new ServiceAccountBuilder()
+                .withNewMetadata()
+                .withName("default")
+                .withNamespace("default")
+                .endMetadata()
+                .build());
+    Path volume =
+        node.prepare(
+            node.pod(
+                "p",
+                """
+                {'securityContext':%s,'containers':[{'name':'c'}],'volumes':[{'name':'data','projected':{'sources':[
+                  {'serviceAccountToken':{'path':'token','audience':'a'}},
+                  {'downwardAPI':{'items':[{'path':'name','mode':128,'fieldRef':{'fieldPath':'metadata.name'}}]}}]}}]}
+                """
+                    .formatted(context)));
+    assertThat(ownership(volume.resolve("..data/token"))).isEqualTo(token);
+    assertThat(ownership(volume.resolve("..data/name"))).isEqualTo(item);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          'data','projected':{'sources':[{'clusterTrustBundle':{'path':'a'}}]} | clusterTrustBundle is not supported
+          'data','projected':{'sources':[{'podCertificate':{}}]}               | podCertificate is not supported
+          'data','emptyDir':{'medium':'HugePages'}                             | "HugePages" is not supported
+          '../data','emptyDir':{}                                              | is not a valid directory name
+          'data','downwardAPI':{'items':[{'path':'a/../../b','fieldRef':{'fieldPath':'metadata.name'}}]} | leaves its volume
+          """)
+  void rejectsUnsupportedSources(String volume, String message) {
+    Pod pod = pod("{'name':" + volume + "}");
+    assertThatThrownBy(() -> node.prepare(pod))
+        .isInstanceOf(VolumeException.class)
+        .hasMessageContaining(message);
+  }
+}
