@@ -20,7 +20,7 @@ import kontiki.node.host.join.JoinTarget;
 import kontiki.node.host.join.KubeletConfigMap;
 import kontiki.node.host.join.SharedArguments;
 import kontiki.node.proxy.network.PodNetworkMode;
-import kontiki.node.proxy.network.PodNetworkSetting;
+import kontiki.node.proxy.network.PodNetworkModeWatcher;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
@@ -119,7 +119,7 @@ final class ClusterOpening {
       new Introduction(api)
           .write(site, cluster.waysIn(), PkiDirectory.open(cluster.layout().pki()));
       SharedArguments.write(api, cluster.arguments());
-      choices.network().ifPresent(mode -> PodNetworkSetting.write(api, mode));
+      choices.network().ifPresent(mode -> PodNetworkModeWatcher.write(api, mode));
       if (!choices.kubelet().isEmpty()) {
         KubeletConfigMap.share(api, choices.kubelet());
       }

@@ -61,7 +61,7 @@ final class ProxyModeFlag {
           "the cluster in "
               + cluster.dataDirectory()
               + " is running with --proxy-mode "
-              + cluster.proxyMode().word()
+              + cluster.proxyMode().flagValue()
               + ": stop it with '"
               + Called.NAME
               + " down --keep-data' first");

@@ -25,7 +25,7 @@ import kontiki.node.host.service.ServiceControl;
 import kontiki.node.host.supervise.Kubeconfigs;
 import kontiki.node.host.supervise.SupervisorProcess;
 import kontiki.node.proxy.network.PodNetworkMode;
-import kontiki.node.proxy.network.PodNetworkSetting;
+import kontiki.node.proxy.network.PodNetworkModeWatcher;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.pki.ca.PkiDirectory;
@@ -240,8 +240,8 @@ public final class UpCommand implements Callable<Integer> {
     }
     PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
     try (ApiClient api = ApiClient.connect(new Kubeconfigs(pki, cluster.site()).followed())) {
-      PodNetworkSetting.write(api, mode.get());
-      out().println("Pod network mode: " + mode.get().word());
+      PodNetworkModeWatcher.write(api, mode.get());
+      out().println("Pod network mode: " + mode.get().flagValue());
     }
   }
 

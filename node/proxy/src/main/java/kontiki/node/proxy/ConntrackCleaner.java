@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
-import kontiki.node.proxy.program.Program;
-import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.program.CommandRunner;
+import kontiki.node.proxy.program.NetworkNamespace;
 
 /**
  * Runs the calls that delete stale conntrack entries, a few in each round, so that a Service with
@@ -17,10 +17,10 @@ final class ConntrackCleaner {
   /** Beyond this the oldest calls are dropped; their entries stay until they time out. */
   private static final int MAX_PENDING_CALLS = 20_000;
 
-  private final Surroundings node;
+  private final NetworkNamespace node;
   private final SequencedSet<List<String>> pending = new LinkedHashSet<>();
 
-  ConntrackCleaner(Surroundings node) {
+  ConntrackCleaner(NetworkNamespace node) {
     this.node = node;
   }
 
@@ -34,7 +34,7 @@ final class ConntrackCleaner {
       List<String> command = node.command("conntrack");
       command.addAll(pending.removeFirst());
       // conntrack fails if there was nothing to delete, so the exit code is ignored.
-      Program.attempt("", command);
+      CommandRunner.tryRun("", command);
     }
     return pending.isEmpty();
   }

@@ -16,32 +16,32 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import kontiki.node.proxy.ProxyLoop.Part;
-import kontiki.node.proxy.dns.ClusterDns;
-import kontiki.node.proxy.dns.NamesView;
-import kontiki.node.proxy.dns.ServiceNames;
-import kontiki.node.proxy.input.Problem;
+import kontiki.node.proxy.ProxySyncLoop.Stage;
+import kontiki.node.proxy.dns.ClusterDnsServer;
+import kontiki.node.proxy.dns.ServiceDnsInfo;
+import kontiki.node.proxy.dns.ServiceDnsTranslator;
+import kontiki.node.proxy.input.ObjectProblem;
 import kontiki.node.proxy.input.ProblemReporter;
-import kontiki.node.proxy.input.Translation;
-import kontiki.node.proxy.network.BalancerAddresses;
-import kontiki.node.proxy.network.OtherPlugin;
-import kontiki.node.proxy.network.OtherPlugins;
+import kontiki.node.proxy.input.ProxyTranslation;
+import kontiki.node.proxy.network.CniPluginDetector;
+import kontiki.node.proxy.network.ExternalCniPlugin;
+import kontiki.node.proxy.network.LoadBalancerIpAnnouncer;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkMode;
+import kontiki.node.proxy.network.PodNetworkModeWatcher;
 import kontiki.node.proxy.network.PodNetworkPlan;
+import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
-import kontiki.node.proxy.network.PodNetworkPlan.Own;
-import kontiki.node.proxy.network.PodNetworkSetting;
 import kontiki.node.proxy.network.UnreachableNodesException;
-import kontiki.node.proxy.peers.Peer;
-import kontiki.node.proxy.policy.Policies;
-import kontiki.node.proxy.policy.PolicyScope;
-import kontiki.node.proxy.program.Surroundings;
-import kontiki.node.proxy.rules.ConntrackPlan;
-import kontiki.node.proxy.rules.Difference;
-import kontiki.node.proxy.rules.Ranges;
+import kontiki.node.proxy.peers.PeerNode;
+import kontiki.node.proxy.policy.NetworkPolicyEnforcer;
+import kontiki.node.proxy.policy.PolicyEnforcementScope;
+import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.rules.ClusterCidrs;
+import kontiki.node.proxy.rules.ConntrackCleanupPlanner;
+import kontiki.node.proxy.rules.IdentityDiff;
 import kontiki.node.proxy.rules.ServicePlan;
-import kontiki.node.proxy.rules.ServicePort;
+import kontiki.node.proxy.rules.ServicePortInfo;
 import kontiki.node.proxy.rules.ServiceProxy;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.EventRecorder;
@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * thread that calls {@link #run}.
  */
 public final class NodeProxy implements AutoCloseable {
-  private static final Duration SYNC_REPORT = Duration.ofSeconds(10);
+  private static final Duration SYNC_LOG_INTERVAL = Duration.ofSeconds(10);
   private static final Logger LOG = LoggerFactory.getLogger(NodeProxy.class);
 
   /**
@@ -68,77 +68,80 @@ public final class NodeProxy implements AutoCloseable {
    * @param plugins detects a third-party CNI plugin; empty if none is allowed
    * @param condition reports policy failures on the Node
    */
-  public record Executors(
-      Surroundings node,
-      List<Ranges> ranges,
+  public record Backends(
+      NetworkNamespace node,
+      List<ClusterCidrs> ranges,
       ProxyMode mode,
       ServiceProxy proxy,
       PodNetwork network,
-      Optional<OtherPlugins> plugins,
-      Optional<ClusterDns> dns,
-      NetworkCondition condition) {}
+      Optional<CniPluginDetector> plugins,
+      Optional<ClusterDnsServer> dns,
+      NetworkConditionReporter condition) {}
 
-  private final Own own;
-  private final Executors executors;
-  private final ProxyLoop loop = new ProxyLoop(this::apply, System::nanoTime);
-  private final HealthCheckPorts checks = new HealthCheckPorts(loop::leadsServices);
-  private final PerService<Translation<Optional<ServiceNames>>> names =
-      new PerService<>(NamesView::translate);
-  private final Map<Part, ProblemReporter> reporters = new EnumMap<>(Part.class);
+  private final LocalNode localNode;
+  private final Backends backends;
+  private final ProxySyncLoop loop = new ProxySyncLoop(this::apply, System::nanoTime);
+  private final ServiceHealthServer healthServer =
+      new ServiceHealthServer(loop::isServiceProxyHealthy);
+  private final PerServiceCache<ProxyTranslation<Optional<ServiceDnsInfo>>> dnsServices =
+      new PerServiceCache<>(ServiceDnsTranslator::translate);
+  private final Map<Stage, ProblemReporter> reporters = new EnumMap<>(Stage.class);
   private final ConntrackCleaner conntrack;
-  private final NodeNetworks nodeNetworks;
+  private final NodeNetworkValidator nodeNetworks;
   private final EventRecorder events;
-  private final ServiceView view;
-  private final BalancerAddresses balancers;
-  private final PodNetworkSetting setting;
-  private final ClusterWatch cluster;
-  private final Policies policies;
-  private List<ServicePlan> led = List.of();
-  private volatile Translation<List<NodeNetwork>> nodes = new Translation<>(List.of(), List.of());
+  private final ServicePlanner servicePlanner;
+  private final LoadBalancerIpAnnouncer balancers;
+  private final PodNetworkModeWatcher setting;
+  private final ProxyInformers cluster;
+  private final NetworkPolicyEnforcer policies;
+  private List<ServicePlan> appliedPlans = List.of();
+  private volatile ProxyTranslation<List<NodeNetwork>> nodes =
+      new ProxyTranslation<>(List.of(), List.of());
   private @Nullable PodNetworkPlan network;
-  private Optional<OtherPlugin> plugin = Optional.empty();
+  private Optional<ExternalCniPlugin> plugin = Optional.empty();
   private @Nullable SortedSet<String> announced;
 
-  private Policed policed = new Policed(List.of(), Optional.empty());
+  private EnforcedPolicyScope enforcedScope = new EnforcedPolicyScope(List.of(), Optional.empty());
 
   /** The load balancer addresses that the rules accept, and this node may announce. */
   private Set<String> acceptedAddresses = Set.of();
 
   /** Determines which pods network policies are enforced for. */
-  private record Policed(List<String> ranges, Optional<OtherPlugin> plugin) {}
+  private record EnforcedPolicyScope(List<String> ranges, Optional<ExternalCniPlugin> findPlugin) {}
 
   /**
    * Creates the proxy and starts its informers.
    *
-   * @param fixed overrides the cluster's pod network mode
+   * @param fixedMode overrides the cluster's pod network mode
    */
-  public NodeProxy(ApiClient api, Own own, Optional<PodNetworkMode> fixed, Executors executors) {
-    this.own = own;
-    this.executors = executors;
-    events = new EventRecorder(api, "kube-proxy", own.node(), InstantSource.system());
-    conntrack = new ConntrackCleaner(executors.node());
-    nodeNetworks = new NodeNetworks(own.node(), executors.ranges());
-    view = new ServiceView(own.node(), executors.ranges());
-    balancers = new BalancerAddresses(executors.node().command("ip"), own.address());
+  public NodeProxy(
+      ApiClient api, LocalNode localNode, Optional<PodNetworkMode> fixedMode, Backends backends) {
+    this.localNode = localNode;
+    this.backends = backends;
+    events = new EventRecorder(api, "kube-proxy", localNode.node(), InstantSource.system());
+    conntrack = new ConntrackCleaner(backends.node());
+    nodeNetworks = new NodeNetworkValidator(localNode.node(), backends.ranges());
+    servicePlanner = new ServicePlanner(localNode.node(), backends.ranges());
+    balancers = new LoadBalancerIpAnnouncer(backends.node().command("ip"), localNode.address());
     setting =
-        fixed
-            .map(PodNetworkSetting::fixed)
-            .orElseGet(() -> PodNetworkSetting.of(api, () -> loop.changed(Part.NETWORK)));
-    cluster = new ClusterWatch(api, own.node(), loop, events);
+        fixedMode
+            .map(PodNetworkModeWatcher::fixed)
+            .orElseGet(() -> PodNetworkModeWatcher.of(api, () -> loop.markDirty(Stage.NETWORK)));
+    cluster = new ProxyInformers(api, localNode.node(), loop, events);
     policies =
-        new Policies(
+        new NetworkPolicyEnforcer(
             api,
-            executors.node().command("nft"),
-            own.node(),
-            executors.ranges().stream().map(Ranges::names).collect(Collectors.joining()),
-            executors.mode().policies(),
-            () -> loop.changed(Part.POLICIES));
+            backends.node().command("nft"),
+            localNode.node(),
+            backends.ranges().stream().map(ClusterCidrs::dnsAddress).collect(Collectors.joining()),
+            backends.mode().policyHook(),
+            () -> loop.markDirty(Stage.POLICIES));
   }
 
   /** Waits until the Service, EndpointSlice and Node caches have synced. */
   public void awaitSync() throws InterruptedException {
     for (Informer<?> informer : cluster.informers()) {
-      while (!informer.awaitSync(SYNC_REPORT)) {
+      while (!informer.awaitSync(SYNC_LOG_INTERVAL)) {
         LOG.warn("still waiting for the API server");
       }
     }
@@ -147,25 +150,25 @@ public final class NodeProxy implements AutoCloseable {
   /** Runs until its thread is interrupted. */
   public void run() throws InterruptedException {
     awaitSync();
-    fitServicesToPolicies();
+    updateSourceIpPreservation();
     loop.run();
   }
 
   /**
    * Returns why the node is out of sync with the cluster, or empty if it is in sync. Thread-safe.
    */
-  public Optional<String> behind() {
-    return loop.behind();
+  public Optional<String> syncError() {
+    return loop.syncError();
   }
 
-  List<Peer> peers() {
-    return ClusterView.peers(nodes.result());
+  List<PeerNode> peers() {
+    return ProxyObjectReader.peers(nodes.result());
   }
 
   void addChecks(Health health) {
     health
-        .live("loop", loop::stuck)
-        .ready("rules", this::behind)
+        .live("loop", loop::livenessError)
+        .ready("rules", this::syncError)
         .ready(
             "informer-sync",
             () ->
@@ -175,127 +178,128 @@ public final class NodeProxy implements AutoCloseable {
                     .map(informer -> "waiting for " + informer.name()));
   }
 
-  private void apply(Part part, boolean verifies) throws IOException {
+  private void apply(Stage stage, boolean verify) throws IOException {
     checkNodes();
-    switch (part) {
-      case RULES -> applyRules(verifies);
-      case DNS -> applyNames();
-      case POLICIES -> applyPoliciesAndTell(verifies);
+    switch (stage) {
+      case RULES -> applyRules(verify);
+      case DNS -> applyDns();
+      case POLICIES -> applyPoliciesAndReport(verify);
       case NETWORK -> applyNetwork();
-      case BALANCERS -> applyBalancers(verifies);
+      case BALANCERS -> applyLoadBalancers(verify);
     }
   }
 
   private void checkNodes() {
     if (cluster.takeNetworkChange()) {
-      Translation<List<NodeNetwork>> next =
+      ProxyTranslation<List<NodeNetwork>> next =
           nodeNetworks.accept(cluster.nodes(), cluster.services());
       if (!next.result().equals(nodes.result())) {
         network = null;
-        loop.changed(Part.POLICIES, Part.NETWORK);
+        loop.markDirty(Stage.POLICIES, Stage.NETWORK);
       }
       nodes = next;
     }
   }
 
-  private void report(Part part, List<Problem> problems) {
+  private void report(Stage stage, List<ObjectProblem> problems) {
     reporters
-        .computeIfAbsent(part, _ -> new ProblemReporter(events, InstantSource.system()))
+        .computeIfAbsent(stage, _ -> new ProblemReporter(events, InstantSource.system()))
         .report(problems);
   }
 
-  private void applyRules(boolean verifies) throws IOException {
+  private void applyRules(boolean verify) throws IOException {
     long start = System.nanoTime();
-    view.inZone(cluster.own().map(ClusterView::zone).orElse(""));
-    Translation<List<ServicePlan>> applied =
-        view.apply(cluster.services(), cluster.slices(), cluster.nodes(), executors.proxy());
-    report(Part.RULES, applied.problems());
-    if (!view.poolAddresses().equals(acceptedAddresses)) {
+    servicePlanner.setZone(cluster.localNode().map(ProxyObjectReader::zone).orElse(""));
+    ProxyTranslation<List<ServicePlan>> applied =
+        servicePlanner.apply(
+            cluster.services(), cluster.slices(), cluster.nodes(), backends.proxy());
+    report(Stage.RULES, applied.problems());
+    if (!servicePlanner.poolAddresses().equals(acceptedAddresses)) {
       // A Service may have changed in the middle of a round, between this stage and the load
       // balancer stage.
-      acceptedAddresses = view.poolAddresses();
-      loop.changed(Part.BALANCERS);
+      acceptedAddresses = servicePlanner.poolAddresses();
+      loop.markDirty(Stage.BALANCERS);
     }
     List<ServicePlan> plans = applied.result();
-    Difference<ServicePlan> change = Difference.between(led, plans);
-    if (!conntrack.run(ConntrackPlan.between(ports(change.gone()), ports(change.come())))) {
-      loop.changed(Part.RULES);
+    IdentityDiff<ServicePlan> change = IdentityDiff.between(appliedPlans, plans);
+    if (!conntrack.run(
+        ConntrackCleanupPlanner.between(ports(change.removed()), ports(change.added())))) {
+      loop.markDirty(Stage.RULES);
     }
-    led = plans;
-    if (!change.gone().equals(change.come())) {
+    appliedPlans = plans;
+    if (!change.removed().equals(change.added())) {
       LOG.info(
           "rules applied: services={} endpoints={} millis={}",
           plans.size(),
           plans.stream().mapToInt(plan -> plan.service().endpoints().size()).sum(),
           TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
     }
-    if (verifies) {
-      executors.proxy().verify();
+    if (verify) {
+      backends.proxy().verify();
     }
   }
 
-  private static List<ServicePort> ports(List<ServicePlan> plans) {
+  private static List<ServicePortInfo> ports(List<ServicePlan> plans) {
     return plans.stream().map(ServicePlan::service).toList();
   }
 
-  private void applyNames() throws IOException {
-    if (executors.dns().isPresent()) {
-      List<Translation<Optional<ServiceNames>>> all =
-          names.of(cluster.services(), cluster.slices());
-      executors.dns().get().apply(all.stream().flatMap(one -> one.result().stream()).toList());
-      report(Part.DNS, all.stream().flatMap(one -> one.problems().stream()).toList());
+  private void applyDns() throws IOException {
+    if (backends.dns().isPresent()) {
+      List<ProxyTranslation<Optional<ServiceDnsInfo>>> all =
+          dnsServices.of(cluster.services(), cluster.slices());
+      backends.dns().get().apply(all.stream().flatMap(one -> one.result().stream()).toList());
+      report(Stage.DNS, all.stream().flatMap(one -> one.problems().stream()).toList());
     }
   }
 
-  private void applyPoliciesAndTell(boolean verifies) throws IOException {
-    Optional<Node> node = cluster.own();
+  private void applyPoliciesAndReport(boolean verify) throws IOException {
+    Optional<Node> node = cluster.localNode();
     try {
       applyPolicies();
-      if (verifies) {
+      if (verify) {
         policies.verify();
       }
     } catch (IOException failed) {
-      node.ifPresent(one -> executors.condition().failed(one, String.valueOf(failed.getMessage())));
+      node.ifPresent(
+          one -> backends.condition().reportFailure(one, String.valueOf(failed.getMessage())));
       throw failed;
     } finally {
-      fitServicesToPolicies();
+      updateSourceIpPreservation();
     }
     if (node.isPresent()) {
-      executors.condition().mended(node.get());
+      backends.condition().reportRecovery(node.get());
     }
   }
 
-  private void fitServicesToPolicies() {
-    if (executors.proxy().showClients(policies.mayExist())) {
+  private void updateSourceIpPreservation() {
+    if (backends.proxy().preserveSourceIp(policies.mayExist())) {
       // Forces existing flows to be deleted, so that none keeps its old path.
-      led = List.of();
-      loop.changed(Part.RULES);
+      appliedPlans = List.of();
+      loop.markDirty(Stage.RULES);
     }
   }
 
   private void applyPolicies() throws IOException {
-    List<String> ranges = PodNetworkPlan.ownRanges(nodes.result(), own.node());
-    plugin = plugin();
-    Policed next = new Policed(ranges, plugin);
-    PolicyScope scope = PolicyScope.of(next.plugin());
-    report(Part.POLICIES, policies.apply(ranges, scope, nodes.result()));
-    if (!next.equals(policed)) {
-      next.plugin()
+    List<String> ranges = PodNetworkPlan.localPodCidrs(nodes.result(), localNode.node());
+    plugin = findPlugin();
+    EnforcedPolicyScope next = new EnforcedPolicyScope(ranges, plugin);
+    PolicyEnforcementScope scope = PolicyEnforcementScope.of(next.findPlugin());
+    report(Stage.POLICIES, policies.apply(ranges, scope, nodes.result()));
+    if (!next.equals(enforcedScope)) {
+      next.findPlugin()
           .ifPresent(one ->
               LOG.warn(
                   "another CNI plugin sets up the network of new pods, and network policies {}:"
                       + " plugin={}",
-                  scope.words(),
+                  scope.description(),
                   one.type()));
-      policed = next;
-      loop.changed(Part.NETWORK);
+      enforcedScope = next;
+      loop.markDirty(Stage.NETWORK);
     }
   }
 
-  private Optional<OtherPlugin> plugin() throws IOException {
-    return executors.plugins().isEmpty()
-        ? Optional.empty()
-        : executors.plugins().get().find(setting);
+  private Optional<ExternalCniPlugin> findPlugin() throws IOException {
+    return backends.plugins().isEmpty() ? Optional.empty() : backends.plugins().get().find(setting);
   }
 
   /**
@@ -305,43 +309,47 @@ public final class NodeProxy implements AutoCloseable {
   private void applyNetwork() throws IOException {
     PodNetworkMode mode = setting.mode();
     if (network == null || network.mode() != mode) {
-      network = PodNetworkPlan.of(mode, nodes.result(), own);
+      network = PodNetworkPlan.of(mode, nodes.result(), localNode);
     }
-    Optional<OtherPlugin> found = plugin();
+    Optional<ExternalCniPlugin> found = findPlugin();
     if (!found.equals(plugin)) {
       plugin = found;
-      loop.changed(Part.POLICIES);
+      loop.markDirty(Stage.POLICIES);
     }
-    List<Problem> problems = new ArrayList<>(nodes.problems());
+    List<ObjectProblem> problems = new ArrayList<>(nodes.problems());
     try {
-      executors
+      backends
           .network()
-          .apply(network, found, policed.equals(new Policed(network.ownRanges(), found)));
-    } catch (UnreachableNodesException some) {
-      for (Map.Entry<String, String> error : some.errors().entrySet()) {
-        String message = "node " + own.node() + " has " + error.getValue();
+          .apply(
+              network,
+              found,
+              enforcedScope.equals(new EnforcedPolicyScope(network.localPodCidrs(), found)));
+    } catch (UnreachableNodesException unreachable) {
+      for (Map.Entry<String, String> error : unreachable.errors().entrySet()) {
+        String message = "node " + localNode.node() + " has " + error.getValue();
         cluster
             .node(error.getKey())
-            .ifPresent(node -> problems.add(new Problem(node, "RouteFailed", message)));
+            .ifPresent(node -> problems.add(new ObjectProblem(node, "RouteFailed", message)));
       }
     }
-    report(Part.NETWORK, problems);
+    report(Stage.NETWORK, problems);
   }
 
-  private void applyBalancers(boolean verifies) throws IOException {
-    List<Service> services = cluster.services().stream().filter(ClusterWatch::isBalanced).toList();
+  private void applyLoadBalancers(boolean verify) throws IOException {
+    List<Service> services =
+        cluster.services().stream().filter(ProxyInformers::isLoadBalancer).toList();
     List<EndpointSlice> slices = cluster.slicesOf(services);
     SortedSet<String> addresses =
         services.isEmpty()
             ? new TreeSet<>()
-            : Announcements.of(services, slices, cluster.nodes(), own.node());
+            : LoadBalancerAnnouncements.of(services, slices, cluster.nodes(), localNode.node());
     addresses.retainAll(acceptedAddresses);
-    if (verifies || !addresses.equals(announced)) {
+    if (verify || !addresses.equals(announced)) {
       announced = null;
       balancers.apply(addresses);
       announced = addresses;
     }
-    checks.apply(HealthCheckPorts.of(services, slices, own.node()));
+    healthServer.apply(ServiceHealthServer.of(services, slices, localNode.node()));
   }
 
   @Override

@@ -10,20 +10,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import kontiki.node.proxy.NetworkCondition.AsNode;
-import kontiki.node.proxy.NodeProxy.Executors;
-import kontiki.node.proxy.dns.ClusterDns;
+import kontiki.node.proxy.NetworkConditionReporter.NodeClientProvider;
+import kontiki.node.proxy.NodeProxy.Backends;
+import kontiki.node.proxy.dns.ClusterDnsServer;
 import kontiki.node.proxy.dns.DnsFlags;
-import kontiki.node.proxy.network.BalancerAddresses;
-import kontiki.node.proxy.network.OtherPlugins;
+import kontiki.node.proxy.network.CniPluginDetector;
+import kontiki.node.proxy.network.LoadBalancerIpAnnouncer;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkMode;
-import kontiki.node.proxy.network.PodNetworkPlan.Own;
-import kontiki.node.proxy.peers.PeerWatch;
-import kontiki.node.proxy.policy.Policies;
-import kontiki.node.proxy.program.Program;
-import kontiki.node.proxy.program.Surroundings;
-import kontiki.node.proxy.rules.Ranges;
+import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
+import kontiki.node.proxy.peers.NodeConnectivityProber;
+import kontiki.node.proxy.policy.NetworkPolicyEnforcer;
+import kontiki.node.proxy.program.CommandRunner;
+import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.HealthFlags;
@@ -123,14 +123,14 @@ public final class ProxyCommand implements Callable<Integer> {
       defaultValue = "/etc/cni/net.d",
       paramLabel = "DIR",
       description = "CNI configuration directory of the container runtime.")
-  private Path cniConfiguration = Path.of("");
+  private Path cniConfDir = Path.of("");
 
   @Option(
       names = "--cni-data-dir",
       defaultValue = "/var/lib/cni/networks",
       paramLabel = "DIR",
       description = "Directory in which host-local stores its IP allocations.")
-  private Path cniData = Path.of("");
+  private Path cniDataDir = Path.of("");
 
   @Option(
       names = "--cni-bin-dir",
@@ -140,7 +140,7 @@ public final class ProxyCommand implements Callable<Integer> {
             + " plugin",
         "installed in /etc/cni/net.d and /opt/cni/bin takes over the pod network."
       })
-  private @Nullable Path cniPrograms;
+  private @Nullable Path cniBinDir;
 
   @Option(
       names = "--oom-score-adj",
@@ -151,7 +151,7 @@ public final class ProxyCommand implements Callable<Integer> {
   private String oomScoreAdj = "";
 
   @Mixin private DnsFlags dnsFlags = new DnsFlags();
-  @Mixin private TunnelFlags tunnelFlags = new TunnelFlags();
+  @Mixin private NodeCredentialFlags tunnelFlags = new NodeCredentialFlags();
   @Mixin private HealthFlags healthFlags = new HealthFlags();
 
   @Option(names = "--cleanup", description = "Remove the rules of an earlier run, and exit.")
@@ -159,9 +159,9 @@ public final class ProxyCommand implements Callable<Integer> {
 
   /** Removes the rules and load balancer IPs that any proxy left in this network namespace. */
   public static void removeRules() throws IOException {
-    ProxyMode.removeAll(Surroundings.HERE);
-    Policies.removeRules(NFT);
-    new BalancerAddresses(IP, "").remove();
+    ProxyMode.removeAll(NetworkNamespace.CURRENT);
+    NetworkPolicyEnforcer.removeRules(NFT);
+    new LoadBalancerIpAnnouncer(IP, "").remove();
   }
 
   @Override
@@ -169,7 +169,7 @@ public final class ProxyCommand implements Callable<Integer> {
     ProxyMode proxyMode = proxyMode();
     Optional<PodNetworkMode> network = Optional.ofNullable(podNetwork).map(PodNetworkMode::of);
     List<String> own = List.of((clusterCidr + "," + serviceRange).split(","));
-    Optional<ClusterDns> dns = dnsFlags.server(own, IP);
+    Optional<ClusterDnsServer> dns = dnsFlags.server(own, IP);
     if (cleanup) {
       removeRules();
       if (dns.isPresent()) {
@@ -182,37 +182,40 @@ public final class ProxyCommand implements Callable<Integer> {
     try (ApiClient api = ApiClient.connect(KubeConfig.load(kubeconfig), "kube-proxy")) {
       Health health =
           new Health().ready("informer-sync", () -> Optional.of("waiting for the API server"));
-      Map<String, HttpHandler> pages = new ConcurrentHashMap<>();
+      Map<String, HttpHandler> handlers = new ConcurrentHashMap<>();
       // The server runs until the process exits. The proxy adds its checks and handlers once it is
       // created.
-      healthFlags.serve(health, pages);
+      healthFlags.serve(health, handlers);
       api.awaitServer();
-      List<Ranges> ranges = Ranges.all(clusterCidr, serviceRange, dnsFlags.address());
-      AsNode asNode = tunnelFlags.asNode(api);
-      Executors executors =
-          new Executors(
-              Surroundings.HERE,
+      List<ClusterCidrs> ranges = ClusterCidrs.all(clusterCidr, serviceRange, dnsFlags.address());
+      NodeClientProvider nodeClient = tunnelFlags.nodeClient(api);
+      Backends backends =
+          new Backends(
+              NetworkNamespace.CURRENT,
               ranges,
               proxyMode,
-              proxyMode.proxy(Surroundings.HERE, ranges, SelectorProvider.provider()),
+              proxyMode.proxy(NetworkNamespace.CURRENT, ranges, SelectorProvider.provider()),
               new PodNetwork(
-                  Surroundings.HERE, cniConfiguration, cniData, tunnelFlags.keys(nodeName, asNode)),
+                  NetworkNamespace.CURRENT,
+                  cniConfDir,
+                  cniDataDir,
+                  tunnelFlags.keys(nodeName, nodeClient)),
               plugins(),
               dns,
-              new NetworkCondition(asNode, InstantSource.system()));
-      Own node = new Own(nodeName, nodeIp, List.of(clusterCidr.split(",")));
-      try (NodeProxy proxy = new NodeProxy(api, node, network, executors)) {
-        dns.ifPresent(server -> server.follow(api));
+              new NetworkConditionReporter(nodeClient, InstantSource.system()));
+      LocalNode node = new LocalNode(nodeName, nodeIp, List.of(clusterCidr.split(",")));
+      try (NodeProxy proxy = new NodeProxy(api, node, network, backends)) {
+        dns.ifPresent(server -> server.watchConfig(api));
         proxy.addChecks(health);
-        run(proxy, pages);
+        run(proxy, handlers);
       }
     }
     return 0;
   }
 
-  private Optional<OtherPlugins> plugins() {
-    return Optional.ofNullable(cniPrograms)
-        .map(own -> new OtherPlugins(Path.of("/etc/cni/net.d"), Path.of("/opt/cni/bin"), own));
+  private Optional<CniPluginDetector> plugins() {
+    return Optional.ofNullable(cniBinDir)
+        .map(own -> new CniPluginDetector(Path.of("/etc/cni/net.d"), Path.of("/opt/cni/bin"), own));
   }
 
   private ProxyMode proxyMode() {
@@ -220,14 +223,14 @@ public final class ProxyCommand implements Callable<Integer> {
       ProxyMode wanted = ProxyMode.of(mode);
       wanted.check();
       return wanted;
-    } catch (IllegalArgumentException none) {
-      throw new ParameterException(spec.commandLine(), none.getMessage());
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage());
     }
   }
 
   /** Checks that this network namespace has the node's IP. The rules would do harm in any other. */
   private void checkAddress() throws IOException {
-    if (Program.run("ip", "-o", "addr", "show", "to", nodeIp).isBlank()) {
+    if (CommandRunner.run("ip", "-o", "addr", "show", "to", nodeIp).isBlank()) {
       throw new IOException(
           "no interface here has the address "
               + nodeIp
@@ -235,18 +238,18 @@ public final class ProxyCommand implements Callable<Integer> {
     }
   }
 
-  private void run(NodeProxy proxy, Map<String, HttpHandler> pages) throws InterruptedException {
+  private void run(NodeProxy proxy, Map<String, HttpHandler> handlers) throws InterruptedException {
     PrometheusRegistry metrics = new PrometheusRegistry();
-    PeerWatch peers =
-        new PeerWatch(
+    NodeConnectivityProber peers =
+        new NodeConnectivityProber(
             nodeName,
             proxy::peers,
             healthFlags.port(),
             tunnelFlags::identity,
             InstantSource.system(),
             metrics);
-    pages.put(PeerWatch.PATH, peers::answer);
-    pages.put(MetricsPage.PATH, exchange -> MetricsPage.answer(exchange, metrics));
+    handlers.put(NodeConnectivityProber.PATH, peers::serveResults);
+    handlers.put(MetricsPage.PATH, exchange -> MetricsPage.answer(exchange, metrics));
     proxy.awaitSync();
     if (healthFlags.port() > 0) {
       peers.start();

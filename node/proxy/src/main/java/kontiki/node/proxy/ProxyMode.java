@@ -5,14 +5,14 @@ import java.nio.channels.spi.SelectorProvider;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import kontiki.node.proxy.policy.PolicyRules;
-import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.policy.PolicyTableBuilder;
+import kontiki.node.proxy.program.NetworkNamespace;
 import kontiki.node.proxy.relay.UserspaceProxy;
+import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.IptablesProxy;
 import kontiki.node.proxy.rules.IpvsProxy;
-import kontiki.node.proxy.rules.IpvsServers;
+import kontiki.node.proxy.rules.IpvsVirtualServers;
 import kontiki.node.proxy.rules.NftablesProxy;
-import kontiki.node.proxy.rules.Ranges;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServiceProxy;
 
@@ -23,15 +23,15 @@ public enum ProxyMode {
   IPVS,
   USERSPACE;
 
-  private static final Ranges NONE = new Ranges("0.0.0.0/32", "0.0.0.0/32", "");
+  private static final ClusterCidrs NONE = new ClusterCidrs("0.0.0.0/32", "0.0.0.0/32", "");
 
   /**
    * Parses a mode name.
    *
    * @throws IllegalArgumentException if the mode is not supported; the message lists alternatives
    */
-  public static ProxyMode of(String word) {
-    return switch (word) {
+  public static ProxyMode of(String name) {
+    return switch (name) {
       case "nftables" -> NFTABLES;
       case "iptables" -> IPTABLES;
       case "userspace" -> USERSPACE;
@@ -41,7 +41,7 @@ public enum ProxyMode {
               "--proxy-mode=kernelspace is for Windows; use --proxy-mode=nftables");
       default ->
           throw new IllegalArgumentException(
-              "unknown proxy mode '" + word + "'; use nftables, iptables, ipvs or userspace");
+              "unknown proxy mode '" + name + "'; use nftables, iptables, ipvs or userspace");
     };
   }
 
@@ -52,100 +52,105 @@ public enum ProxyMode {
    */
   public void check() {
     if (this == IPVS) {
-      IpvsServers.missing()
-          .ifPresent(why -> {
+      IpvsVirtualServers.missingRequirement()
+          .ifPresent(reason -> {
             throw new IllegalArgumentException(
                 "--proxy-mode=ipvs: "
-                    + why
+                    + reason
                     + "; or use --proxy-mode=nftables, which scales to many Services equally well");
           });
     }
   }
 
   /** Returns the hook at which network policies filter packets. */
-  PolicyRules.Where policies() {
-    return this == IPVS ? PolicyRules.Where.LEAVING : PolicyRules.Where.FORWARDED;
+  PolicyTableBuilder.FilterHook policyHook() {
+    return this == IPVS
+        ? PolicyTableBuilder.FilterHook.POSTROUTING
+        : PolicyTableBuilder.FilterHook.FORWARD;
   }
 
   /** Returns the name used in flags. */
-  public String word() {
+  public String flagValue() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
    * Creates the proxy for this mode. It removes the rules of other modes once its own are applied.
    */
-  public ServiceProxy proxy(Surroundings node, List<Ranges> ranges, SelectorProvider sockets) {
-    Optional<Ranges> other = ranges.stream().filter(one -> one.cluster().contains(":")).findAny();
+  public ServiceProxy proxy(
+      NetworkNamespace node, List<ClusterCidrs> ranges, SelectorProvider selectorProvider) {
+    Optional<ClusterCidrs> other =
+        ranges.stream().filter(one -> one.cluster().contains(":")).findAny();
     if (this != NFTABLES && other.isPresent()) {
       throw new IllegalArgumentException(
           "--proxy-mode=%s does not support IPv6, but the cluster has the pod CIDR %s; use --proxy-mode=nftables"
-              .formatted(word(), other.get().cluster()));
+              .formatted(flagValue(), other.get().cluster()));
     }
     ServiceProxy nftables = new NftablesProxy(node, ranges);
     ServiceProxy iptables = new IptablesProxy(node, ranges.getFirst());
-    IpvsServers servers = new IpvsServers(node);
+    IpvsVirtualServers servers = new IpvsVirtualServers(node);
     return switch (this) {
-      case NFTABLES -> new Alone(nftables, iptables::remove, servers::remove);
-      case IPTABLES -> new Alone(iptables, nftables::remove, servers::remove);
-      case IPVS -> new Alone(new IpvsProxy(nftables, servers), iptables::remove);
+      case NFTABLES -> new ExclusiveProxy(nftables, iptables::remove, servers::remove);
+      case IPTABLES -> new ExclusiveProxy(iptables, nftables::remove, servers::remove);
+      case IPVS -> new ExclusiveProxy(new IpvsProxy(nftables, servers), iptables::remove);
       case USERSPACE ->
-          new Alone(new UserspaceProxy(nftables, sockets), iptables::remove, servers::remove);
+          new ExclusiveProxy(
+              new UserspaceProxy(nftables, selectorProvider), iptables::remove, servers::remove);
     };
   }
 
   /** Removes the rules of every mode from a node. */
-  static void removeAll(Surroundings node) throws IOException {
+  static void removeAll(NetworkNamespace node) throws IOException {
     new NftablesProxy(node, List.of()).remove();
     new IptablesProxy(node, NONE).remove();
-    new IpvsServers(node).remove();
+    new IpvsVirtualServers(node).remove();
   }
 
   /** Removes the rules of another mode. */
-  private interface Removal {
+  private interface Cleanup {
     void remove() throws IOException;
   }
 
   /** Wraps a proxy and removes the rules of other modes after its first successful apply. */
-  private static final class Alone implements ServiceProxy {
-    private final ServiceProxy chosen;
-    private final List<Removal> others;
-    private boolean isAlone;
+  private static final class ExclusiveProxy implements ServiceProxy {
+    private final ServiceProxy delegate;
+    private final List<Cleanup> others;
+    private boolean othersRemoved;
 
-    Alone(ServiceProxy chosen, Removal... others) {
-      this.chosen = chosen;
+    ExclusiveProxy(ServiceProxy delegate, Cleanup... others) {
+      this.delegate = delegate;
       this.others = List.of(others);
     }
 
     @Override
     public void apply(List<ServicePlan> services) throws IOException {
-      chosen.apply(services);
-      if (!isAlone) {
-        for (Removal other : others) {
+      delegate.apply(services);
+      if (!othersRemoved) {
+        for (Cleanup other : others) {
           other.remove();
         }
-        isAlone = true;
+        othersRemoved = true;
       }
     }
 
     @Override
-    public boolean showClients(boolean needed) {
-      return chosen.showClients(needed);
+    public boolean preserveSourceIp(boolean needed) {
+      return delegate.preserveSourceIp(needed);
     }
 
     @Override
     public Optional<String> check(List<ServicePlan> services) throws IOException {
-      return chosen.check(services);
+      return delegate.check(services);
     }
 
     @Override
     public void verify() throws IOException {
-      chosen.verify();
+      delegate.verify();
     }
 
     @Override
     public void remove() throws IOException {
-      chosen.remove();
+      delegate.remove();
     }
   }
 }

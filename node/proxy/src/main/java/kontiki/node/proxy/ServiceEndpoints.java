@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import kontiki.node.proxy.input.Addresses;
-import kontiki.node.proxy.input.Problem;
-import kontiki.node.proxy.rules.Endpoint;
+import kontiki.node.proxy.input.IpAddressParser;
+import kontiki.node.proxy.input.ObjectProblem;
 import kontiki.node.proxy.rules.Protocol;
+import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,8 @@ final class ServiceEndpoints {
   private record PortKey(String name, Protocol protocol) {}
 
   /** An endpoint with the ports of its slice, before one of them is selected. */
-  private record Backend(Endpoint endpoint, EndpointHints hints, Map<PortKey, Integer> ports) {}
+  private record Backend(
+      ServiceEndpoint endpoint, EndpointHints hints, Map<PortKey, Integer> ports) {}
 
   /**
    * Decides which endpoints are kept when there are too many, or when two have the same address.
@@ -39,12 +40,15 @@ final class ServiceEndpoints {
           .thenComparing(one -> !one.endpoint().local());
 
   private final List<Backend> backends = new ArrayList<>();
-  private final Viewpoint node;
+  private final NodeTopology topology;
 
   /** Parses the slices of one family, and adds a problem for anything that is skipped. */
   ServiceEndpoints(
-      List<EndpointSlice> slices, IpFamily family, Viewpoint node, List<Problem> problems) {
-    this.node = node;
+      List<EndpointSlice> slices,
+      IpFamily family,
+      NodeTopology topology,
+      List<ObjectProblem> problems) {
+    this.topology = topology;
     for (EndpointSlice slice : slices) {
       try {
         if (family.word().equals(slice.getAddressType())) {
@@ -62,24 +66,24 @@ final class ServiceEndpoints {
   }
 
   /** Returns at most {@code limit} endpoints of a Service port, without duplicates. */
-  List<Endpoint> of(String portName, Protocol protocol, int limit) {
+  List<ServiceEndpoint> of(String portName, Protocol protocol, int limit) {
     PortKey key = new PortKey(portName, protocol);
-    Map<Endpoint, EndpointHints> endpoints = new LinkedHashMap<>();
+    Map<ServiceEndpoint, EndpointHints> endpoints = new LinkedHashMap<>();
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < backends.size() && endpoints.size() < limit; i++) {
-      Endpoint one = backends.get(i).endpoint();
+      ServiceEndpoint one = backends.get(i).endpoint();
       Integer port = backends.get(i).ports().get(key);
       if (port != null && seen.add(one.address() + " " + port)) {
         endpoints.put(
-            new Endpoint(
+            new ServiceEndpoint(
                 one.address(), port, one.local(), one.ready(), one.serving(), one.terminating()),
             backends.get(i).hints());
       }
     }
-    return node.following(endpoints);
+    return topology.applyHints(endpoints);
   }
 
-  private List<Backend> parse(EndpointSlice slice, IpFamily family, List<Problem> problems) {
+  private List<Backend> parse(EndpointSlice slice, IpFamily family, List<ObjectProblem> problems) {
     Map<PortKey, Integer> ports = new HashMap<>();
     for (EndpointPort port : ServiceTranslator.list(slice.getPorts())) {
       if (port.getPort() != null) {
@@ -93,15 +97,15 @@ final class ServiceEndpoints {
     for (var endpoint : ServiceTranslator.list(slice.getEndpoints())) {
       String text = endpoint.getAddresses().stream().findFirst().orElse("");
       Optional<String> address =
-          Addresses.parseUnicast(text).filter(one -> IpFamily.of(one) == family);
+          IpAddressParser.parseUnicast(text).filter(one -> IpFamily.of(one) == family);
       if (address.isEmpty()) {
         problems.add(
             problem(
                 slice,
                 "endpoint %s gets no traffic: it must be an %s address that is not loopback, link-local or multicast"
-                    .formatted(Problem.quote(text), family.word())));
+                    .formatted(ObjectProblem.quote(text), family.word())));
       } else {
-        boolean isLocal = node.node().equals(endpoint.getNodeName());
+        boolean isLocal = topology.node().equals(endpoint.getNodeName());
         parsed.add(
             new Backend(
                 endpoint(address.get(), isLocal, endpoint.getConditions()),
@@ -113,16 +117,16 @@ final class ServiceEndpoints {
   }
 
   /** Applies the discovery.k8s.io/v1 defaults: ready, serving if ready, not terminating. */
-  private static Endpoint endpoint(
+  private static ServiceEndpoint endpoint(
       String address, boolean local, @Nullable EndpointConditions conditions) {
     EndpointConditions known = Objects.requireNonNullElseGet(conditions, EndpointConditions::new);
     boolean ready = Objects.requireNonNullElse(known.getReady(), true);
     boolean serving = Objects.requireNonNullElse(known.getServing(), ready);
     boolean terminating = Objects.requireNonNullElse(known.getTerminating(), false);
-    return new Endpoint(address, 0, local, ready, serving, terminating);
+    return new ServiceEndpoint(address, 0, local, ready, serving, terminating);
   }
 
-  private static Problem problem(EndpointSlice slice, String message) {
-    return new Problem(slice, "EndpointsSkipped", message);
+  private static ObjectProblem problem(EndpointSlice slice, String message) {
+    return new ObjectProblem(slice, "EndpointsSkipped", message);
   }
 }

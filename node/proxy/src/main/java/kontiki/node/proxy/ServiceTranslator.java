@@ -8,13 +8,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import kontiki.node.proxy.input.Addresses;
 import kontiki.node.proxy.input.Cidr;
-import kontiki.node.proxy.input.Problem;
-import kontiki.node.proxy.rules.Balancer;
+import kontiki.node.proxy.input.IpAddressParser;
+import kontiki.node.proxy.input.ObjectProblem;
+import kontiki.node.proxy.rules.LoadBalancerInfo;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServicePlan;
-import kontiki.node.proxy.rules.ServicePort;
+import kontiki.node.proxy.rules.ServicePortInfo;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
@@ -47,19 +47,19 @@ final class ServiceTranslator {
   /** The limit on ports times source ranges. */
   static final int MAX_SOURCE_RANGES = 10_000;
 
-  private static final String OTHER_PROXY = "service.kubernetes.io/service-proxy-name";
+  private static final String PROXY_NAME_LABEL = "service.kubernetes.io/service-proxy-name";
   private static final String SOURCE_RANGES =
       "service.beta.kubernetes.io/load-balancer-source-ranges";
 
   /** The API default of clientIP.timeoutSeconds. */
   private static final int DEFAULT_AFFINITY_SECONDS = 10_800;
 
-  private static final int LAST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   private final Service service;
   private final ServiceSpec spec;
   private final List<ServicePlan> plans = new ArrayList<>();
-  private final List<Problem> problems = new ArrayList<>();
+  private final List<ObjectProblem> problems = new ArrayList<>();
   private long size;
 
   private ServiceTranslator(Service service) {
@@ -67,11 +67,12 @@ final class ServiceTranslator {
     this.spec = service.getSpec();
   }
 
-  static TranslatedService translate(Service service, List<EndpointSlice> slices, Viewpoint node) {
+  static TranslatedService translate(
+      Service service, List<EndpointSlice> slices, NodeTopology topology) {
     try {
       ServiceTranslator translator = new ServiceTranslator(service);
       if (isServed(service)) {
-        translator.addFamilies(slices, node);
+        translator.addFamilies(slices, topology);
       }
       return new TranslatedService(
           service,
@@ -79,7 +80,7 @@ final class ServiceTranslator {
           translator.size,
           List.copyOf(translator.problems));
     } catch (RuntimeException invalid) {
-      return TranslatedService.closed(service, String.valueOf(invalid.getMessage()));
+      return TranslatedService.rejected(service, String.valueOf(invalid.getMessage()));
     }
   }
 
@@ -90,10 +91,10 @@ final class ServiceTranslator {
         && spec.getClusterIP() != null
         && !spec.getClusterIP().isEmpty()
         && !"None".equals(spec.getClusterIP())
-        && !LabelSelectors.labels(service).containsKey(OTHER_PROXY);
+        && !LabelSelectors.labels(service).containsKey(PROXY_NAME_LABEL);
   }
 
-  private void addFamilies(List<EndpointSlice> slices, Viewpoint node) {
+  private void addFamilies(List<EndpointSlice> slices, NodeTopology topology) {
     List<String> clusterIps = list(spec.getClusterIPs());
     List<String> cluster =
         addresses("ClusterIP", clusterIps.isEmpty() ? List.of(spec.getClusterIP()) : clusterIps);
@@ -104,13 +105,16 @@ final class ServiceTranslator {
             family.among(cluster),
             family.among(external),
             balancer(family),
-            new ServiceEndpoints(slices, family, node, problems));
+            new ServiceEndpoints(slices, family, topology, problems));
       }
     }
   }
 
   private void addPorts(
-      List<String> cluster, List<String> external, Balancer balancer, ServiceEndpoints endpoints) {
+      List<String> cluster,
+      List<String> external,
+      LoadBalancerInfo balancer,
+      ServiceEndpoints endpoints) {
     var ports = list(spec.getPorts());
     long addresses = (long) cluster.size() + external.size() + balancer.addresses().size();
     long frontends =
@@ -124,7 +128,7 @@ final class ServiceTranslator {
     int limit = (int) Math.max(MAX_RULES / Math.max(perEndpoint, 1), 1);
     if (endpoints.size() > limit) {
       problems.add(
-          new Problem(
+          new ObjectProblem(
               service,
               "TooManyEndpoints",
               "each node uses only %d endpoints of each port, to stay within %d rules: remove ports or addresses"
@@ -137,8 +141,8 @@ final class ServiceTranslator {
       String name = Objects.requireNonNullElse(port.getName(), "");
       plans.add(
           ServicePlan.of(
-              new ServicePort(
-                  Store.key(service) + "/" + protocol.word() + "/" + name,
+              new ServicePortInfo(
+                  Store.key(service) + "/" + protocol.keyword() + "/" + name,
                   protocol,
                   cluster,
                   external,
@@ -152,7 +156,7 @@ final class ServiceTranslator {
     }
   }
 
-  private int weight(Balancer balancer) {
+  private int weight(LoadBalancerInfo balancer) {
     if (affinitySeconds() > 0) {
       return AFFINITY_WEIGHT;
     }
@@ -163,22 +167,22 @@ final class ServiceTranslator {
   private List<String> addresses(String field, List<String> texts) {
     List<String> addresses = new ArrayList<>();
     for (String text : texts) {
-      Addresses.parseUnicast(text)
+      IpAddressParser.parseUnicast(text)
           .ifPresentOrElse(
               addresses::add,
               () ->
                   problems.add(
-                      ServiceAddresses.rejected(
+                      ExternalAddressValidator.rejected(
                           service,
-                          field + " " + Problem.quote(text),
+                          field + " " + ObjectProblem.quote(text),
                           "it is not a unicast IP address")));
     }
     return addresses;
   }
 
-  private Balancer balancer(IpFamily family) {
+  private LoadBalancerInfo balancer(IpFamily family) {
     if (service.getStatus() == null || service.getStatus().getLoadBalancer() == null) {
-      return Balancer.NONE;
+      return LoadBalancerInfo.NONE;
     }
     List<String> texts =
         list(service.getStatus().getLoadBalancer().getIngress()).stream()
@@ -191,12 +195,16 @@ final class ServiceTranslator {
       sources = sourceRanges();
     } catch (IllegalArgumentException invalid) {
       String message = "the load balancer accepts no client until its source ranges are fixed: ";
-      problems.add(new Problem(service, "InvalidSourceRanges", message + invalid.getMessage()));
-      return Balancer.NONE;
+      problems.add(
+          new ObjectProblem(service, "InvalidSourceRanges", message + invalid.getMessage()));
+      return LoadBalancerInfo.NONE;
     }
-    List<String> own = outermost(sources.stream().filter(one -> one.family() == family).toList());
+    List<String> familyRanges =
+        outermost(sources.stream().filter(one -> one.family() == family).toList());
     // If all source ranges are of the other IP family, no client of this family is allowed.
-    return own.isEmpty() && !sources.isEmpty() ? Balancer.NONE : new Balancer(addresses, own);
+    return familyRanges.isEmpty() && !sources.isEmpty()
+        ? LoadBalancerInfo.NONE
+        : new LoadBalancerInfo(addresses, familyRanges);
   }
 
   /** Reads loadBalancerSourceRanges, falling back to the legacy annotation. */
@@ -246,7 +254,7 @@ final class ServiceTranslator {
    * @throws IllegalArgumentException if it is missing or out of range
    */
   static int port(@Nullable Integer number) {
-    if (number == null || number < 1 || number > LAST_PORT) {
+    if (number == null || number < 1 || number > MAX_PORT) {
       throw new IllegalArgumentException(number + " is not a port number");
     }
     return number;

@@ -35,7 +35,7 @@ import kontiki.node.host.supervise.Kubeconfigs;
 import kontiki.node.host.supervise.SupervisorProcess;
 import kontiki.node.host.teardown.Teardown;
 import kontiki.node.host.teardown.Trees;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
@@ -223,8 +223,8 @@ public final class Bringup {
     }
     String node = "--net=" + Fabric.namespace(spec.places().getFirst().name());
     String port = Integer.toString(spec.site().serverPort());
-    Program.Result probe =
-        Program.attempt(
+    CommandRunner.Result probe =
+        CommandRunner.tryRun(
             "", List.of("nsenter", node, "busybox", "nc", "-w", "2", spec.site().address(), port));
     // Before the API server listens, an open port refuses the connection.
     if (probe.errors().matches("(?s).*(timed out|No route to host|Permission denied).*")) {

@@ -328,7 +328,7 @@ public record ClusterSpec(
                   json.string(
                       "loadBalancerPool", site == null ? WaysIn.DEVELOPMENT.balancerPool() : "")),
               Optional.ofNullable(json.object("joined")).map(JoinedStore::of),
-              ProxyMode.of(json.string(PROXY_MODE, ProxyMode.NFTABLES.word())),
+              ProxyMode.of(json.string(PROXY_MODE, ProxyMode.NFTABLES.flagValue())),
               json.bool("outbound"),
               ComponentArguments.of(json.ensureObject("arguments"))));
     } catch (IllegalArgumentException wrong) {
@@ -368,7 +368,7 @@ public record ClusterSpec(
     }
     joined.ifPresent(store -> json.put("joined", store.toJson()));
     if (proxyMode != ProxyMode.NFTABLES) {
-      json.put(PROXY_MODE, proxyMode.word());
+      json.put(PROXY_MODE, proxyMode.flagValue());
     }
     if (outbound) {
       json.put("outbound", true);

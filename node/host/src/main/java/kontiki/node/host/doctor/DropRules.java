@@ -12,7 +12,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.doctor.Result.Status;
 import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.proxy.network.PodNetwork;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /** Finds the rules of the host's firewalls that probably dropped a probe. Immutable. */
@@ -52,7 +52,7 @@ final class DropRules {
   }
 
   private static String save(String program) throws IOException {
-    return Program.attempt("", List.of(program + "-save", "-c", "-t", "filter")).output();
+    return CommandRunner.tryRun("", List.of(program + "-save", "-c", "-t", "filter")).output();
   }
 
   /** Returns the suspected rules, each with the commands that let the traffic through. */
@@ -66,12 +66,12 @@ final class DropRules {
     }
     List<String> names = new ArrayList<>(Host.cidrs(spec).keySet());
     names.add(spec.site().isMachine() ? PodNetwork.BRIDGE : Addresses.MACHINE_LINK);
-    for (String line : Program.run("nft", "list", "tables").lines().toList()) {
+    for (String line : CommandRunner.run("nft", "list", "tables").lines().toList()) {
       String table = line.replaceFirst("^table ", "");
       if (table.matches("\\w+ [\\w.-]+") && !SKIPPED_TABLE.matcher(table).matches()) {
         String[] words = table.split(" ", 2);
         List<String> list = List.of("nft", "-a", "list", "table", words[0], words[1]);
-        suspects.addAll(nftables(table, Program.attempt("", list).output(), names));
+        suspects.addAll(nftables(table, CommandRunner.tryRun("", list).output(), names));
       }
     }
     return suspects;

@@ -18,7 +18,7 @@ import kontiki.node.host.machine.DiskRoom;
 import kontiki.node.host.machine.Packages;
 import kontiki.node.host.machine.Preflight;
 import kontiki.node.host.service.ServiceControl;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Pem;
 
@@ -86,7 +86,7 @@ final class HostChecks {
     // Preflight would load br_netfilter, which changes how all bridges of the host filter traffic.
     if (!Files.exists(Path.of("/proc/sys/net/bridge"))
         && Host.hasProgram("modprobe")
-        && Program.attempt("", List.of("modprobe", "--dry-run", "br_netfilter")).isSuccess()) {
+        && CommandRunner.tryRun("", List.of("modprobe", "--dry-run", "br_netfilter")).isSuccess()) {
       return Result.skipped(
           "br_netfilter is available but not loaded; run 'modprobe br_netfilter' to include the"
               + " kernel, nft and cgroups");
@@ -111,7 +111,7 @@ final class HostChecks {
     List<Result> problems = new ArrayList<>();
     DiskRoom.warnings(spec).forEach(warning -> problems.add(Result.warning(warning)));
     String[] counts =
-        Program.run("stat", "-f", "-c", "%d %c", directory.toString()).strip().split(" ", 2);
+        CommandRunner.run("stat", "-f", "-c", "%d %c", directory.toString()).strip().split(" ", 2);
     inodes(directory, Long.parseLong(counts[0]), Long.parseLong(counts[1]))
         .ifPresent(problems::add);
     return Result.of(problems, "space and inodes are above the eviction thresholds");
@@ -148,11 +148,11 @@ final class HostChecks {
     }
     boolean isSynchronized =
         Files.isDirectory(Path.of("/run/systemd/system"))
-            ? Program.attempt("", List.of("timedatectl", "show", "-p", "NTPSynchronized"))
+            ? CommandRunner.tryRun("", List.of("timedatectl", "show", "-p", "NTPSynchronized"))
                 .output()
                 .contains("=yes")
             // Without options, adjtimex only reads.
-            : !Program.run("busybox", "adjtimex").contains("UNSYNC");
+            : !CommandRunner.run("busybox", "adjtimex").contains("UNSYNC");
     return isSynchronized
         ? Result.ok("synchronized")
         : Result.warning("the clock is not synchronized with a time server", SYNC_CLOCK);
@@ -182,7 +182,7 @@ final class HostChecks {
       return Result.skipped("systemd is not running, or kontiki.service is not installed");
     }
     List<Result> problems = new ArrayList<>();
-    if (!Program.attempt("", List.of("systemctl", "is-enabled", "kontiki")).isSuccess()) {
+    if (!CommandRunner.tryRun("", List.of("systemctl", "is-enabled", "kontiki")).isSuccess()) {
       problems.add(
           Result.warning(
               "kontiki.service is not enabled, so this node will not start after a reboot",

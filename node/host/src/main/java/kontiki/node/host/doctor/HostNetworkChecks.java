@@ -21,7 +21,7 @@ import kontiki.node.host.machine.SavedSysctls;
 import kontiki.node.host.outbound.OutboundAccess;
 import kontiki.node.host.supervise.Topology;
 import kontiki.node.proxy.network.PodNetwork;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
@@ -81,7 +81,7 @@ final class HostNetworkChecks {
     List<Result> problems = new ArrayList<>();
     for (IpFamily family : spec.site().families()) {
       String version = family == IpFamily.IPV4 ? "-4" : "-6";
-      String routes = Program.run("ip", "-j", version, "route", "show", "table", "all");
+      String routes = CommandRunner.run("ip", "-j", version, "route", "show", "table", "all");
       problems.addAll(overlaps(routes, cidrs));
     }
     return Result.of(problems, "nothing overlaps " + String.join(", ", cidrs.keySet()));
@@ -210,7 +210,7 @@ final class HostNetworkChecks {
     command.add("sysctl");
     String fix = String.join(" ", command) + " -w " + name + "=1";
     command.addAll(List.of("-n", name));
-    Program.Result value = Program.attempt("", command);
+    CommandRunner.Result value = CommandRunner.tryRun("", command);
     if (value.output().strip().equals("1")) {
       return Optional.empty();
     }
@@ -227,8 +227,8 @@ final class HostNetworkChecks {
     if (!Host.hasProgram("nmcli")) {
       return Result.ok("not installed");
     }
-    Program.Result devices =
-        Program.attempt(
+    CommandRunner.Result devices =
+        CommandRunner.tryRun(
             "", List.of("env", "LC_ALL=C", "nmcli", "-t", "-f", "DEVICE,STATE", "device"));
     return devices.isSuccess() ? managed(devices.output()) : Result.ok("not running");
   }

@@ -17,7 +17,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NodePlace;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.kubelet.image.ImageArchive;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -307,13 +307,13 @@ final class ProbePods {
   }
 
   /** Runs a command through the container runtime, which works even if the network is broken. */
-  Program.Result exec(Pod pod, Duration timeout, List<String> command) {
+  CommandRunner.Result exec(Pod pod, Duration timeout, List<String> command) {
     List<String> bounded = new ArrayList<>(List.of("timeout", Long.toString(timeout.toSeconds())));
     bounded.addAll(command);
     try (CriClient runtime = CriClient.open(spec.layout().engineSocket(pod.node()))) {
       ExecSyncResponse response =
           runtime.execSync(pod.container(), bounded, Check.DEFAULT_TIMEOUT.toSeconds());
-      return new Program.Result(
+      return new CommandRunner.Result(
           response.getExitCode(),
           response.getStdout().toStringUtf8(),
           response.getStderr().toStringUtf8());

@@ -20,7 +20,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.doctor.ProbePods.Pod;
 import kontiki.node.host.doctor.Result.Status;
 import kontiki.node.proxy.network.PodNetwork;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
@@ -247,7 +247,7 @@ final class TrafficChecks {
   }
 
   private Optional<String> error(Probe probe) {
-    Program.Result result = pods.exec(probe.from(), ATTEMPT_TIMEOUT, probe.command());
+    CommandRunner.Result result = pods.exec(probe.from(), ATTEMPT_TIMEOUT, probe.command());
     // nslookup fails if either the A or the AAAA query does, so check the output where one is
     // expected.
     if (probe.expected().isEmpty()

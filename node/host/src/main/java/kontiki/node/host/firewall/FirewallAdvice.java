@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.orchestrator.api.value.IpFamily;
 
@@ -89,7 +89,7 @@ public record FirewallAdvice(String problem, List<String> commands) {
   private static boolean isOfFamily(ClusterSpec spec, DroppingChain chain) {
     return chain.table().startsWith("inet ")
         || spec.site().families().stream()
-            .anyMatch(family -> chain.table().startsWith(NftFamily.of(family).word() + " "));
+            .anyMatch(family -> chain.table().startsWith(NftFamily.of(family).keyword() + " "));
   }
 
   private static String name(String table) {
@@ -145,7 +145,7 @@ public record FirewallAdvice(String problem, List<String> commands) {
     if (IptablesFirewall.dropsByDefault(family, IptablesFirewall.Chain.INPUT)) {
       String program = IptablesFirewall.program(family);
       String rules =
-          Program.run(program, "-w", "-S")
+          CommandRunner.run(program, "-w", "-S")
               .lines()
               .filter(line -> !line.contains("KONTIKI"))
               .collect(Collectors.joining("\n"));
@@ -206,11 +206,11 @@ public record FirewallAdvice(String problem, List<String> commands) {
    */
   private static String ruleset() throws IOException {
     StringBuilder text = new StringBuilder();
-    for (String line : Program.run("nft", "list", "tables").lines().toList()) {
+    for (String line : CommandRunner.run("nft", "list", "tables").lines().toList()) {
       String[] words = line.split(" ");
       if (words.length == 3 && !words[2].startsWith("kontiki")) {
         text.append(
-            Program.attempt("", List.of("nft", "list", "table", words[1], words[2])).output());
+            CommandRunner.tryRun("", List.of("nft", "list", "table", words[1], words[2])).output());
       }
     }
     return text.toString();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Site;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -188,12 +188,13 @@ public final class IptablesFirewall {
    * Lists a chain; empty if the chain or the program is missing, or only nft can read the table.
    */
   private static List<String> list(IpFamily family, String chain) throws IOException {
-    Program.Result result = Program.attempt("", List.of("env", program(family), "-w", "-S", chain));
+    CommandRunner.Result result =
+        CommandRunner.tryRun("", List.of("env", program(family), "-w", "-S", chain));
     return result.isSuccess() ? result.output().lines().toList() : List.of();
   }
 
   private static void restore(IpFamily family, String change) throws IOException {
-    Program.runWith(
+    CommandRunner.runWithInput(
         "*filter\n" + change + "COMMIT\n", program(family) + "-restore", "-w", "--noflush");
   }
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 
 /**
  * The packaged systemd unit, which restarts the node's components at boot. A drop-in binds the unit
@@ -88,7 +88,7 @@ ExecStart=/usr/bin/kontiki up --yes --data-dir %1$s
     systemctl("disable");
     removeDropIn();
     if (equals(HERE)) {
-      Program.run("systemctl", "daemon-reload");
+      CommandRunner.run("systemctl", "daemon-reload");
     }
   }
 
@@ -104,6 +104,6 @@ ExecStart=/usr/bin/kontiki up --yes --data-dir %1$s
 
   /** Runs systemctl. With {@code --root} it only changes files and does not contact systemd. */
   private void systemctl(String verb) throws IOException {
-    Program.run("systemctl", equals(HERE) ? "--system" : "--root=" + root, verb, UNIT);
+    CommandRunner.run("systemctl", equals(HERE) ? "--system" : "--root=" + root, verb, UNIT);
   }
 }

@@ -2,7 +2,7 @@ package kontiki.node.host.machine;
 
 import java.io.IOException;
 import java.time.Duration;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 
 /**
  * Uses nftables rules to make clients of a local port wait while its server restarts. A client
@@ -51,7 +51,7 @@ public final class ConnectionHold implements AutoCloseable {
         }
         """
             .formatted(TABLE, port, atMost.toSeconds(), rule);
-    Program.runWith(NONE + table, "nft", "-f", "-");
+    CommandRunner.runWithInput(NONE + table, "nft", "-f", "-");
   }
 
   @Override
@@ -61,6 +61,6 @@ public final class ConnectionHold implements AutoCloseable {
 
   /** Removes the rules, if there are any. */
   public static void remove() throws IOException {
-    Program.runWith(NONE, "nft", "-f", "-");
+    CommandRunner.runWithInput(NONE, "nft", "-f", "-");
   }
 }

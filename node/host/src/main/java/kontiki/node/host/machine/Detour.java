@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 
 /**
@@ -40,7 +40,7 @@ public final class Detour {
       return;
     }
     if (host.isPresent()) {
-      Program.runWith(rules(address, port, host.get()), "nft", "-f", "-");
+      CommandRunner.runWithInput(rules(address, port, host.get()), "nft", "-f", "-");
     } else {
       remove();
     }
@@ -63,7 +63,7 @@ public final class Detour {
       }
     }
     """
-        .formatted(TABLE, address, port, host, NftFamily.of(address).word());
+        .formatted(TABLE, address, port, host, NftFamily.of(address).keyword());
   }
 
   /** Returns whether requests are currently redirected. */
@@ -78,9 +78,9 @@ public final class Detour {
   private static List<String> families() throws IOException {
     List<String> families = new ArrayList<>();
     for (NftFamily family : NftFamily.values()) {
-      List<String> look = List.of("nft", "list", "table", family.word(), TABLE);
-      if (Program.attempt("", look).isSuccess()) {
-        families.add(family.word());
+      List<String> look = List.of("nft", "list", "table", family.keyword(), TABLE);
+      if (CommandRunner.tryRun("", look).isSuccess()) {
+        families.add(family.keyword());
       }
     }
     return families;
@@ -89,7 +89,7 @@ public final class Detour {
   /** Removes the rule, if there is one. */
   public static void remove() throws IOException {
     for (String family : families()) {
-      Program.run("nft", "delete", "table", family, TABLE);
+      CommandRunner.run("nft", "delete", "table", family, TABLE);
     }
   }
 }

@@ -25,8 +25,8 @@ import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.Toml;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
-import kontiki.node.proxy.network.OtherPlugins;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.network.CniPluginDetector;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.pki.ca.CertificateSet;
@@ -72,7 +72,7 @@ public final class Engine {
       Files.createDirectories(engine.resolve(folder));
     }
     Files.createDirectories(layout.cniConfiguration(node));
-    OtherPlugins.prepare(cniPrograms(layout, node), Packages.cniPlugins());
+    CniPluginDetector.prepare(cniPrograms(layout, node), Packages.cniPlugins());
     Files.createDirectories(hosts(layout, node));
     Files.createDirectories(layout.nodeSettings().resolve(DropIns.DIRECTORY));
     Site site = ClusterSpec.read(layout.spec()).map(ClusterSpec::site).orElse(Site.DEVELOPMENT);
@@ -160,7 +160,7 @@ public final class Engine {
   public static void importImages(Layout layout, String node, List<Path> archives)
       throws IOException {
     for (Path archive : archives) {
-      Program.run(
+      CommandRunner.run(
           "ctr",
           "--address",
           layout.engineSocket(node).toString(),

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NodePlace;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -175,14 +175,14 @@ public final class Fabric {
     List<String> command =
         new ArrayList<>(List.of("nsenter", "--net=" + namespace(name), "--", "sysctl", "-qw"));
     command.addAll(settings);
-    Program.run(command.toArray(String[]::new));
+    CommandRunner.run(command.toArray(String[]::new));
   }
 
   private static void batch(List<String> options, List<String> lines) throws IOException {
     List<String> command = new ArrayList<>(List.of("ip"));
     command.addAll(options);
     command.addAll(List.of("-batch", "-"));
-    Program.runWith(String.join("\n", lines) + "\n", command.toArray(String[]::new));
+    CommandRunner.runWithInput(String.join("\n", lines) + "\n", command.toArray(String[]::new));
   }
 
   /**
@@ -191,7 +191,7 @@ public final class Fabric {
    */
   public static boolean isOurs() throws IOException {
     return Files.exists(namespace(Addresses.BRIDGE_NAMESPACE))
-        && Program.attempt(
+        && CommandRunner.tryRun(
                 "",
                 List.of("ip", "-n", Addresses.BRIDGE_NAMESPACE, "link", "show", Addresses.BRIDGE))
             .isSuccess();
@@ -208,7 +208,7 @@ public final class Fabric {
     }
     if (Files.exists(LINKS.resolve(Addresses.MACHINE_LINK))) {
       ConnectionHold.remove();
-      Program.run("ip", "link", "del", Addresses.MACHINE_LINK);
+      CommandRunner.run("ip", "link", "del", Addresses.MACHINE_LINK);
     }
     for (String name : names(spec).reversed()) {
       removeNamespace(name);
@@ -226,7 +226,7 @@ public final class Fabric {
 
   private static void removeNamespace(String name) throws IOException {
     if (Files.exists(namespace(name))) {
-      Program.run("ip", "netns", "del", name);
+      CommandRunner.run("ip", "netns", "del", name);
     }
   }
 }

@@ -3,7 +3,7 @@ package kontiki.node.host.machine;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 
 /**
  * Removes what the CNI portmap plugin leaves in the {@code nat} tables after the last pod with a
@@ -25,7 +25,7 @@ final class HostPorts {
     List<String> lines = lines(program);
     if (lines.stream().noneMatch(line -> line.startsWith("-A CNI-DN-"))
         && lines.stream().anyMatch(line -> line.startsWith(":" + CHAINS))) {
-      Program.runWith(change(lines), program + "-restore", "--noflush");
+      CommandRunner.runWithInput(change(lines), program + "-restore", "--noflush");
       lines = lines(program);
     }
     boolean isEmpty =
@@ -36,14 +36,14 @@ final class HostPorts {
                 .allMatch(line -> line.contains(" ACCEPT "));
     // Legacy iptables has its own tables, which always exist and are not visible to nft.
     if (isEmpty
-        && Program.attempt("", List.of("nft", "list", "table", family, "nat")).isSuccess()) {
-      Program.run("nft", "delete", "table", family, "nat");
+        && CommandRunner.tryRun("", List.of("nft", "list", "table", family, "nat")).isSuccess()) {
+      CommandRunner.run("nft", "delete", "table", family, "nat");
     }
   }
 
   /** Returns the lines of the saved nat table, or none if the table cannot be read. */
   private static List<String> lines(String program) throws IOException {
-    Program.Result all = Program.attempt("", List.of(program + "-save", "-t", "nat"));
+    CommandRunner.Result all = CommandRunner.tryRun("", List.of(program + "-save", "-t", "nat"));
     return all.isSuccess() ? all.output().lines().toList() : List.of();
   }
 

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
@@ -49,7 +49,7 @@ public final class MachineAddress {
 
   /** Returns the source address of the default route. */
   private static String ofDefaultRoute(IpFamily family) throws IOException {
-    String route = Program.run("ip", flag(family), "-o", "route", "show", "default");
+    String route = CommandRunner.run("ip", flag(family), "-o", "route", "show", "default");
     Optional<String> source = after("src", route);
     if (source.isPresent()) {
       return source.get();
@@ -69,7 +69,7 @@ public final class MachineAddress {
    */
   private static Optional<String> onLink(String link, IpFamily family) throws IOException {
     String addresses =
-        Program.run(
+        CommandRunner.run(
             "ip",
             flag(family),
             "-o",
@@ -86,8 +86,9 @@ public final class MachineAddress {
 
   /** Returns the source address that this host uses to reach another one. */
   public static String towards(String other) throws IOException {
-    Program.Result route =
-        Program.attempt("", List.of("ip", flag(IpFamily.of(other)), "-o", "route", "get", other));
+    CommandRunner.Result route =
+        CommandRunner.tryRun(
+            "", List.of("ip", flag(IpFamily.of(other)), "-o", "route", "get", other));
     return after("src", route.output())
         .orElseThrow(() -> new IOException("no route to " + other + ": " + route.lastLine()));
   }
@@ -105,7 +106,8 @@ public final class MachineAddress {
 
   /** Returns the interface that has an address, or empty if none does. */
   static Optional<String> link(String address) throws IOException {
-    String[] words = Program.run("ip", "-o", "addr", "show", "to", address).strip().split("\\s+");
+    String[] words =
+        CommandRunner.run("ip", "-o", "addr", "show", "to", address).strip().split("\\s+");
     return words.length < 2 ? Optional.empty() : Optional.of(words[1]);
   }
 

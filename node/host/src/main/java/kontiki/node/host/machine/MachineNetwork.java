@@ -7,8 +7,8 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Site;
 import kontiki.node.proxy.ProxyCommand;
 import kontiki.node.proxy.network.PodNetwork;
-import kontiki.node.proxy.program.Program;
-import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.program.CommandRunner;
+import kontiki.node.proxy.program.NetworkNamespace;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -34,7 +34,7 @@ final class MachineNetwork {
     for (String range : site.serviceRange().split(",")) {
       String own = IpFamily.of(range).among(site.addresses()).getFirst();
       // Without this route, a host that has no default route could not connect to Services.
-      Program.run(
+      CommandRunner.run(
           "ip",
           "route",
           "replace",
@@ -63,11 +63,11 @@ final class MachineNetwork {
     ProxyCommand.removeRules();
     Detour.remove();
     ConnectionHold.remove();
-    PodNetwork.remove(Surroundings.HERE);
+    PodNetwork.remove(NetworkNamespace.CURRENT);
     HostPorts.remove();
     String dns = spec.site().dnsAddress();
-    if (!Program.run("ip", "-o", "addr", "show", "to", dns).isBlank()) {
-      Program.run("ip", "addr", "del", dns + "/" + IpFamily.of(dns).bits(), "dev", "lo");
+    if (!CommandRunner.run("ip", "-o", "addr", "show", "to", dns).isBlank()) {
+      CommandRunner.run("ip", "addr", "del", dns + "/" + IpFamily.of(dns).bits(), "dev", "lo");
     }
   }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import kontiki.node.kubelet.files.FileName;
 import kontiki.node.kubelet.files.MountTable;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 
 /** Lists and detaches this host's mounts, using proc_pid_mountinfo(5). */
 public final class Mounts {
@@ -52,7 +52,7 @@ public final class Mounts {
       if (!chosen.test(base.relativize(Path.of(point)))) {
         continue;
       }
-      Program.Result result = Program.attempt("", List.of("umount", "-l", point));
+      CommandRunner.Result result = CommandRunner.tryRun("", List.of("umount", "-l", point));
       if (!result.isSuccess() && isMountPoint(Path.of(point))) {
         throw new IOException("cannot unmount " + point + ": " + result.lastLine());
       }

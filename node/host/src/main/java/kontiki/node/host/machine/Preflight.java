@@ -12,9 +12,9 @@ import java.util.Optional;
 import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.proxy.ProxyMode;
-import kontiki.node.proxy.SampleRules;
+import kontiki.node.proxy.SampleNftRules;
 import kontiki.node.proxy.network.PodNetwork;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -156,7 +156,7 @@ public final class Preflight {
   private void checkKernel() throws IOException {
     // Ignore modprobe failures: a module may be built in. The probe below shows what works.
     String load = "command -v modprobe && modprobe -qa " + String.join(" ", MODULES) + "; true";
-    Program.attempt("", List.of("sh", "-c", load));
+    CommandRunner.tryRun("", List.of("sh", "-c", load));
     if (!Files.readString(Path.of("/proc/filesystems")).contains("overlay")) {
       problems.add("the kernel has no overlay file system: load it with 'modprobe overlay'");
     }
@@ -164,8 +164,8 @@ public final class Preflight {
       problems.add(
           "the kernel does not filter bridged packets: load it with 'modprobe br_netfilter'");
     }
-    Program.Result trial =
-        Program.attempt("", List.of("unshare", "--net", "--", "sh", "-c", KERNEL_TRIAL));
+    CommandRunner.Result trial =
+        CommandRunner.tryRun("", List.of("unshare", "--net", "--", "sh", "-c", KERNEL_TRIAL));
     if (!trial.isSuccess()) {
       problems.add(
           "the kernel rejects a bridge, veth or nftables rules ("
@@ -180,8 +180,9 @@ public final class Preflight {
    * that fails.
    */
   static Optional<String> nftProblem(String nft) throws IOException {
-    Program.Result trial =
-        Program.attempt(SampleRules.nftScript(), List.of("unshare", "--net", "--", nft, "-f", "-"));
+    CommandRunner.Result trial =
+        CommandRunner.tryRun(
+            SampleNftRules.nftScript(), List.of("unshare", "--net", "--", nft, "-f", "-"));
     return trial.isSuccess()
         ? Optional.empty()
         : Optional.of(
@@ -291,7 +292,7 @@ public final class Preflight {
    * same bridge.
    */
   private void checkMachine(ClusterSpec spec) throws IOException {
-    if (Program.attempt("", List.of("ip", "link", "show", PodNetwork.BRIDGE)).isSuccess()) {
+    if (CommandRunner.tryRun("", List.of("ip", "link", "show", PodNetwork.BRIDGE)).isSuccess()) {
       problems.add(
           "the interface "
               + PodNetwork.BRIDGE
@@ -319,7 +320,7 @@ public final class Preflight {
               + " down' to clean up after an earlier run");
     }
     String network = "10.200.0.";
-    if (Program.run("ip", "-4", "-o", "addr").contains(" " + network)
+    if (CommandRunner.run("ip", "-4", "-o", "addr").contains(" " + network)
         && Fabric.present(nodes).isEmpty()) {
       problems.add("an interface has an address in 10.200.0.0/24, which the nodes need: remove it");
     }

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.Called;
-import kontiki.node.proxy.peers.Peer;
-import kontiki.node.proxy.peers.Sight;
+import kontiki.node.proxy.peers.PeerNode;
+import kontiki.node.proxy.peers.PeerReachability;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.pki.transport.Reach.Obstacle;
@@ -28,7 +28,7 @@ public record NetworkOutlook(List<NodeView> nodes, String lack) {
   private static final String HERE = "this machine";
 
   /** Groups the failed connections that have the same target node and cause. */
-  private record Trouble(Peer to, Obstacle obstacle) {}
+  private record Trouble(PeerNode to, Obstacle obstacle) {}
 
   public NetworkOutlook {
     nodes = nodes.stream().sorted(Comparator.comparing(node -> node.peer().name())).toList();
@@ -60,21 +60,21 @@ public record NetworkOutlook(List<NodeView> nodes, String lack) {
     if (nodes.size() == 1) {
       return "There is only one node, so there are no connections to check.";
     }
-    return nodes.size() > Peer.WATCHED + 1
-        ? "Each node probes " + Peer.WATCHED + " others, and reaches them."
+    return nodes.size() > PeerNode.MAX_WATCHED + 1
+        ? "Each node probes " + PeerNode.MAX_WATCHED + " others, and reaches them."
         : "All nodes reach each other.";
   }
 
   private String line(NodeView node) {
-    List<Sight> to =
+    List<PeerReachability> to =
         nodes.stream()
             .flatMap(one -> one.ways().stream())
             .filter(way -> way.peer().name().equals(node.peer().name()))
             .toList();
     String slowest =
         node.ways().stream()
-            .filter(Sight::isReached)
-            .max(Comparator.comparing(Sight::roundTrip))
+            .filter(PeerReachability::isReachable)
+            .max(Comparator.comparing(PeerReachability::roundTrip))
             .map(way -> millis(way) + " to " + way.peer().name())
             .orElse("-");
     return FORMAT.formatted(
@@ -86,13 +86,13 @@ public record NetworkOutlook(List<NodeView> nodes, String lack) {
         slowest);
   }
 
-  private static String share(List<Sight> ways) {
+  private static String share(List<PeerReachability> ways) {
     return ways.isEmpty()
         ? "-"
-        : ways.stream().filter(Sight::isReached).count() + " of " + ways.size();
+        : ways.stream().filter(PeerReachability::isReachable).count() + " of " + ways.size();
   }
 
-  private static String millis(Sight way) {
+  private static String millis(PeerReachability way) {
     double nanos = way.roundTrip().toNanos();
     return String.format(Locale.ROOT, "%.1f ms", nanos / TimeUnit.MILLISECONDS.toNanos(1));
   }
@@ -113,15 +113,15 @@ public record NetworkOutlook(List<NodeView> nodes, String lack) {
                       + " has not reported its connectivity yet: it has just started, or runs an"
                       + " older release"));
     }
-    Map<Trouble, Map<String, Sight>> troubles = new LinkedHashMap<>();
+    Map<Trouble, Map<String, PeerReachability>> troubles = new LinkedHashMap<>();
     nodes.forEach(node ->
         Stream.concat(
                 node.unreached().stream().map(way -> Map.entry(HERE, way)),
                 node.ways().stream().map(way -> Map.entry(node.peer().name(), way)))
-            .filter(way -> !way.getValue().isReached())
+            .filter(way -> !way.getValue().isReachable())
             .forEach(way -> {
-              Sight sight = way.getValue();
-              Trouble trouble = new Trouble(sight.peer(), sight.obstacle().orElseThrow());
+              PeerReachability sight = way.getValue();
+              Trouble trouble = new Trouble(sight.peer(), sight.parseFailure().orElseThrow());
               troubles
                   .computeIfAbsent(trouble, _ -> new LinkedHashMap<>())
                   .put(way.getKey(), sight);
@@ -130,8 +130,9 @@ public record NetworkOutlook(List<NodeView> nodes, String lack) {
     return problems;
   }
 
-  private String sentence(Trouble trouble, Map<String, Sight> from) {
-    Sight first = from.values().stream().min(Comparator.comparing(Sight::since)).orElseThrow();
+  private String sentence(Trouble trouble, Map<String, PeerReachability> from) {
+    PeerReachability first =
+        from.values().stream().min(Comparator.comparing(PeerReachability::since)).orElseThrow();
     return String.join(", ", from.keySet())
         + (from.size() == 1 ? " is unable to reach " : " are unable to reach ")
         + trouble.to().name()
@@ -192,7 +193,7 @@ public record NetworkOutlook(List<NodeView> nodes, String lack) {
               "answers",
               node.unreached().isEmpty(),
               "ways",
-              node.ways().stream().map(Sight::toJson).toList());
+              node.ways().stream().map(PeerReachability::toJson).toList());
       list.append(one);
     }
     List<String> problems = new ArrayList<>(lack.isEmpty() ? List.of() : List.of(lack));

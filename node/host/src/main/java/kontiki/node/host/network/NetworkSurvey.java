@@ -20,9 +20,9 @@ import java.util.concurrent.Future;
 import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.supervise.Kubeconfigs;
-import kontiki.node.proxy.peers.Peer;
-import kontiki.node.proxy.peers.PeerWatch;
-import kontiki.node.proxy.peers.Sight;
+import kontiki.node.proxy.peers.NodeConnectivityProber;
+import kontiki.node.proxy.peers.PeerNode;
+import kontiki.node.proxy.peers.PeerReachability;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -51,7 +51,7 @@ public final class NetworkSurvey {
   }
 
   /** A node as listed by the API server. */
-  private record Known(Peer peer, Optional<String> unready) {}
+  private record Known(PeerNode peer, Optional<String> unready) {}
 
   /**
    * Queries all nodes. Takes a few seconds if a node does not respond.
@@ -68,7 +68,8 @@ public final class NetworkSurvey {
       lack = "Cannot list the nodes, so only those on this host are shown: " + away.getMessage();
       nodes =
           cluster.places().stream()
-              .map(place -> new Known(new Peer(place.name(), place.address()), Optional.empty()))
+              .map(
+                  place -> new Known(new PeerNode(place.name(), place.address()), Optional.empty()))
               .toList();
     }
     List<NodeView> views = new ArrayList<>();
@@ -121,7 +122,8 @@ public final class NetworkSurvey {
         .filter(address -> "InternalIP".equals(address.getType()))
         .findFirst()
         .map(address ->
-            new Known(new Peer(node.getMetadata().getName(), address.getAddress()), unready(node)));
+            new Known(
+                new PeerNode(node.getMetadata().getName(), address.getAddress()), unready(node)));
   }
 
   private static Optional<String> unready(Node node) {
@@ -141,16 +143,19 @@ public final class NetworkSurvey {
     InetSocketAddress address =
         new InetSocketAddress(InetAddress.ofLiteral(node.peer.address()), Addresses.PROXY_PORT);
     try {
-      Reach.Answer answer = Reach.ask(own, address, PeerWatch.PATH, PeerWatch.PATIENCE);
+      Reach.Answer answer =
+          Reach.ask(
+              own, address, NodeConnectivityProber.PATH, NodeConnectivityProber.PROBE_TIMEOUT);
       // A node on an older release does not probe its peers, and returns 404.
-      List<Sight> ways =
+      List<PeerReachability> ways =
           answer.status() == OK
-              ? Sight.of(Json.parseObject(answer.body().getBytes(StandardCharsets.UTF_8)))
+              ? PeerReachability.of(
+                  Json.parseObject(answer.body().getBytes(StandardCharsets.UTF_8)))
               : List.of();
       return new NodeView(node.peer, node.unready, Optional.empty(), ways);
     } catch (Reach.UnreachedException unreached) {
-      Sight sight =
-          new Sight(
+      PeerReachability sight =
+          new PeerReachability(
               node.peer,
               Optional.of(unreached.obstacle()),
               String.valueOf(unreached.getMessage()),

@@ -2,8 +2,8 @@ package kontiki.node.host.network;
 
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.proxy.peers.Peer;
-import kontiki.node.proxy.peers.Sight;
+import kontiki.node.proxy.peers.PeerNode;
+import kontiki.node.proxy.peers.PeerReachability;
 
 /**
  * A node and the connectivity that it reports.
@@ -12,7 +12,11 @@ import kontiki.node.proxy.peers.Sight;
  * @param unreached why this host could not query the node; empty if it could
  * @param ways the results of the node's probes of its peers; empty if the query failed
  */
-record NodeView(Peer peer, Optional<String> unready, Optional<Sight> unreached, List<Sight> ways) {
+record NodeView(
+    PeerNode peer,
+    Optional<String> unready,
+    Optional<PeerReachability> unreached,
+    List<PeerReachability> ways) {
   NodeView {
     ways = List.copyOf(ways);
   }

@@ -13,7 +13,7 @@ import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.firewall.IptablesFirewall;
 import kontiki.node.host.machine.SavedSysctls;
-import kontiki.node.proxy.dns.DnsForwarder;
+import kontiki.node.proxy.dns.ResolvConfForwarder;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +31,7 @@ public final class HostNetworkSync {
   private final Supplier<ClusterSpec> cluster;
   private final Semaphore wakeUps = new Semaphore(0);
   private final Map<String, String> lastErrors = new HashMap<>();
-  private @Nullable DnsForwarder forwarder;
+  private @Nullable ResolvConfForwarder forwarder;
 
   private interface Task {
     void run(ClusterSpec spec) throws IOException;
@@ -104,7 +104,7 @@ public final class HostNetworkSync {
     if (forwarder == null && spec.outbound()) {
       InetAddress host = InetAddress.ofLiteral(spec.site().address());
       forwarder =
-          DnsForwarder.start(
+          ResolvConfForwarder.start(
               new InetSocketAddress(host, Addresses.DNS_FORWARDER_PORT), NodeResolvConf.OF_HOST);
     }
   }

@@ -16,7 +16,7 @@ final class NatRules {
   /** Returns a script that deletes the table, whether or not it exists. */
   static String none(IpFamily family) {
     return "table %1$s %2$s\ndelete table %1$s %2$s\n"
-        .formatted(NftFamily.of(family).word(), TABLE);
+        .formatted(NftFamily.of(family).keyword(), TABLE);
   }
 
   /**
@@ -70,7 +70,7 @@ final class NatRules {
         }
         """
             .formatted(
-                NftFamily.of(family).word(),
+                NftFamily.of(family).keyword(),
                 TABLE,
                 Addresses.MACHINE_LINK,
                 Addresses.of(family, Addresses.MACHINE),

@@ -10,7 +10,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NodePlace;
 import kontiki.node.host.machine.Fabric;
 import kontiki.node.host.machine.SavedSysctls;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.orchestrator.api.value.IpFamily;
 
@@ -42,8 +42,8 @@ public final class OutboundAccess {
   /** Returns whether the host's NAT rules are installed. {@code nft flush ruleset} removes them. */
   public static boolean isOpen(IpFamily family) throws IOException {
     List<String> list =
-        List.of("nft", "list", "table", NftFamily.of(family).word(), NatRules.TABLE);
-    return Program.attempt("", list).isSuccess();
+        List.of("nft", "list", "table", NftFamily.of(family).keyword(), NatRules.TABLE);
+    return CommandRunner.tryRun("", list).isSuccess();
   }
 
   /**
@@ -52,7 +52,8 @@ public final class OutboundAccess {
   static void openHost(IpFamily family) throws IOException {
     String forwarding = SavedSysctls.forwarding(family);
     boolean wasRouter = SavedSysctls.HOST.original(forwarding).equals("1");
-    Program.runWith(NatRules.host(family, wasRouter ? List.of() : uplinks()), "nft", "-f", "-");
+    CommandRunner.runWithInput(
+        NatRules.host(family, wasRouter ? List.of() : uplinks()), "nft", "-f", "-");
     SavedSysctls.HOST.apply(List.of(forwarding + "=1"));
   }
 
@@ -76,15 +77,16 @@ public final class OutboundAccess {
     String version = family == IpFamily.IPV4 ? "-4" : "-6";
     if (outbound) {
       String host = Addresses.of(family, Addresses.MACHINE);
-      Program.run("ip", "-n", node, version, "route", "replace", "default", "via", host);
-    } else if (Program.run("ip", "-n", node, version, "route", "show", "default").isBlank()) {
+      CommandRunner.run("ip", "-n", node, version, "route", "replace", "default", "via", host);
+    } else if (CommandRunner.run("ip", "-n", node, version, "route", "show", "default").isBlank()) {
       return;
     } else {
-      Program.run("ip", "-n", node, version, "route", "del", "default");
+      CommandRunner.run("ip", "-n", node, version, "route", "del", "default");
     }
     if (family == IpFamily.IPV4) {
       String rules = outbound ? NatRules.node() : NatRules.none(family);
-      Program.runWith(rules, "nsenter", "--net=" + Fabric.namespace(node), "--", "nft", "-f", "-");
+      CommandRunner.runWithInput(
+          rules, "nsenter", "--net=" + Fabric.namespace(node), "--", "nft", "-f", "-");
     }
   }
 
@@ -100,7 +102,7 @@ public final class OutboundAccess {
     List<String> bridges = SavedSysctls.HOST.restore();
     for (IpFamily family : IpFamily.values()) {
       if (isOpen(family)) {
-        Program.runWith(NatRules.none(family), "nft", "-f", "-");
+        CommandRunner.runWithInput(NatRules.none(family), "nft", "-f", "-");
       }
     }
     return bridges;

@@ -38,7 +38,7 @@ import kontiki.node.host.supervise.Supervisor;
 import kontiki.node.host.supervise.Topology;
 import kontiki.node.host.teardown.Patience;
 import kontiki.node.host.teardown.Trees;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.pki.ca.PkiDirectory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -86,9 +86,9 @@ public final class TrainCommand implements Callable<Integer> {
           "this command must run in separate namespaces, with no network and no cgroups: use"
               + " .ci/record");
     }
-    Program.run("ip", "link", "set", "lo", "up");
+    CommandRunner.run("ip", "link", "set", "lo", "up");
     for (String address : List.of(Addresses.MACHINE, Addresses.nodeAddress(1))) {
-      Program.run("ip", "addr", "add", address + "/24", "dev", "lo");
+      CommandRunner.run("ip", "addr", "add", address + "/24", "dev", "lo");
     }
     Path folder = Files.createTempDirectory("kontiki-train");
     try {

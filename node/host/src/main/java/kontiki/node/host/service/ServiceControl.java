@@ -11,7 +11,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Layout;
 import kontiki.node.host.machine.BootService;
 import kontiki.node.host.machine.ProcessIdentity;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 
 /**
  * Starts and stops {@code kontiki.service} on behalf of a command that holds the host lock.
@@ -77,7 +77,7 @@ public final class ServiceControl {
   /** Returns whether the unit is running, starting or waiting to be restarted. */
   public static boolean isRunning() throws IOException {
     return BootService.HERE.isAvailable()
-        && Program.attempt("", List.of("systemctl", "is-active", UNIT))
+        && CommandRunner.tryRun("", List.of("systemctl", "is-active", UNIT))
             .output()
             .strip()
             .matches("active|activating|reloading");
@@ -117,7 +117,7 @@ public final class ServiceControl {
    * distinguishes them.
    */
   public static StopReason stopReason() throws IOException {
-    return stopReason(Program.run("systemctl", "list-jobs", "--no-legend", "--full", UNIT));
+    return stopReason(CommandRunner.run("systemctl", "list-jobs", "--no-legend", "--full", UNIT));
   }
 
   static StopReason stopReason(String jobs) {
@@ -133,7 +133,7 @@ public final class ServiceControl {
   }
 
   private static void systemctl(String verb) throws IOException {
-    Program.Result result = Program.attempt("", List.of("systemctl", verb, UNIT));
+    CommandRunner.Result result = CommandRunner.tryRun("", List.of("systemctl", verb, UNIT));
     if (!result.isSuccess()) {
       throw new IOException(
           "'systemctl %s kontiki' failed (%s): 'journalctl -u kontiki' shows why"

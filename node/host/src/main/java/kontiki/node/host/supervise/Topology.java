@@ -315,7 +315,7 @@ public final class Topology {
             .add("--kubeconfig", layout.kubeconfig(node + "-proxy"))
             .add("--node-name", node)
             .add("--node-ip", address)
-            .add("--proxy-mode", spec.proxyMode().word())
+            .add("--proxy-mode", spec.proxyMode().flagValue())
             .add("--cluster-cidr", site.podRange())
             .add("--service-cluster-ip-range", site.serviceRange())
             .add("--cni-conf-dir", layout.cniConfiguration(node))

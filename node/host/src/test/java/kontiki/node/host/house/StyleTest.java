@@ -22,7 +22,7 @@ class StyleTest {
           // The shared server. All product listeners are created here, so none can be plaintext.
           "kontiki.pki.transport",
           // Resolvers in pods support only plaintext DNS: docs/decisions/0012-cluster-dns.md.
-          "kontiki.node.proxy.dns.TcpServer",
+          "kontiki.node.proxy.dns.DnsTcpServer",
           // Accepts connections that the kernel redirects to loopback:
           // docs/decisions/0020-userspace-proxy.md.
           "kontiki.node.proxy.relay.TcpRelay",
@@ -133,7 +133,7 @@ class StyleTest {
                     !one.startsWith("kontiki.kvstore.server.ClientListeners")
                         // External load balancers call health check node ports without TLS, as
                         // Kubernetes specifies.
-                        && !one.startsWith("kontiki.node.proxy.HealthCheckPorts")
+                        && !one.startsWith("kontiki.node.proxy.ServiceHealthServer")
                         // Enabled by --insecure-skip-tls-verify.
                         && !one.equals("kontiki.kvstore.cli.ConnectionConfig")
                         && !one.startsWith("kontiki.kvstore.server.MemberCertificates")))

@@ -20,7 +20,7 @@ import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.Sha256;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,7 +54,8 @@ class ArchiveReaderTest {
 
   private byte[] pack(String format) throws IOException {
     Path tar = directory.resolve("made.tar");
-    Program.run("tar", "-H", format, "-C", directory + "/content", "-cf", tar.toString(), ".");
+    CommandRunner.run(
+        "tar", "-H", format, "-C", directory + "/content", "-cf", tar.toString(), ".");
     return Files.readAllBytes(tar);
   }
 

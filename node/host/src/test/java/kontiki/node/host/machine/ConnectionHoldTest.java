@@ -13,7 +13,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ class ConnectionHoldTest {
   @BeforeAll
   static void mayMakeRules() throws IOException {
     assumeTrue(
-        Program.attempt("", List.of("sh", "-c", "nft list tables")).isSuccess(),
+        CommandRunner.tryRun("", List.of("sh", "-c", "nft list tables")).isSuccess(),
         "needs root and nft");
   }
 

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +18,7 @@ class PreflightTest {
   @Test
   void anNftThatRefusesTheProxysRulesIsNamedWithAnAlternative() throws IOException {
     assumeTrue(
-        Program.attempt("", List.of("unshare", "--net", "nft", "list", "tables")).isSuccess(),
+        CommandRunner.tryRun("", List.of("unshare", "--net", "nft", "list", "tables")).isSuccess(),
         "needs root and nft");
     assertThat(Preflight.nftProblem("nft")).isEmpty();
 

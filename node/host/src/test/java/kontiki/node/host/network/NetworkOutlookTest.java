@@ -8,27 +8,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import kontiki.node.host.cluster.Called;
-import kontiki.node.proxy.peers.Peer;
-import kontiki.node.proxy.peers.Sight;
+import kontiki.node.proxy.peers.PeerNode;
+import kontiki.node.proxy.peers.PeerReachability;
 import kontiki.pki.transport.Reach.Obstacle;
 import org.junit.jupiter.api.Test;
 
 /** Tests the text of the node connectivity report. */
 class NetworkOutlookTest {
   private static final Instant NOON = Instant.parse("2026-12-01T12:00:00Z");
-  private static final Peer ALPHA = new Peer("alpha", "10.0.0.1");
-  private static final Peer BETA = new Peer("beta", "10.0.0.2");
-  private static final Peer GAMMA = new Peer("gamma", "10.0.0.3");
+  private static final PeerNode ALPHA = new PeerNode("alpha", "10.0.0.1");
+  private static final PeerNode BETA = new PeerNode("beta", "10.0.0.2");
+  private static final PeerNode GAMMA = new PeerNode("gamma", "10.0.0.3");
 
-  private static Sight open(Peer to, int micros) {
-    return new Sight(to, Optional.empty(), "", Duration.ofNanos(micros * 1000L), NOON);
+  private static PeerReachability open(PeerNode to, int micros) {
+    return new PeerReachability(to, Optional.empty(), "", Duration.ofNanos(micros * 1000L), NOON);
   }
 
-  private static Sight shut(Peer to, Obstacle obstacle) {
-    return new Sight(to, Optional.of(obstacle), "what the system says", Duration.ZERO, NOON);
+  private static PeerReachability shut(PeerNode to, Obstacle obstacle) {
+    return new PeerReachability(
+        to, Optional.of(obstacle), "what the system says", Duration.ZERO, NOON);
   }
 
-  private static NodeView node(Peer peer, Sight... ways) {
+  private static NodeView node(PeerNode peer, PeerReachability... ways) {
     return new NodeView(peer, Optional.empty(), Optional.empty(), List.of(ways));
   }
 
@@ -111,8 +112,8 @@ class NetworkOutlookTest {
   @Test
   void amongManyItIsSaidThatEachWatchesSome() {
     List<NodeView> many =
-        IntStream.range(0, Peer.WATCHED + 2)
-            .mapToObj(i -> node(new Peer("n" + i, "10.0.1." + i), open(ALPHA, 100)))
+        IntStream.range(0, PeerNode.MAX_WATCHED + 2)
+            .mapToObj(i -> node(new PeerNode("n" + i, "10.0.1." + i), open(ALPHA, 100)))
             .toList();
     assertThat(new NetworkOutlook(many, "").text())
         .endsWith("Each node probes 8 others, and reaches them.");

@@ -8,19 +8,19 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import kontiki.node.proxy.dns.AddressRange;
-import kontiki.node.proxy.dns.Answer;
-import kontiki.node.proxy.dns.DnsData;
+import kontiki.node.proxy.dns.ClusterDnsZone;
 import kontiki.node.proxy.dns.DnsName;
-import kontiki.node.proxy.dns.NamesView;
-import kontiki.node.proxy.dns.Zone;
+import kontiki.node.proxy.dns.DnsRecordData;
+import kontiki.node.proxy.dns.DnsResponse;
+import kontiki.node.proxy.dns.IpPrefix;
+import kontiki.node.proxy.dns.ServiceDnsTranslator;
 
 class DnsIsolationTest extends IsolationProperty {
-  private static final Zone.Place PLACE =
-      new Zone.Place(
+  private static final ClusterDnsZone.Config PLACE =
+      new ClusterDnsZone.Config(
           DnsName.of("cluster.local"),
           InetAddress.ofLiteral("10.96.0.10"),
-          List.of(AddressRange.of("10.96.0.0/16"), AddressRange.of("10.244.0.0/16")));
+          List.of(IpPrefix.of("10.96.0.0/16"), IpPrefix.of("10.244.0.0/16")));
 
   @Override
   String examples(String namespace) {
@@ -64,16 +64,19 @@ class DnsIsolationTest extends IsolationProperty {
 
   @Override
   Object plan(Snapshot objects) {
-    Zone zone =
-        new Zone(PLACE, NamesView.of(objects.of(Service.class), objects.of(EndpointSlice.class)));
+    ClusterDnsZone zone =
+        new ClusterDnsZone(
+            PLACE,
+            ServiceDnsTranslator.of(objects.of(Service.class), objects.of(EndpointSlice.class)));
     assertThat(answers(zone, TENANT, 2)).allMatch(Optional::isPresent);
     // The tenant's example already lists one of the bystander's endpoints.
-    List<Optional<Answer>> answers = answers(zone, BYSTANDER, 3);
+    List<Optional<DnsResponse>> answers = answers(zone, BYSTANDER, 3);
     assertThat(answers.toString()).doesNotContain(TENANT);
     return answers;
   }
 
-  private static List<Optional<Answer>> answers(Zone zone, String namespace, int host) {
+  private static List<Optional<DnsResponse>> answers(
+      ClusterDnsZone zone, String namespace, int host) {
     Stream<String> forward =
         Stream.of("web", "alias", "db", "db-0.db", "_http._tcp.db", "_http._tcp.web")
             .map(name -> name + "." + namespace + ".svc.cluster.local");
@@ -81,8 +84,8 @@ class DnsIsolationTest extends IsolationProperty {
         Stream.of("7.96.10", "1.244.10", "2.244.10").map(net -> host + "." + net + ".in-addr.arpa");
     return Stream.concat(forward, reverse)
         .flatMap(name ->
-            Stream.of(DnsData.A, DnsData.SRV, DnsData.PTR, DnsData.ANY)
-                .map(type -> zone.answer(DnsName.of(name), type)))
+            Stream.of(DnsRecordData.A, DnsRecordData.SRV, DnsRecordData.PTR, DnsRecordData.ANY)
+                .map(type -> zone.lookup(DnsName.of(name), type)))
         .toList();
   }
 }

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
+import kontiki.node.proxy.policy.PolicyEnforcementScope;
 import kontiki.node.proxy.policy.PolicyNode;
-import kontiki.node.proxy.policy.PolicyPeers;
+import kontiki.node.proxy.policy.PolicyPeerIndex;
 import kontiki.node.proxy.policy.PolicyPlanner;
 import kontiki.node.proxy.policy.PolicyPod;
-import kontiki.node.proxy.policy.PolicyRules;
-import kontiki.node.proxy.policy.PolicyScope;
-import kontiki.node.proxy.rules.RuleSet;
+import kontiki.node.proxy.policy.PolicyTableBuilder;
+import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.orchestrator.api.value.IpFamily;
 
 class NetworkPolicyIsolationTest extends IsolationProperty {
@@ -81,12 +81,17 @@ class NetworkPolicyIsolationTest extends IsolationProperty {
               .toList();
       NodeNetwork gateway =
           new NodeNetwork("n1", List.of(range), List.of("10.200.0.11", "fd00::11"), "");
-      PolicyPeers peers =
-          new PolicyPeers(
+      PolicyPeerIndex peers =
+          new PolicyPeerIndex(
               family, pods, Map.of("kube-system", Map.of("name", "kube-system")), List.of(gateway));
       PolicyNode node =
-          new PolicyNode("n1", range, "10.96.0.10", PolicyRules.Where.FORWARDED, PolicyScope.RANGE);
-      RuleSet rules = new PolicyPlanner().plan(policies, peers, node).result();
+          new PolicyNode(
+              "n1",
+              range,
+              "10.96.0.10",
+              PolicyTableBuilder.FilterHook.FORWARD,
+              PolicyEnforcementScope.POD_CIDR);
+      NftRuleSet rules = new PolicyPlanner().plan(policies, peers, node).result();
       check.nft(rules);
       // Sets are named by their content, so equal rules mean equal sets.
       rules.chains().entrySet().stream()

@@ -8,8 +8,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import kontiki.node.proxy.program.Program;
-import kontiki.node.proxy.rules.RuleSet;
+import kontiki.node.proxy.program.CommandRunner;
+import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.orchestrator.api.value.Sha256;
 
 /** Validates rules with the real nft and iptables, each time in a new network namespace. */
@@ -20,7 +20,7 @@ final class RuleCheck {
     assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
   }
 
-  void nft(RuleSet rules) throws IOException {
+  void nft(NftRuleSet rules) throws IOException {
     run(rules.replacement(), "nft", "--check", "-f", "-");
   }
 
@@ -28,7 +28,7 @@ final class RuleCheck {
     if (accepted.add(Sha256.hex(rules))) {
       List<String> isolated =
           Stream.concat(Stream.of("unshare", "--net"), Stream.of(command)).toList();
-      Program.Result result = Program.attempt(rules, isolated);
+      CommandRunner.Result result = CommandRunner.tryRun(rules, isolated);
       assertThat(result.isSuccess()).as(result.errors()).isTrue();
     }
   }

@@ -7,16 +7,17 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
-import kontiki.node.proxy.ServiceView;
+import kontiki.node.proxy.ServicePlanner;
+import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.IptablesRules;
-import kontiki.node.proxy.rules.Ranges;
-import kontiki.node.proxy.rules.RuleSet;
+import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.ServicePlan;
-import kontiki.node.proxy.rules.ServiceRules;
+import kontiki.node.proxy.rules.ServiceTableBuilder;
 import kontiki.orchestrator.api.value.IpFamily;
 
 class ServiceIsolationTest extends IsolationProperty {
-  private static final Ranges RANGES = new Ranges("10.244.0.0/16", "10.96.0.0/16", "10.96.0.10");
+  private static final ClusterCidrs RANGES =
+      new ClusterCidrs("10.244.0.0/16", "10.96.0.0/16", "10.96.0.10");
 
   private final RuleCheck check = new RuleCheck();
 
@@ -80,11 +81,11 @@ class ServiceIsolationTest extends IsolationProperty {
   private List<String> rules(List<Service> services, List<EndpointSlice> slices)
       throws IOException {
     List<ServicePlan> plans =
-        new ServiceView("n1", List.of(RANGES))
+        new ServicePlanner("n1", List.of(RANGES))
             .plans(services, slices, List.of()).result().stream()
                 .filter(plan -> plan.service().family() == IpFamily.IPV4)
                 .toList();
-    RuleSet nft = ServiceRules.of(plans, RANGES);
+    NftRuleSet nft = ServiceTableBuilder.of(plans, RANGES);
     check.nft(nft);
     String iptables = iptables(plans);
     check.run(iptables, "iptables-restore", "--test");

@@ -19,7 +19,7 @@ public final class DnsFlags {
   private static final int PORT = 53;
 
   /** The limit in resolv.conf(5). */
-  private static final int SERVERS_LIMIT = 3;
+  private static final int MAX_SERVERS = 3;
 
   @Option(
       names = "--cluster-dns",
@@ -57,26 +57,28 @@ public final class DnsFlags {
    * @param ip the command, such as {@code ip}
    * @throws IllegalArgumentException if a flag is invalid
    */
-  public Optional<ClusterDns> server(List<String> ranges, List<String> ip) {
+  public Optional<ClusterDnsServer> server(List<String> ranges, List<String> ip) {
     if (address.isEmpty()) {
       return Optional.empty();
     }
-    Zone.Place place =
-        new Zone.Place(
+    ClusterDnsZone.Config zoneConfig =
+        new ClusterDnsZone.Config(
             DnsName.of(domain),
             InetAddress.ofLiteral(address),
-            ranges.stream().map(AddressRange::of).toList());
-    return Optional.of(new ClusterDns(place, servers(upstream, place.server()), ip));
+            ranges.stream().map(IpPrefix::of).toList());
+    return Optional.of(
+        new ClusterDnsServer(zoneConfig, servers(upstream, zoneConfig.server()), ip));
   }
 
   /** A file is read again for each query, because the host's network can change. */
-  static Supplier<List<InetSocketAddress>> servers(String text, InetAddress own) {
+  static Supplier<List<InetSocketAddress>> servers(String text, InetAddress localAddress) {
     if (text.startsWith("/")) {
-      return () -> usable(nameservers(Path.of(text)), own);
+      return () -> usable(nameservers(Path.of(text)), localAddress);
     }
     List<InetSocketAddress> fixed =
         usable(
-            Arrays.stream(text.split(",")).map(String::strip).filter(one -> !one.isEmpty()), own);
+            Arrays.stream(text.split(",")).map(String::strip).filter(one -> !one.isEmpty()),
+            localAddress);
     return () -> fixed;
   }
 
@@ -88,17 +90,18 @@ public final class DnsFlags {
               .filter(words -> words.length > 1 && words[0].equals("nameserver"))
               .map(words -> words[1])
           : Stream.empty();
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException("cannot read " + file, unreadable);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read " + file, e);
     }
   }
 
   /** Excludes this server's own address, which would cause a forwarding loop. */
-  private static List<InetSocketAddress> usable(Stream<String> addresses, InetAddress own) {
+  private static List<InetSocketAddress> usable(
+      Stream<String> addresses, InetAddress localAddress) {
     return addresses
         .map(InetAddress::ofLiteral)
-        .filter(one -> !one.equals(own))
-        .limit(SERVERS_LIMIT)
+        .filter(one -> !one.equals(localAddress))
+        .limit(MAX_SERVERS)
         .map(one -> new InetSocketAddress(one, PORT))
         .toList();
   }

@@ -12,19 +12,19 @@ public record DnsName(List<String> labels) {
 
   static final DnsName ROOT = new DnsName(List.of());
 
-  static final int LABEL_LIMIT = 63;
-  static final int NAME_LIMIT = 255;
+  static final int MAX_LABEL_BYTES = 63;
+  static final int MAX_NAME_BYTES = 255;
 
   public DnsName {
     labels = List.copyOf(labels);
     int octets = 1;
     for (String label : labels) {
-      if (label.isEmpty() || label.length() > LABEL_LIMIT) {
+      if (label.isEmpty() || label.length() > MAX_LABEL_BYTES) {
         throw new IllegalArgumentException("a DNS label must have 1 to 63 bytes: '" + label + "'");
       }
       octets += label.length() + 1;
     }
-    if (octets > NAME_LIMIT) {
+    if (octets > MAX_NAME_BYTES) {
       throw new IllegalArgumentException("a DNS name must have at most 255 bytes");
     }
   }
@@ -36,14 +36,14 @@ public record DnsName(List<String> labels) {
   }
 
   /** Returns this name with the given labels prepended. */
-  DnsName child(String... below) {
-    List<String> all = new ArrayList<>(List.of(below));
+  DnsName child(String... prefix) {
+    List<String> all = new ArrayList<>(List.of(prefix));
     all.addAll(labels);
     return new DnsName(all);
   }
 
   /** Returns the lower-case form, which all comparisons use. */
-  DnsName lower() {
+  DnsName toLowerCase() {
     return new DnsName(labels.stream().map(label -> label.toLowerCase(Locale.ROOT)).toList());
   }
 
@@ -53,7 +53,7 @@ public record DnsName(List<String> labels) {
   }
 
   /** Returns the labels of this name relative to a zone that contains it. */
-  List<String> below(DnsName zone) {
+  List<String> relativeTo(DnsName zone) {
     return labels.subList(0, labels.size() - zone.labels.size());
   }
 

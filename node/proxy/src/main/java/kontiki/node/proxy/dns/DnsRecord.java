@@ -1,4 +1,4 @@
 package kontiki.node.proxy.dns;
 
 /** A resource record of class IN. */
-public record DnsRecord(DnsName name, int seconds, DnsData data) {}
+public record DnsRecord(DnsName name, int ttlSeconds, DnsRecordData data) {}

@@ -37,11 +37,11 @@ public record DnsSettings(
   static final String UPSTREAM = "upstreamNameservers";
   static final String REWRITES = "rewrites";
 
-  private static final String ANY = "*";
+  private static final String WILDCARD = "*";
   private static final int PORT = 53;
 
   /** The number of servers that a resolver uses. */
-  private static final int SERVERS_LIMIT = 3;
+  private static final int MAX_SERVERS = 3;
 
   public DnsSettings {
     stubDomains = Map.copyOf(stubDomains);
@@ -64,29 +64,30 @@ public record DnsSettings(
         .forEach((from, to) -> {
           DnsName source = name(REWRITES, from);
           DnsName target = name(REWRITES, to instanceof String text ? text : "");
-          if (isWild(source) != isWild(target) || target.labels().isEmpty()) {
+          if (isWildcard(source) != isWildcard(target) || target.labels().isEmpty()) {
             throw new IllegalArgumentException(
                 REWRITES + ": '" + from + "' and its target must both start with *, or neither");
           }
           rewrites.put(source, target);
         });
-    return new DnsSettings(stubs, servers(UPSTREAM, tree(data, UPSTREAM, "[]")), rewrites);
+    return new DnsSettings(stubs, servers(UPSTREAM, parseJson(data, UPSTREAM, "[]")), rewrites);
   }
 
-  private static boolean isWild(DnsName name) {
-    return !name.labels().isEmpty() && name.labels().getFirst().equals(ANY);
+  private static boolean isWildcard(DnsName name) {
+    return !name.labels().isEmpty() && name.labels().getFirst().equals(WILDCARD);
   }
 
-  private static @Nullable Object tree(Map<String, String> data, String key, String otherwise) {
+  private static @Nullable Object parseJson(
+      Map<String, String> data, String key, String defaultValue) {
     try {
-      return Json.parse(data.getOrDefault(key, otherwise).getBytes(StandardCharsets.UTF_8));
-    } catch (TreeSyntaxException wrong) {
-      throw new IllegalArgumentException(key + " is not valid JSON: " + wrong.getMessage(), wrong);
+      return Json.parse(data.getOrDefault(key, defaultValue).getBytes(StandardCharsets.UTF_8));
+    } catch (TreeSyntaxException e) {
+      throw new IllegalArgumentException(key + " is not valid JSON: " + e.getMessage(), e);
     }
   }
 
   private static JsonObject object(Map<String, String> data, String key) {
-    if (tree(data, key, "{}") instanceof JsonObject object) {
+    if (parseJson(data, key, "{}") instanceof JsonObject object) {
       return object;
     }
     throw new IllegalArgumentException(key + " is not a JSON object");
@@ -94,16 +95,16 @@ public record DnsSettings(
 
   private static DnsName name(String key, String text) {
     try {
-      return DnsName.of(text).lower();
-    } catch (IllegalArgumentException wrong) {
-      throw new IllegalArgumentException(key + ": " + wrong.getMessage(), wrong);
+      return DnsName.of(text).toLowerCase();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(key + ": " + e.getMessage(), e);
     }
   }
 
   private static List<InetSocketAddress> servers(String key, @Nullable Object list) {
-    if (!(list instanceof JsonArray items) || items.size() > SERVERS_LIMIT) {
+    if (!(list instanceof JsonArray items) || items.size() > MAX_SERVERS) {
       throw new IllegalArgumentException(
-          key + ": expected a list of at most " + SERVERS_LIMIT + " addresses, got " + list);
+          key + ": expected a list of at most " + MAX_SERVERS + " addresses, got " + list);
     }
     return items.stream().map(item -> server(key, String.valueOf(item))).toList();
   }
@@ -117,30 +118,30 @@ public record DnsSettings(
       return new InetSocketAddress(
           InetAddress.ofLiteral(address),
           hasPort ? Integer.parseInt(text.substring(colon + 1)) : PORT);
-    } catch (IllegalArgumentException wrong) {
-      throw new IllegalArgumentException(key + ": '" + text + "' is not an IP address", wrong);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(key + ": '" + text + "' is not an IP address", e);
     }
   }
 
   /** Returns the target of a name, or empty if no rewrite matches. */
-  Optional<DnsName> rewritten(DnsName asked) {
+  Optional<DnsName> rewrite(DnsName queryName) {
     if (rewrites.isEmpty()) {
       return Optional.empty();
     }
-    DnsName name = asked.lower();
-    DnsName whole = rewrites.get(name);
-    if (whole != null) {
-      return Optional.of(whole);
+    DnsName name = queryName.toLowerCase();
+    DnsName exact = rewrites.get(name);
+    if (exact != null) {
+      return Optional.of(exact);
     }
     List<String> labels = name.labels();
     for (int start = 1; start < labels.size(); start++) {
-      List<String> wild = new ArrayList<>(List.of(ANY));
-      wild.addAll(labels.subList(start, labels.size()));
-      DnsName target = rewrites.get(new DnsName(wild));
+      List<String> wildcard = new ArrayList<>(List.of(WILDCARD));
+      wildcard.addAll(labels.subList(start, labels.size()));
+      DnsName target = rewrites.get(new DnsName(wildcard));
       if (target != null) {
-        List<String> kept = new ArrayList<>(labels.subList(0, start));
-        kept.addAll(target.labels().subList(1, target.labels().size()));
-        return Optional.of(new DnsName(kept));
+        List<String> result = new ArrayList<>(labels.subList(0, start));
+        result.addAll(target.labels().subList(1, target.labels().size()));
+        return Optional.of(new DnsName(result));
       }
     }
     return Optional.empty();

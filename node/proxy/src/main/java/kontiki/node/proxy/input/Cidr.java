@@ -43,10 +43,13 @@ public record Cidr(IpFamily family, BigInteger first, int prefixLength) {
    */
   public static Cidr of(@Nullable String text) {
     return parse(text)
-        .orElseThrow(() -> new IllegalArgumentException(Problem.quote(text) + " is not a CIDR"));
+        .orElseThrow(
+            () -> new IllegalArgumentException(ObjectProblem.quote(text) + " is not a CIDR"));
   }
 
-  /** Returns the single-address CIDR for an address that {@link Addresses#parse} has accepted. */
+  /**
+   * Returns the single-address CIDR for an address that {@link IpAddressParser#parse} has accepted.
+   */
   public static Cidr ofAddress(String address) {
     byte[] bytes = InetAddress.ofLiteral(address).getAddress();
     IpFamily family = bytes.length == Integer.BYTES ? IpFamily.IPV4 : IpFamily.IPV6;
@@ -65,7 +68,9 @@ public record Cidr(IpFamily family, BigInteger first, int prefixLength) {
         && first.xor(other.first).bitLength() <= family.bits() - prefixLength;
   }
 
-  /** Returns whether this CIDR contains an address that {@link Addresses#parse} has accepted. */
+  /**
+   * Returns whether this CIDR contains an address that {@link IpAddressParser#parse} has accepted.
+   */
   public boolean contains(String address) {
     return contains(ofAddress(address));
   }

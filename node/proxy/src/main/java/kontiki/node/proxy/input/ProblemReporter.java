@@ -30,11 +30,11 @@ public final class ProblemReporter {
   }
 
   /** Takes all current problems, and reports the first one for each object and reason. */
-  public void report(List<Problem> problems) {
+  public void report(List<ObjectProblem> problems) {
     Instant now = clock.instant();
     Map<String, Instant> current = new HashMap<>();
     Set<String> seen = new HashSet<>();
-    for (Problem problem : problems) {
+    for (ObjectProblem problem : problems) {
       String object = problem.object().getKind() + " " + Store.key(problem.object());
       if (!seen.add(object + " " + problem.reason())) {
         continue;

@@ -15,12 +15,12 @@ final class CniConfiguration {
   /**
    * Returns the configuration list as JSON.
    *
-   * @param podRanges the node's pod CIDRs; each pod gets one IP from each
-   * @param dataFolder the IPAM directory, which must not be shared between nodes
+   * @param podCidrs the node's pod CIDRs; each pod gets one IP from each
+   * @param dataDir the IPAM directory, which must not be shared between nodes
    * @param mtu the pod MTU; 0 for the kernel's default
    */
-  static String text(List<String> podRanges, Path dataFolder, int mtu) {
-    for (String range : podRanges) {
+  static String render(List<String> podCidrs, Path dataDir, int mtu) {
+    for (String range : podCidrs) {
       if (!range.matches("[0-9a-fA-F.:]+/\\d+")) {
         throw new IllegalArgumentException("not a CIDR: " + range);
       }
@@ -54,8 +54,8 @@ final class CniConfiguration {
         .formatted(
             PodNetwork.BRIDGE,
             mtu == 0 ? "" : "\n      \"mtu\": " + mtu + ",",
-            quoted(dataFolder),
-            podRanges.stream()
+            quoted(dataDir),
+            podCidrs.stream()
                 .map("[{ \"subnet\": \"%s\" }]"::formatted)
                 .collect(Collectors.joining(", ")));
   }

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.program.NetworkNamespace;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -33,51 +33,54 @@ public final class PodNetwork {
   public static final String ROUTE_PROTOCOL = "75";
 
   /** The name prefix reserved for tunnel interfaces. */
-  static final String LINKS = "kontiki";
+  static final String LINK_PREFIX = "kontiki";
 
   static final String CONFIGURATION_FILE = "10-kontiki.conflist";
 
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(30);
+  private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(PodNetwork.class);
 
   /** All inputs that determine the kernel's state. */
-  private record Wanted(
-      PodNetworkPlan plan, Optional<OtherPlugin> other, boolean startsPods, String credentials) {}
+  private record DesiredState(
+      PodNetworkPlan plan,
+      Optional<ExternalCniPlugin> other,
+      boolean writeCniConfig,
+      String credentials) {}
 
-  private final Surroundings node;
-  private final TunnelKeys keys;
-  private final Path configurationFolder;
-  private final Path dataFolder;
-  private final SortedMap<PodNetworkMode, Way> ways = new TreeMap<>();
-  private Optional<Way> present = Optional.empty();
-  private Optional<Wanted> applied = Optional.empty();
+  private final NetworkNamespace node;
+  private final WireGuardKeys keys;
+  private final Path cniConfDir;
+  private final Path cniDataDir;
+  private final SortedMap<PodNetworkMode, PodNetworkBackend> backends = new TreeMap<>();
+  private Optional<PodNetworkBackend> activeBackend = Optional.empty();
+  private Optional<DesiredState> applied = Optional.empty();
   private final PodTrafficFilter filter;
   private SortedMap<String, String> unreachable = new TreeMap<>();
-  private long lookAgainNanos;
+  private long nextResyncNanos;
 
   /**
    * Creates a pod network.
    *
    * @param node the network namespace of the node
-   * @param configurationFolder the container runtime's CNI configuration directory
-   * @param dataFolder where host-local stores its IP allocations
+   * @param cniConfDir the container runtime's CNI configuration directory
+   * @param cniDataDir where host-local stores its IP allocations
    * @param keys the WireGuard keys, for the encrypted mode
    */
-  public PodNetwork(Surroundings node, Path configurationFolder, Path dataFolder, TunnelKeys keys) {
+  public PodNetwork(NetworkNamespace node, Path cniConfDir, Path cniDataDir, WireGuardKeys keys) {
     this.node = node;
     this.keys = keys;
-    this.configurationFolder = configurationFolder;
-    this.dataFolder = dataFolder;
+    this.cniConfDir = cniConfDir;
+    this.cniDataDir = cniDataDir;
     this.filter = new PodTrafficFilter(node);
-    ways.put(PodNetworkMode.ROUTES, new PlainWay());
-    ways.put(PodNetworkMode.VXLAN, new VxlanWay(node));
-    ways.put(PodNetworkMode.ENCRYPTED, new WireGuardWay(node, keys));
+    backends.put(PodNetworkMode.ROUTES, new HostGatewayBackend());
+    backends.put(PodNetworkMode.VXLAN, new VxlanBackend(node));
+    backends.put(PodNetworkMode.ENCRYPTED, new WireGuardBackend(node, keys));
   }
 
   /**
    * Applies the plan's interfaces, routes and CNI configuration. An unchanged plan is compared with
-   * the kernel again only after {@link #LOOK_AGAIN}, or when the node's certificates change.
+   * the kernel again only after {@link #RESYNC_INTERVAL}, or when the node's certificates change.
    */
   public void apply(PodNetworkPlan plan) throws IOException {
     apply(plan, Optional.empty(), true);
@@ -90,50 +93,52 @@ public final class PodNetwork {
    *
    * @throws UnreachableNodesException if everything succeeded except the routes to some nodes
    */
-  public void apply(PodNetworkPlan plan, Optional<OtherPlugin> other, boolean startsPods)
+  public void apply(PodNetworkPlan plan, Optional<ExternalCniPlugin> other, boolean writeCniConfig)
       throws IOException {
     String credentials = plan.mode() == PodNetworkMode.ENCRYPTED ? keys.credentials() : "";
-    Optional<Wanted> wanted = Optional.of(new Wanted(plan, other, startsPods, credentials));
-    if (!applied.equals(wanted) || System.nanoTime() - lookAgainNanos >= 0) {
+    Optional<DesiredState> desired =
+        Optional.of(new DesiredState(plan, other, writeCniConfig, credentials));
+    if (!applied.equals(desired) || System.nanoTime() - nextResyncNanos >= 0) {
       applied = Optional.empty();
-      change(other.isPresent() ? plan.alone() : plan, other, startsPods);
-      applied = wanted;
-      lookAgainNanos = System.nanoTime() + LOOK_AGAIN.toNanos();
+      sync(other.isPresent() ? plan.withoutPeers() : plan, other, writeCniConfig);
+      applied = desired;
+      nextResyncNanos = System.nanoTime() + RESYNC_INTERVAL.toNanos();
     }
     if (!unreachable.isEmpty()) {
       throw new UnreachableNodesException(unreachable);
     }
   }
 
-  private void change(PodNetworkPlan plan, Optional<OtherPlugin> other, boolean startsPods)
+  private void sync(PodNetworkPlan plan, Optional<ExternalCniPlugin> other, boolean writeCniConfig)
       throws IOException {
-    Way way = Objects.requireNonNull(ways.get(plan.mode()));
+    PodNetworkBackend way = Objects.requireNonNull(backends.get(plan.mode()));
     filter.apply(plan);
-    SortedMap<String, String> wanted = way.prepare(plan);
-    SortedMap<String, String> there = routes();
+    SortedMap<String, String> desired = way.prepare(plan);
+    SortedMap<String, String> current = routes();
     unreachable = new TreeMap<>();
-    wanted.forEach((range, to) -> {
-      if (!to.equals(there.get(range))) {
-        String peer = Objects.requireNonNull(plan.peers().get(range)).node();
-        setRoute(range, to).ifPresent(error -> unreachable.put(peer, error));
+    desired.forEach((cidr, nextHop) -> {
+      if (!nextHop.equals(current.get(cidr))) {
+        String peer = Objects.requireNonNull(plan.peers().get(cidr)).node();
+        setRoute(cidr, nextHop).ifPresent(error -> unreachable.put(peer, error));
       }
     });
-    for (String gone : there.keySet()) {
-      if (!wanted.containsKey(gone)) {
-        node.run("ip", "route", "del", gone, "proto", ROUTE_PROTOCOL);
-        LOG.info("route removed: pods={}", gone);
+    for (String staleCidr : current.keySet()) {
+      if (!desired.containsKey(staleCidr)) {
+        node.run("ip", "route", "del", staleCidr, "proto", ROUTE_PROTOCOL);
+        LOG.info("route removed: pods={}", staleCidr);
       }
     }
     removeLinks(node, way.link());
-    if (!present.equals(Optional.of(way))) {
-      removeOthers(way);
-      present = Optional.of(way);
+    if (!activeBackend.equals(Optional.of(way))) {
+      removeOtherBackends(way);
+      activeBackend = Optional.of(way);
     }
-    if (startsPods && !plan.ownRanges().isEmpty()) {
+    if (writeCniConfig && !plan.localPodCidrs().isEmpty()) {
       writeConfiguration(
           other
-              .map(OtherPlugin::configuration)
-              .orElseGet(() -> CniConfiguration.text(plan.ownRanges(), dataFolder, way.mtu())));
+              .map(ExternalCniPlugin::configuration)
+              .orElseGet(
+                  () -> CniConfiguration.render(plan.localPodCidrs(), cniDataDir, way.mtu())));
     }
   }
 
@@ -141,23 +146,23 @@ public final class PodNetwork {
    * Sets one route. Returns the error instead of throwing it, so that the other routes are still
    * set.
    */
-  private Optional<String> setRoute(String range, String way) {
-    List<String> words = new ArrayList<>(List.of("ip", "route", "replace", range));
+  private Optional<String> setRoute(String cidr, String way) {
+    List<String> words = new ArrayList<>(List.of("ip", "route", "replace", cidr));
     words.addAll(List.of(way.split(" ")));
     words.addAll(List.of("proto", ROUTE_PROTOCOL));
     try {
       node.run(words.toArray(String[]::new));
-      LOG.info("route set: pods={} nextHop=\"{}\"", range, way);
+      LOG.info("route set: pods={} nextHop=\"{}\"", cidr, way);
       return Optional.empty();
-    } catch (IOException refused) {
+    } catch (IOException e) {
       return Optional.of(
           "no route to the pods %s: %s; for nodes on different network segments use --pod-network vxlan"
-              .formatted(range, refused.getMessage()));
+              .formatted(cidr, e.getMessage()));
     }
   }
 
-  private void removeOthers(Way way) throws IOException {
-    for (Way other : ways.values()) {
+  private void removeOtherBackends(PodNetworkBackend way) throws IOException {
+    for (PodNetworkBackend other : backends.values()) {
       if (other != way) {
         other.remove();
       }
@@ -165,10 +170,10 @@ public final class PodNetwork {
   }
 
   /** Removes the routes, tunnel interfaces and bridge from a host that has left the cluster. */
-  public static void remove(Surroundings node) throws IOException {
-    for (IpFamily family : Surroundings.families()) {
-      node.run("ip", IpWords.family(family), "route", "flush", "proto", ROUTE_PROTOCOL);
-      new NftablesTable(node.command("nft"), NftFamily.of(family), WireGuardWay.TABLE).remove();
+  public static void remove(NetworkNamespace node) throws IOException {
+    for (IpFamily family : NetworkNamespace.families()) {
+      node.run("ip", IpOutputParser.familyFlag(family), "route", "flush", "proto", ROUTE_PROTOCOL);
+      new NftablesTable(node.command("nft"), NftFamily.of(family), WireGuardBackend.TABLE).remove();
     }
     new PodTrafficFilter(node).remove();
     removeLinks(node, Optional.empty());
@@ -177,9 +182,10 @@ public final class PodNetwork {
     }
   }
 
-  private static void removeLinks(Surroundings node, Optional<String> but) throws IOException {
+  private static void removeLinks(NetworkNamespace node, Optional<String> except)
+      throws IOException {
     for (String link : links(node)) {
-      if (link.startsWith(LINKS) && !but.equals(Optional.of(link))) {
+      if (link.startsWith(LINK_PREFIX) && !except.equals(Optional.of(link))) {
         node.run("ip", "link", "del", link);
         LOG.info("tunnel interface removed: link={}", link);
       }
@@ -190,7 +196,7 @@ public final class PodNetwork {
    * Parses all interface names from lines such as {@code 7: cni0: <BROADCAST...} and {@code 8:
    * eth0@if9: <...}.
    */
-  private static List<String> links(Surroundings node) throws IOException {
+  private static List<String> links(NetworkNamespace node) throws IOException {
     return node.run("ip", "-o", "link", "show")
         .lines()
         .map(line -> line.split(":? |@")[1])
@@ -201,34 +207,42 @@ public final class PodNetwork {
   private SortedMap<String, String> routes() throws IOException {
     SortedMap<String, String> routes = new TreeMap<>();
     List<String> lines = new ArrayList<>();
-    for (IpFamily family : Surroundings.families()) {
-      node.run("ip", IpWords.family(family), "-o", "route", "show", "proto", ROUTE_PROTOCOL)
+    for (IpFamily family : NetworkNamespace.families()) {
+      node.run(
+              "ip",
+              IpOutputParser.familyFlag(family),
+              "-o",
+              "route",
+              "show",
+              "proto",
+              ROUTE_PROTOCOL)
           .lines()
           .forEach(lines::add);
     }
     for (String line : lines) {
-      String via = IpWords.after(line, "via");
-      String link = IpWords.after(line, "dev");
+      String via = IpOutputParser.after(line, "via");
+      String link = IpOutputParser.after(line, "dev");
       String way = via.isEmpty() ? "" : "via " + via;
-      if (link.startsWith(LINKS)) {
-        way = (way + " dev " + link).strip() + (IpWords.has(line, "onlink") ? " onlink" : "");
+      if (link.startsWith(LINK_PREFIX)) {
+        way =
+            (way + " dev " + link).strip() + (IpOutputParser.has(line, "onlink") ? " onlink" : "");
       }
       if (!way.isEmpty()) {
-        routes.put(IpWords.first(line), way);
+        routes.put(IpOutputParser.first(line), way);
       }
     }
     return routes;
   }
 
   private void writeConfiguration(String text) throws IOException {
-    Path file = configurationFolder.resolve(CONFIGURATION_FILE);
+    Path file = cniConfDir.resolve(CONFIGURATION_FILE);
     if (Files.exists(file) && Files.readString(file).equals(text)) {
       return;
     }
-    Files.createDirectories(configurationFolder);
-    Path fresh = configurationFolder.resolve("." + CONFIGURATION_FILE + ".new");
-    Files.writeString(fresh, text);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Files.createDirectories(cniConfDir);
+    Path tempFile = cniConfDir.resolve("." + CONFIGURATION_FILE + ".new");
+    Files.writeString(tempFile, text);
+    Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     LOG.info("CNI configuration written: file={}", file);
   }
 }

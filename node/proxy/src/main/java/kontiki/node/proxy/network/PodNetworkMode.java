@@ -14,21 +14,21 @@ public enum PodNetworkMode {
   ENCRYPTED;
 
   /** Parses a mode name. */
-  public static PodNetworkMode of(String word) {
+  public static PodNetworkMode of(String name) {
     return Arrays.stream(values())
-        .filter(mode -> mode.word().equals(word))
+        .filter(mode -> mode.flagValue().equals(name))
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "unknown pod network '" + word + "': choose one of " + words()));
+                "unknown pod network '" + name + "': choose one of " + flagValues()));
   }
 
-  private static String words() {
-    return Arrays.stream(values()).map(PodNetworkMode::word).collect(Collectors.joining(", "));
+  private static String flagValues() {
+    return Arrays.stream(values()).map(PodNetworkMode::flagValue).collect(Collectors.joining(", "));
   }
 
   /** Returns the name used in flags and settings. */
-  public String word() {
+  public String flagValue() {
     return name().toLowerCase(Locale.ROOT);
   }
 }

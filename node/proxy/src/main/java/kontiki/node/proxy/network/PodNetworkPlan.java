@@ -5,43 +5,43 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import kontiki.node.proxy.input.Addresses;
 import kontiki.node.proxy.input.Cidr;
+import kontiki.node.proxy.input.IpAddressParser;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
  * The desired pod network of one node: its own pod CIDRs, once assigned, and the node behind each
  * other pod CIDR. Pure and immutable.
  *
- * @param clusterRanges the cluster CIDRs, one per IP family
+ * @param clusterCidrs the cluster CIDRs, one per IP family
  * @param node the name of this node
- * @param ownAddress the address at which other nodes reach this one
- * @param ownKey this node's WireGuard key annotation; empty if it has none
- * @param ownRanges this node's pod CIDRs, one per IP family
+ * @param localAddress the address at which other nodes reach this one
+ * @param localKey this node's WireGuard key annotation; empty if it has none
+ * @param localPodCidrs this node's pod CIDRs, one per IP family
  * @param peers the other nodes, by pod CIDR
  */
 public record PodNetworkPlan(
     PodNetworkMode mode,
-    List<String> clusterRanges,
+    List<String> clusterCidrs,
     String node,
-    String ownAddress,
-    String ownKey,
-    List<String> ownRanges,
+    String localAddress,
+    String localKey,
+    List<String> localPodCidrs,
     SortedMap<String, Peer> peers) {
 
   /**
    * The network settings of a Node.
    *
-   * @param podRanges its accepted spec.podCIDRs, once they are allocated
+   * @param podCidrs its accepted spec.podCIDRs, once they are allocated
    * @param addresses its accepted InternalIPs, once the kubelet has reported them
-   * @param key its {@link TunnelKeys#ANNOTATION}; empty if it has none
+   * @param key its {@link WireGuardKeys#ANNOTATION}; empty if it has none
    */
   public record NodeNetwork(
-      String name, List<String> podRanges, List<String> addresses, String key) {
+      String name, List<String> podCidrs, List<String> addresses, String key) {
     /** Validates the addresses and CIDRs, since they are written into commands. */
     public NodeNetwork {
-      podRanges = podRanges.stream().map(range -> Cidr.of(range).toString()).toList();
-      addresses.forEach(Addresses::require);
+      podCidrs = podCidrs.stream().map(cidr -> Cidr.of(cidr).toString()).toList();
+      addresses.forEach(IpAddressParser::require);
     }
 
     /** Returns the node's address in one IP family. */
@@ -64,53 +64,60 @@ public record PodNetworkPlan(
    *
    * @param node its name
    * @param address the address at which other nodes reach it
-   * @param clusterRanges the cluster CIDRs, one per IP family
+   * @param clusterCidrs the cluster CIDRs, one per IP family
    */
-  public record Own(String node, String address, List<String> clusterRanges) {}
+  public record LocalNode(String node, String address, List<String> clusterCidrs) {}
 
   /** Computes the plan for the local node. */
-  public static PodNetworkPlan of(PodNetworkMode mode, Collection<NodeNetwork> nodes, Own own) {
+  public static PodNetworkPlan of(
+      PodNetworkMode mode, Collection<NodeNetwork> nodes, LocalNode localNode) {
     SortedMap<String, Peer> peers = new TreeMap<>();
-    String ownKey = "";
+    String localKey = "";
     for (NodeNetwork node : nodes) {
-      if (node.name().equals(own.node())) {
-        ownKey = node.key();
+      if (node.name().equals(localNode.node())) {
+        localKey = node.key();
       } else {
-        for (String range : node.podRanges()) {
-          node.address(IpFamily.of(mode == PodNetworkMode.ROUTES ? range : own.address()))
-              .ifPresent(address -> peers.put(range, new Peer(node.name(), address, node.key())));
+        for (String cidr : node.podCidrs()) {
+          node.address(IpFamily.of(mode == PodNetworkMode.ROUTES ? cidr : localNode.address()))
+              .ifPresent(address -> peers.put(cidr, new Peer(node.name(), address, node.key())));
         }
       }
     }
     return new PodNetworkPlan(
         mode,
-        own.clusterRanges(),
-        own.node(),
-        own.address(),
-        ownKey,
-        ownRanges(nodes, own.node()),
+        localNode.clusterCidrs(),
+        localNode.node(),
+        localNode.address(),
+        localKey,
+        localPodCidrs(nodes, localNode.node()),
         peers);
   }
 
   /** Returns this plan without routes or tunnels to other nodes. */
-  PodNetworkPlan alone() {
+  PodNetworkPlan withoutPeers() {
     return new PodNetworkPlan(
-        PodNetworkMode.ROUTES, clusterRanges, node, ownAddress, ownKey, ownRanges, new TreeMap<>());
+        PodNetworkMode.ROUTES,
+        clusterCidrs,
+        node,
+        localAddress,
+        localKey,
+        localPodCidrs,
+        new TreeMap<>());
   }
 
   /** Returns the pod CIDRs of the given node, or an empty list if it has none yet. */
-  public static List<String> ownRanges(Collection<NodeNetwork> nodes, String own) {
+  public static List<String> localPodCidrs(Collection<NodeNetwork> nodes, String localNode) {
     return nodes.stream()
-        .filter(node -> node.name().equals(own))
+        .filter(node -> node.name().equals(localNode))
         .findFirst()
-        .map(NodeNetwork::podRanges)
+        .map(NodeNetwork::podCidrs)
         .orElse(List.of());
   }
 
   /**
    * Returns the first address of a CIDR. No pod gets it; the node uses it on its tunnel interface.
    */
-  static String firstAddress(String range) {
-    return range.substring(0, range.indexOf('/'));
+  static String firstAddress(String cidr) {
+    return cidr.substring(0, cidr.indexOf('/'));
   }
 }

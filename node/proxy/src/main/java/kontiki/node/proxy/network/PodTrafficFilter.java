@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.program.NetworkNamespace;
 import kontiki.node.proxy.rules.NftFamily;
+import kontiki.node.proxy.rules.NftRuleSet;
+import kontiki.node.proxy.rules.NftRuleSet.Chain;
 import kontiki.node.proxy.rules.NftablesTable;
-import kontiki.node.proxy.rules.RuleSet;
-import kontiki.node.proxy.rules.RuleSet.Chain;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -23,8 +23,8 @@ final class PodTrafficFilter {
 
   private final Map<IpFamily, NftablesTable> tables = new EnumMap<>(IpFamily.class);
 
-  PodTrafficFilter(Surroundings node) {
-    for (IpFamily family : Surroundings.families()) {
+  PodTrafficFilter(NetworkNamespace node) {
+    for (IpFamily family : NetworkNamespace.families()) {
       tables.put(family, new NftablesTable(node.command("nft"), NftFamily.of(family), TABLE));
     }
   }
@@ -42,8 +42,8 @@ final class PodTrafficFilter {
     }
   }
 
-  private static RuleSet rules(PodNetworkPlan plan, IpFamily family) {
-    String ip = NftFamily.of(family).word();
+  private static NftRuleSet rules(PodNetworkPlan plan, IpFamily family) {
+    String ip = NftFamily.of(family).keyword();
     String fromPod = "iifname \"" + PodNetwork.BRIDGE + "\" ";
     SortedMap<String, Chain> chains = new TreeMap<>();
     if (family == IpFamily.IPV6) {
@@ -51,15 +51,15 @@ final class PodTrafficFilter {
       chains.put("prerouting", chain("prerouting", rule));
     }
     if (plan.mode() == PodNetworkMode.VXLAN) {
-      String drop = " udp dport " + VxlanWay.PORT + " drop;";
-      for (String cluster : family.among(plan.clusterRanges())) {
+      String drop = " udp dport " + VxlanBackend.PORT + " drop;";
+      for (String cluster : family.among(plan.clusterCidrs())) {
         // A packet that leaves the cluster CIDR is masqueraded, so it is dropped on the first node.
         chains.put("forward", chain("forward", fromPod + ip + " daddr != " + cluster + drop));
         chains.put(
             "input", chain("input", fromPod + drop.strip(), ip + " saddr " + cluster + drop));
       }
     }
-    return new RuleSet(ip, TABLE, new TreeMap<>(), new TreeMap<>(), chains);
+    return new NftRuleSet(ip, TABLE, new TreeMap<>(), new TreeMap<>(), chains);
   }
 
   private static Chain chain(String hook, String... rules) {

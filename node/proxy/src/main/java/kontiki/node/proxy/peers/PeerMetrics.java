@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /** Node connectivity metrics, with one series per probed node. */
 final class PeerMetrics {
   private static final String TO = "to";
-  private static final double SHORTEST_SECONDS = 0.0001;
+  private static final double FIRST_BUCKET_SECONDS = 0.0001;
   private static final double FACTOR = 4;
   private static final int BUCKETS = 8;
 
@@ -33,7 +33,7 @@ final class PeerMetrics {
             .name("kontiki_node_round_trip_seconds")
             .help("Round-trip time of the first packet to another node.")
             .classicOnly()
-            .classicExponentialUpperBounds(SHORTEST_SECONDS, FACTOR, BUCKETS)
+            .classicExponentialUpperBounds(FIRST_BUCKET_SECONDS, FACTOR, BUCKETS)
             .labelNames(TO)
             .register(registry);
     failures =
@@ -45,26 +45,26 @@ final class PeerMetrics {
   }
 
   /** Removes the series of all other nodes. Not thread-safe. */
-  void keep(Collection<String> nodes) {
+  void retain(Collection<String> nodes) {
     known.removeIf(node -> {
-      boolean isGone = !nodes.contains(node);
-      if (isGone) {
+      boolean isRemoved = !nodes.contains(node);
+      if (isRemoved) {
         reached.remove(node);
         roundTrips.remove(node);
         failures.remove(node);
       }
-      return isGone;
+      return isRemoved;
     });
     known.addAll(nodes);
   }
 
-  void add(Sight sight) {
-    String to = sight.peer().name();
-    reached.labelValues(to).set(sight.isReached() ? 1 : 0);
-    if (sight.isReached()) {
+  void record(PeerReachability result) {
+    String to = result.peer().name();
+    reached.labelValues(to).set(result.isReachable() ? 1 : 0);
+    if (result.isReachable()) {
       roundTrips
           .labelValues(to)
-          .observe(sight.roundTrip().toNanos() / (double) TimeUnit.SECONDS.toNanos(1));
+          .observe(result.roundTrip().toNanos() / (double) TimeUnit.SECONDS.toNanos(1));
     } else {
       failures.labelValues(to).inc();
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ParsedPolicy(
     NetworkPolicy source,
-    Set<Direction> isolates,
+    Set<PolicyDirection> isolates,
     List<PolicyRule> rules,
     int entries,
     Optional<String> error) {
@@ -34,14 +34,14 @@ record ParsedPolicy(
    */
   static final int MAX_ENTRIES = 10_000;
 
-  private record Unparsed(
-      Direction direction, List<NetworkPolicyPeer> peers, List<NetworkPolicyPort> ports) {}
+  private record RawRule(
+      PolicyDirection direction, List<NetworkPolicyPeer> peers, List<NetworkPolicyPort> ports) {}
 
   static ParsedPolicy of(NetworkPolicy policy) {
-    Set<Direction> isolates = EnumSet.allOf(Direction.class);
+    Set<PolicyDirection> isolates = EnumSet.allOf(PolicyDirection.class);
     try {
       isolates = types(policy.getSpec());
-      List<Unparsed> unparsed = unparsed(policy.getSpec(), isolates);
+      List<RawRule> unparsed = unparsed(policy.getSpec(), isolates);
       int entries = unparsed.stream().mapToInt(ParsedPolicy::entries).sum();
       requireAtMost(unparsed.size(), MAX_RULES, "rules");
       requireAtMost(entries, MAX_ENTRIES, "peers, exceptions, ports and selector terms");
@@ -57,8 +57,8 @@ record ParsedPolicy(
   }
 
   /** Returns this policy without rules, so that it denies all traffic of its pods. */
-  ParsedPolicy closed(String why) {
-    return new ParsedPolicy(source, isolates, List.of(), 0, Optional.of(why));
+  ParsedPolicy denyAll(String reason) {
+    return new ParsedPolicy(source, isolates, List.of(), 0, Optional.of(reason));
   }
 
   String namespace() {
@@ -67,39 +67,39 @@ record ParsedPolicy(
 
   boolean selects(PolicyPod pod) {
     return source.getSpec() == null
-        || PolicyPeers.matches(source.getSpec().getPodSelector(), pod.labels());
+        || PolicyPeerIndex.matches(source.getSpec().getPodSelector(), pod.labels());
   }
 
-  private static void requireAtMost(int count, int limit, String what) {
+  private static void requireAtMost(int count, int limit, String subject) {
     if (count > limit) {
       throw new IllegalArgumentException(
-          "it has %d %s, and the limit is %d".formatted(count, what, limit));
+          "it has %d %s, and the limit is %d".formatted(count, subject, limit));
     }
   }
 
-  private static Set<Direction> types(NetworkPolicySpec spec) {
+  private static Set<PolicyDirection> types(NetworkPolicySpec spec) {
     List<String> types = spec.getPolicyTypes();
-    Set<Direction> directions = EnumSet.noneOf(Direction.class);
+    Set<PolicyDirection> directions = EnumSet.noneOf(PolicyDirection.class);
     if (types.isEmpty() || types.contains("Ingress")) {
-      directions.add(Direction.INGRESS);
+      directions.add(PolicyDirection.INGRESS);
     }
     if (types.isEmpty() ? !spec.getEgress().isEmpty() : types.contains("Egress")) {
-      directions.add(Direction.EGRESS);
+      directions.add(PolicyDirection.EGRESS);
     }
     return directions;
   }
 
-  private static List<Unparsed> unparsed(NetworkPolicySpec spec, Set<Direction> isolates) {
+  private static List<RawRule> unparsed(NetworkPolicySpec spec, Set<PolicyDirection> isolates) {
     return Stream.concat(
             spec.getIngress().stream()
-                .map(rule -> new Unparsed(Direction.INGRESS, rule.getFrom(), rule.getPorts())),
+                .map(rule -> new RawRule(PolicyDirection.INGRESS, rule.getFrom(), rule.getPorts())),
             spec.getEgress().stream()
-                .map(rule -> new Unparsed(Direction.EGRESS, rule.getTo(), rule.getPorts())))
+                .map(rule -> new RawRule(PolicyDirection.EGRESS, rule.getTo(), rule.getPorts())))
         .filter(rule -> isolates.contains(rule.direction()))
         .toList();
   }
 
-  private static int entries(Unparsed rule) {
+  private static int entries(RawRule rule) {
     int entries = rule.ports().size() + rule.peers().size();
     for (NetworkPolicyPeer peer : rule.peers()) {
       entries += terms(peer.getPodSelector()) + terms(peer.getNamespaceSelector());

@@ -11,14 +11,14 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import kontiki.node.proxy.input.Age;
-import kontiki.node.proxy.input.Problem;
-import kontiki.node.proxy.input.Translation;
-import kontiki.node.proxy.rules.Bisection;
+import kontiki.node.proxy.input.ObjectAgeOrder;
+import kontiki.node.proxy.input.ObjectProblem;
+import kontiki.node.proxy.input.ProxyTranslation;
+import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.NftablesTable;
-import kontiki.node.proxy.rules.NodeLimit;
-import kontiki.node.proxy.rules.RuleSet;
-import kontiki.node.proxy.rules.RulesRefusedException;
+import kontiki.node.proxy.rules.NodeRuleLimit;
+import kontiki.node.proxy.rules.RuleBisector;
+import kontiki.node.proxy.rules.RulesRejectedException;
 
 /**
  * Translates NetworkPolicies into an nftables table, each policy independently. A policy that is
@@ -34,10 +34,10 @@ public final class PolicyPlanner {
   /** The namespace limit on the entries that {@link ParsedPolicy#MAX_ENTRIES} counts. */
   static final int MAX_NAMESPACE_ENTRIES = 20_000;
 
-  /** The limit on the total {@link NamespaceRules#size} of one node, per IP family. */
+  /** The limit on the total {@link NamespacePolicyRules#size} of one node, per IP family. */
   static final int MAX_NODE_SIZE = 400_000;
 
-  private final NodeLimit nodeLimit;
+  private final NodeRuleLimit nodeLimit;
   private IdentityHashMap<NetworkPolicy, ParsedPolicy> parsed = new IdentityHashMap<>();
 
   public PolicyPlanner() {
@@ -45,52 +45,61 @@ public final class PolicyPlanner {
   }
 
   PolicyPlanner(int maxNodeSize) {
-    nodeLimit = new NodeLimit(maxNodeSize, InstantSource.system());
+    nodeLimit = new NodeRuleLimit(maxNodeSize, InstantSource.system());
   }
 
   /**
    * Returns the table for a node, and a problem for each policy that fails closed. Runs no
    * commands.
    */
-  public Translation<RuleSet> plan(
-      Collection<NetworkPolicy> policies, PolicyPeers peers, PolicyNode node) {
-    return PolicyRules.of(withinLimits(policies), peers, node, nodeLimit);
+  public ProxyTranslation<NftRuleSet> plan(
+      Collection<NetworkPolicy> policies, PolicyPeerIndex peers, PolicyNode node) {
+    return PolicyTableBuilder.of(withinLimits(policies), peers, node, nodeLimit);
   }
 
   /**
    * Computes and applies the table. If nft rejects it, finds the policies at fault and fails them
    * closed.
    */
-  public List<Problem> apply(
-      Collection<NetworkPolicy> policies, PolicyPeers peers, PolicyNode node, NftablesTable table)
+  public List<ObjectProblem> apply(
+      Collection<NetworkPolicy> policies,
+      PolicyPeerIndex peers,
+      PolicyNode node,
+      NftablesTable table)
       throws IOException {
     return nodeLimit.load(() -> load(policies, peers, node, table));
   }
 
-  private List<Problem> load(
-      Collection<NetworkPolicy> policies, PolicyPeers peers, PolicyNode node, NftablesTable table)
+  private List<ObjectProblem> load(
+      Collection<NetworkPolicy> policies,
+      PolicyPeerIndex peers,
+      PolicyNode node,
+      NftablesTable table)
       throws IOException {
-    Translation<RuleSet> planned = plan(policies, peers, node);
+    ProxyTranslation<NftRuleSet> planned = plan(policies, peers, node);
     try {
       table.apply(planned.result());
-    } catch (RulesRefusedException failure) {
+    } catch (RulesRejectedException failure) {
       List<ParsedPolicy> all = withinLimits(policies);
-      Bisection.Check<ParsedPolicy> check =
-          some ->
-              table.check(PolicyRules.of(closeAllBut(some, all), peers, node, nodeLimit).result());
-      Bisection.refused(all, check, failure)
+      RuleBisector.Check<ParsedPolicy> check =
+          subset ->
+              table.check(
+                  PolicyTableBuilder.of(denyAllExcept(subset, all), peers, node, nodeLimit)
+                      .result());
+      RuleBisector.findRejected(all, check, failure)
           .forEach((policy, error) ->
-              parsed.put(policy.source(), policy.closed("nft refused its rules: " + error)));
+              parsed.put(policy.source(), policy.denyAll("nft refused its rules: " + error)));
       planned = plan(policies, peers, node);
       table.apply(planned.result());
     }
     return planned.problems();
   }
 
-  private static List<ParsedPolicy> closeAllBut(List<ParsedPolicy> open, List<ParsedPolicy> all) {
+  private static List<ParsedPolicy> denyAllExcept(
+      List<ParsedPolicy> enabled, List<ParsedPolicy> all) {
     Set<ParsedPolicy> kept = Collections.newSetFromMap(new IdentityHashMap<>());
-    kept.addAll(open);
-    return all.stream().map(policy -> kept.contains(policy) ? policy : policy.closed("")).toList();
+    kept.addAll(enabled);
+    return all.stream().map(policy -> kept.contains(policy) ? policy : policy.denyAll("")).toList();
   }
 
   private record Usage(int rules, int entries) {}
@@ -101,7 +110,7 @@ public final class PolicyPlanner {
     parsed = new IdentityHashMap<>();
     Map<String, Usage> usage = new HashMap<>();
     List<ParsedPolicy> all = new ArrayList<>();
-    for (NetworkPolicy source : policies.stream().sorted(Age.OLDEST_FIRST).toList()) {
+    for (NetworkPolicy source : policies.stream().sorted(ObjectAgeOrder.OLDEST_FIRST).toList()) {
       ParsedPolicy policy = before.computeIfAbsent(source, ParsedPolicy::of);
       parsed.put(source, policy);
       Usage used = usage.getOrDefault(policy.namespace(), new Usage(0, 0));
@@ -112,7 +121,7 @@ public final class PolicyPlanner {
         all.add(policy);
       } else {
         all.add(
-            policy.closed(
+            policy.denyAll(
                 ("with the older policies of this namespace it exceeds the limit of %d rules, or of"
                         + " %d peers, exceptions, ports and selector terms")
                     .formatted(MAX_NAMESPACE_RULES, MAX_NAMESPACE_ENTRIES)));

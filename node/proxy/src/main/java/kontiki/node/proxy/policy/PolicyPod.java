@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import kontiki.node.proxy.input.Addresses;
+import kontiki.node.proxy.input.IpAddressParser;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.LabelSelectors;
@@ -32,7 +32,7 @@ public record PolicyPod(
   private static final int MAX_PORTS_PER_NAME = 4;
 
   public PolicyPod {
-    Addresses.require(address);
+    IpAddressParser.require(address);
   }
 
   /** A named container port. */
@@ -82,7 +82,7 @@ public record PolicyPod(
         Stream.concat(
                 Stream.ofNullable(pod.getStatus().getPodIP()),
                 pod.getStatus().getPodIPs().stream().map(PodIP::getIp))
-            .flatMap(address -> Addresses.parse(address).stream())
+            .flatMap(address -> IpAddressParser.parse(address).stream())
             .toList();
     return family.among(addresses).stream().findFirst();
   }

@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import kontiki.node.proxy.input.Cidr;
-import kontiki.node.proxy.policy.Intervals.Interval;
+import kontiki.node.proxy.policy.IntervalSet.Interval;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /** One parsed entry of a policy's {@code ingress} or {@code egress}. Immutable. */
-record PolicyRule(Direction direction, Peers peers, Ports ports) {
-  private static final int LAST_PORT = 65_535;
+record PolicyRule(PolicyDirection direction, Peers peers, Ports ports) {
+  private static final int MAX_PORT = 65_535;
 
   /**
    * The {@code from} or {@code to} of a rule.
@@ -27,14 +27,15 @@ record PolicyRule(Direction direction, Peers peers, Ports ports) {
    * @param selectors the peers that select pods
    * @param blocks the union of the ipBlocks, each without its own exceptions
    */
-  record Peers(boolean isAll, List<NetworkPolicyPeer> selectors, Map<IpFamily, Intervals> blocks) {
-    Intervals blocks(IpFamily family) {
-      return blocks.getOrDefault(family, Intervals.NONE);
+  record Peers(
+      boolean isAll, List<NetworkPolicyPeer> selectors, Map<IpFamily, IntervalSet> blocks) {
+    IntervalSet blocks(IpFamily family) {
+      return blocks.getOrDefault(family, IntervalSet.NONE);
     }
   }
 
   /** The {@code ports} of a rule. */
-  record Ports(boolean isAll, SortedMap<Protocol, Intervals> numbers, Set<PortName> names) {}
+  record Ports(boolean isAll, SortedMap<Protocol, IntervalSet> numbers, Set<PortName> names) {}
 
   /** A named port, which is resolved for each pod. */
   record PortName(String name, Protocol protocol) {}
@@ -45,7 +46,7 @@ record PolicyRule(Direction direction, Peers peers, Ports ports) {
    * @throws IllegalArgumentException if a CIDR, port or protocol is not valid
    */
   static PolicyRule of(
-      Direction direction, List<NetworkPolicyPeer> peers, List<NetworkPolicyPort> ports) {
+      PolicyDirection direction, List<NetworkPolicyPeer> peers, List<NetworkPolicyPort> ports) {
     return new PolicyRule(direction, peers(peers), ports(ports));
   }
 
@@ -64,15 +65,15 @@ record PolicyRule(Direction direction, Peers peers, Ports ports) {
                 .toList();
         allowed
             .computeIfAbsent(cidr.family(), _ -> new ArrayList<>())
-            .addAll(Intervals.of(except).subtractFrom(Interval.of(cidr)));
+            .addAll(IntervalSet.of(except).subtractFrom(Interval.of(cidr)));
       } else if (peer.getPodSelector() != null || peer.getNamespaceSelector() != null) {
         selectors.add(peer);
       } else {
         throw new IllegalArgumentException("a peer has neither a selector nor an ipBlock");
       }
     }
-    Map<IpFamily, Intervals> blocks = new EnumMap<>(IpFamily.class);
-    allowed.forEach((family, intervals) -> blocks.put(family, Intervals.of(intervals)));
+    Map<IpFamily, IntervalSet> blocks = new EnumMap<>(IpFamily.class);
+    allowed.forEach((family, intervals) -> blocks.put(family, IntervalSet.of(intervals)));
     return new Peers(peers.isEmpty(), selectors, blocks);
   }
 
@@ -87,18 +88,18 @@ record PolicyRule(Direction direction, Peers peers, Ports ports) {
         ranges.computeIfAbsent(protocol, _ -> new ArrayList<>()).add(range(port));
       }
     }
-    SortedMap<Protocol, Intervals> numbers = new TreeMap<>();
-    ranges.forEach((protocol, intervals) -> numbers.put(protocol, Intervals.of(intervals)));
+    SortedMap<Protocol, IntervalSet> numbers = new TreeMap<>();
+    ranges.forEach((protocol, intervals) -> numbers.put(protocol, IntervalSet.of(intervals)));
     return new Ports(ports.isEmpty(), numbers, names);
   }
 
   private static Interval range(NetworkPolicyPort port) {
     if (port.getPort() == null) {
-      return Interval.of(0, LAST_PORT);
+      return Interval.of(0, MAX_PORT);
     }
     int first = port.getPort().getIntVal();
     int last = Objects.requireNonNullElse(port.getEndPort(), first);
-    if (first < 1 || last < first || last > LAST_PORT) {
+    if (first < 1 || last < first || last > MAX_PORT) {
       throw new IllegalArgumentException(first + "-" + last + " is not a range of ports");
     }
     return Interval.of(first, last);

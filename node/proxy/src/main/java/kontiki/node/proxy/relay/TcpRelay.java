@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
-import kontiki.node.proxy.rules.Endpoint;
+import kontiki.node.proxy.rules.ServiceEndpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,27 +19,27 @@ import org.slf4j.LoggerFactory;
  * Forwards TCP connections, each on two virtual threads. An endpoint that does not accept the
  * connection is skipped. At the connection limit, new connections wait.
  */
-final class TcpRelay implements Relay {
-  static final int CONNECTIONS_LIMIT = 4096;
+final class TcpRelay implements ServiceRelay {
+  static final int MAX_CONNECTIONS = 4096;
 
-  private static final int CONNECT_MILLIS = 2000;
-  private static final int BUFFER_OCTETS = 32 << 10;
+  private static final int CONNECT_TIMEOUT_MILLIS = 2000;
+  private static final int BUFFER_BYTES = 32 << 10;
   private static final Logger LOG = LoggerFactory.getLogger(TcpRelay.class);
 
-  private final SelectorProvider sockets;
+  private final SelectorProvider selectorProvider;
   private final Set<SocketChannel> clients;
   private final ServerSocketChannel listener;
   private final int port;
-  private final Chooser chooser = new Chooser();
-  private final Semaphore free = new Semaphore(CONNECTIONS_LIMIT);
+  private final RoundRobinBalancer balancer = new RoundRobinBalancer();
+  private final Semaphore permits = new Semaphore(MAX_CONNECTIONS);
 
   /**
    * @param clients tracks the open connections, which outlive the relay
    */
-  TcpRelay(SelectorProvider sockets, Set<SocketChannel> clients) throws IOException {
-    this.sockets = sockets;
+  TcpRelay(SelectorProvider selectorProvider, Set<SocketChannel> clients) throws IOException {
+    this.selectorProvider = selectorProvider;
     this.clients = clients;
-    this.listener = sockets.openServerSocketChannel();
+    this.listener = selectorProvider.openServerSocketChannel();
     listener.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
     this.port = ((InetSocketAddress) listener.getLocalAddress()).getPort();
     Thread.ofVirtual().name("relay-" + port).start(this::accept);
@@ -51,8 +51,8 @@ final class TcpRelay implements Relay {
   }
 
   @Override
-  public void update(List<Endpoint> endpoints, int affinitySeconds) {
-    chooser.update(endpoints, affinitySeconds);
+  public void update(List<ServiceEndpoint> endpoints, int affinitySeconds) {
+    balancer.update(endpoints, affinitySeconds);
   }
 
   @Override
@@ -63,9 +63,9 @@ final class TcpRelay implements Relay {
   private void accept() {
     try (listener) {
       while (true) {
-        free.acquire();
+        permits.acquire();
         SocketChannel client = listener.accept();
-        Thread.ofVirtual().name("relayed").start(() -> lead(client));
+        Thread.ofVirtual().name("relayed").start(() -> forward(client));
       }
     } catch (IOException closed) {
       LOG.debug("relay stopped: port={} reason={}", port, closed.getMessage());
@@ -74,7 +74,7 @@ final class TcpRelay implements Relay {
     }
   }
 
-  private void lead(SocketChannel client) {
+  private void forward(SocketChannel client) {
     clients.add(client);
     try (client) {
       InetAddress from = ((InetSocketAddress) client.getRemoteAddress()).getAddress();
@@ -87,29 +87,29 @@ final class TcpRelay implements Relay {
           back.join();
         }
       }
-    } catch (IOException broken) {
-      LOG.debug("relayed connection failed: {}", broken.getMessage());
+    } catch (IOException e) {
+      LOG.debug("relayed connection failed: {}", e.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } finally {
       clients.remove(client);
-      free.release();
+      permits.release();
     }
   }
 
   private Optional<SocketChannel> connect(InetAddress client) throws IOException {
-    for (Endpoint endpoint : chooser.order(client, System.nanoTime())) {
-      SocketChannel channel = sockets.openSocketChannel();
+    for (ServiceEndpoint endpoint : balancer.order(client, System.nanoTime())) {
+      SocketChannel channel = selectorProvider.openSocketChannel();
       try {
         channel
             .socket()
             .connect(
                 new InetSocketAddress(InetAddress.ofLiteral(endpoint.address()), endpoint.port()),
-                CONNECT_MILLIS);
-        chooser.chosen(client, endpoint, System.nanoTime());
+                CONNECT_TIMEOUT_MILLIS);
+        balancer.recordAffinity(client, endpoint, System.nanoTime());
         return Optional.of(channel);
-      } catch (IOException refused) {
-        LOG.debug("cannot connect to endpoint {}: {}", endpoint, refused.getMessage());
+      } catch (IOException e) {
+        LOG.debug("cannot connect to endpoint {}: {}", endpoint, e.getMessage());
         channel.close();
       }
     }
@@ -118,7 +118,7 @@ final class TcpRelay implements Relay {
 
   /** Copies until end of stream, then half-closes the other side, which may still respond. */
   private static void copy(SocketChannel from, SocketChannel to) {
-    ByteBuffer buffer = ByteBuffer.allocate(BUFFER_OCTETS);
+    ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     try {
       while (from.read(buffer) >= 0) {
         buffer.flip();
@@ -128,7 +128,7 @@ final class TcpRelay implements Relay {
         buffer.clear();
       }
       to.shutdownOutput();
-    } catch (IOException broken) {
+    } catch (IOException e) {
       close(from);
       close(to);
     }
@@ -137,8 +137,8 @@ final class TcpRelay implements Relay {
   private static void close(SocketChannel channel) {
     try {
       channel.close();
-    } catch (IOException failed) {
-      LOG.debug("cannot close a relayed connection: {}", failed.getMessage());
+    } catch (IOException e) {
+      LOG.debug("cannot close a relayed connection: {}", e.getMessage());
     }
   }
 

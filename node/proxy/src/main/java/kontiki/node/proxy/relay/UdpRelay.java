@@ -12,7 +12,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.node.proxy.rules.Endpoint;
+import kontiki.node.proxy.rules.ServiceEndpoint;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,23 +21,23 @@ import org.slf4j.LoggerFactory;
  * Forwards UDP datagrams. Each client has its own socket to its endpoint, until the endpoint is
  * removed or the flow is evicted.
  */
-final class UdpRelay implements Relay {
-  static final int CLIENTS_LIMIT = 1024;
+final class UdpRelay implements ServiceRelay {
+  static final int MAX_CLIENTS = 1024;
 
-  private static final int DATAGRAM_OCTETS = 65_535;
+  private static final int MAX_DATAGRAM_BYTES = 65_535;
   private static final Logger LOG = LoggerFactory.getLogger(UdpRelay.class);
 
-  private record Flow(Endpoint endpoint, DatagramChannel channel) {}
+  private record Flow(ServiceEndpoint endpoint, DatagramChannel channel) {}
 
-  private final SelectorProvider sockets;
+  private final SelectorProvider selectorProvider;
   private final DatagramChannel listener;
   private final int port;
-  private final Chooser chooser = new Chooser();
+  private final RoundRobinBalancer balancer = new RoundRobinBalancer();
   private final Map<InetSocketAddress, Flow> flows = new LinkedHashMap<>(16, 0.75f, true);
 
-  UdpRelay(SelectorProvider sockets) throws IOException {
-    this.sockets = sockets;
-    this.listener = sockets.openDatagramChannel(StandardProtocolFamily.INET);
+  UdpRelay(SelectorProvider selectorProvider) throws IOException {
+    this.selectorProvider = selectorProvider;
+    this.listener = selectorProvider.openDatagramChannel(StandardProtocolFamily.INET);
     listener.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
     this.port = ((InetSocketAddress) listener.getLocalAddress()).getPort();
     Thread.ofVirtual().name("relay-udp-" + port).start(this::receive);
@@ -49,8 +49,8 @@ final class UdpRelay implements Relay {
   }
 
   @Override
-  public void update(List<Endpoint> endpoints, int affinitySeconds) {
-    chooser.update(endpoints, affinitySeconds);
+  public void update(List<ServiceEndpoint> endpoints, int affinitySeconds) {
+    balancer.update(endpoints, affinitySeconds);
   }
 
   @Override
@@ -59,20 +59,20 @@ final class UdpRelay implements Relay {
   }
 
   private void receive() {
-    ByteBuffer buffer = ByteBuffer.allocate(DATAGRAM_OCTETS);
+    ByteBuffer buffer = ByteBuffer.allocate(MAX_DATAGRAM_BYTES);
     try (listener) {
       while (true) {
         buffer.clear();
         InetSocketAddress client = (InetSocketAddress) listener.receive(buffer);
         buffer.flip();
-        lead(client, buffer);
+        forward(client, buffer);
       }
     } catch (IOException closed) {
       LOG.debug("relay stopped: port={} reason={}", port, closed.getMessage());
     }
   }
 
-  private void lead(InetSocketAddress client, ByteBuffer datagram) {
+  private void forward(InetSocketAddress client, ByteBuffer datagram) {
     try {
       Flow flow = flow(client);
       if (flow != null) {
@@ -84,36 +84,36 @@ final class UdpRelay implements Relay {
   }
 
   private synchronized @Nullable Flow flow(InetSocketAddress client) throws IOException {
-    Flow there = flows.get(client);
-    if (there != null && there.channel().isOpen() && chooser.has(there.endpoint())) {
-      return there;
+    Flow existing = flows.get(client);
+    if (existing != null && existing.channel().isOpen() && balancer.contains(existing.endpoint())) {
+      return existing;
     }
-    if (there != null) {
+    if (existing != null) {
       flows.remove(client);
-      there.channel().close();
+      existing.channel().close();
     }
-    List<Endpoint> order = chooser.order(client.getAddress(), System.nanoTime());
+    List<ServiceEndpoint> order = balancer.order(client.getAddress(), System.nanoTime());
     if (order.isEmpty()) {
       return null;
     }
-    Endpoint endpoint = order.getFirst();
-    DatagramChannel channel = sockets.openDatagramChannel(StandardProtocolFamily.INET);
+    ServiceEndpoint endpoint = order.getFirst();
+    DatagramChannel channel = selectorProvider.openDatagramChannel(StandardProtocolFamily.INET);
     channel.connect(
         new InetSocketAddress(InetAddress.ofLiteral(endpoint.address()), endpoint.port()));
-    chooser.chosen(client.getAddress(), endpoint, System.nanoTime());
+    balancer.recordAffinity(client.getAddress(), endpoint, System.nanoTime());
     Flow flow = new Flow(endpoint, channel);
     flows.put(client, flow);
-    if (flows.size() > CLIENTS_LIMIT) {
+    if (flows.size() > MAX_CLIENTS) {
       Iterator<Flow> oldest = flows.values().iterator();
       oldest.next().channel().close();
       oldest.remove();
     }
-    Thread.ofVirtual().name("relayed-udp").start(() -> answer(channel, client));
+    Thread.ofVirtual().name("relayed-udp").start(() -> relayResponses(channel, client));
     return flow;
   }
 
-  private void answer(DatagramChannel endpoint, InetSocketAddress client) {
-    ByteBuffer buffer = ByteBuffer.allocate(DATAGRAM_OCTETS);
+  private void relayResponses(DatagramChannel endpoint, InetSocketAddress client) {
+    ByteBuffer buffer = ByteBuffer.allocate(MAX_DATAGRAM_BYTES);
     try (endpoint) {
       while (true) {
         buffer.clear();
@@ -121,8 +121,8 @@ final class UdpRelay implements Relay {
         buffer.flip();
         listener.send(buffer, client);
       }
-    } catch (IOException gone) {
-      LOG.debug("relayed flow closed: {}", gone.getMessage());
+    } catch (IOException e) {
+      LOG.debug("relayed flow closed: {}", e.getMessage());
     }
   }
 

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import kontiki.node.proxy.rules.Endpoint;
 import kontiki.node.proxy.rules.Protocol;
+import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.node.proxy.rules.ServicePlan;
-import kontiki.node.proxy.rules.ServicePort;
+import kontiki.node.proxy.rules.ServicePortInfo;
 import kontiki.node.proxy.rules.ServiceProxy;
 
 /**
@@ -25,91 +25,91 @@ import kontiki.node.proxy.rules.ServiceProxy;
  * connection as the node's own. Not thread-safe.
  */
 public final class UserspaceProxy implements ServiceProxy {
-  private final ServiceProxy kernel;
-  private final SelectorProvider sockets;
-  private final Map<String, Relay> relays = new HashMap<>();
+  private final ServiceProxy kernelProxy;
+  private final SelectorProvider selectorProvider;
+  private final Map<String, ServiceRelay> relays = new HashMap<>();
   private final Set<SocketChannel> relayed = ConcurrentHashMap.newKeySet();
-  private boolean showsClients;
+  private boolean preservesSourceIp;
 
   /**
    * Creates a proxy whose relays run in the network namespace of the given provider.
    *
-   * @param kernel redirects connections to the relays
+   * @param kernelProxy redirects connections to the relays
    */
-  public UserspaceProxy(ServiceProxy kernel, SelectorProvider sockets) {
-    this.kernel = kernel;
-    this.sockets = sockets;
+  public UserspaceProxy(ServiceProxy kernelProxy, SelectorProvider selectorProvider) {
+    this.kernelProxy = kernelProxy;
+    this.selectorProvider = selectorProvider;
   }
 
   @Override
-  public boolean showClients(boolean needed) {
-    boolean changes = showsClients != needed;
-    showsClients = needed;
+  public boolean preserveSourceIp(boolean needed) {
+    boolean changes = preservesSourceIp != needed;
+    preservesSourceIp = needed;
     return changes;
   }
 
   @Override
   public void apply(List<ServicePlan> services) throws IOException {
     Set<String> used = new HashSet<>();
-    List<ServicePlan> led = new ArrayList<>();
+    List<ServicePlan> plans = new ArrayList<>();
     for (ServicePlan plan : services) {
-      if (showsClients || plan.service().protocol() == Protocol.SCTP) {
-        led.add(plan);
+      if (preservesSourceIp || plan.service().protocol() == Protocol.SCTP) {
+        plans.add(plan);
       } else {
-        led.add(
-            plan.through(
+        plans.add(
+            plan.withRelays(
                 relay(plan.service(), "cluster", plan.cluster(), used),
                 relay(plan.service(), "local", plan.local(), used)));
       }
     }
-    kernel.apply(led);
+    kernelProxy.apply(plans);
     for (String name : List.copyOf(relays.keySet())) {
-      Relay relay = used.contains(name) ? null : relays.remove(name);
+      ServiceRelay relay = used.contains(name) ? null : relays.remove(name);
       if (relay != null) {
         relay.close();
       }
     }
-    if (showsClients) {
-      for (SocketChannel unjudged : relayed) {
-        unjudged.close();
+    if (preservesSourceIp) {
+      for (SocketChannel connection : relayed) {
+        connection.close();
       }
     }
   }
 
-  private Optional<Endpoint> relay(
-      ServicePort service, String pool, List<Endpoint> endpoints, Set<String> used)
+  private Optional<ServiceEndpoint> relay(
+      ServicePortInfo service, String pool, List<ServiceEndpoint> endpoints, Set<String> used)
       throws IOException {
     if (endpoints.isEmpty()) {
       return Optional.empty();
     }
     String name = service.id() + "/" + pool;
     used.add(name);
-    Relay relay = relays.get(name);
+    ServiceRelay relay = relays.get(name);
     if (relay == null || !relay.isOpen()) {
       relay =
           service.protocol() == Protocol.UDP
-              ? new UdpRelay(sockets)
-              : new TcpRelay(sockets, relayed);
+              ? new UdpRelay(selectorProvider)
+              : new TcpRelay(selectorProvider, relayed);
       relays.put(name, relay);
     }
     relay.update(endpoints, service.affinitySeconds());
-    return Optional.of(new Endpoint("127.0.0.1", relay.port(), true, true, true, false));
+    return Optional.of(new ServiceEndpoint("127.0.0.1", relay.port(), true, true, true, false));
   }
 
   @Override
   public Optional<String> check(List<ServicePlan> services) throws IOException {
-    return kernel.check(services);
+    return kernelProxy.check(services);
   }
 
   @Override
   public void verify() throws IOException {
-    kernel.verify();
+    kernelProxy.verify();
   }
 
   @Override
   public void remove() throws IOException {
-    kernel.remove();
-    for (Relay relay : relays.values()) {
+    kernelProxy.remove();
+    for (ServiceRelay relay : relays.values()) {
       relay.close();
     }
     relays.clear();

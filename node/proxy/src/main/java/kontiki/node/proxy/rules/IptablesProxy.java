@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import kontiki.node.proxy.program.Program;
-import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.program.CommandRunner;
+import kontiki.node.proxy.program.NetworkNamespace;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,20 +20,20 @@ import org.slf4j.LoggerFactory;
 public final class IptablesProxy implements ServiceProxy {
   private static final Logger LOG = LoggerFactory.getLogger(IptablesProxy.class);
 
-  private final Surroundings node;
-  private final Ranges ranges;
+  private final NetworkNamespace node;
+  private final ClusterCidrs cidrs;
   private final SortedMap<String, SortedMap<String, List<String>>> applied = new TreeMap<>();
-  private final Map<String, List<String>> seen = new TreeMap<>();
+  private final Map<String, List<String>> lastListings = new TreeMap<>();
 
-  public IptablesProxy(Surroundings node, Ranges ranges) {
+  public IptablesProxy(NetworkNamespace node, ClusterCidrs cidrs) {
     this.node = node;
-    this.ranges = ranges;
+    this.cidrs = cidrs;
   }
 
   @Override
   public void apply(List<ServicePlan> services) throws IOException {
     for (Map.Entry<String, SortedMap<String, List<String>>> table :
-        IptablesRules.of(services, ranges).entrySet()) {
+        IptablesRules.of(services, cidrs).entrySet()) {
       apply(table.getKey(), table.getValue());
     }
   }
@@ -44,32 +44,32 @@ public final class IptablesProxy implements ServiceProxy {
       return;
     }
     // The first sync rewrites all chains, replacing those of an earlier process.
-    List<String> left = before == null ? listing(table) : List.of();
-    SortedMap<String, List<String>> old = before == null ? chains(left) : before;
+    List<String> existing = before == null ? listing(table) : List.of();
+    SortedMap<String, List<String>> old = before == null ? chains(existing) : before;
     List<String> changed =
         next.keySet().stream()
             .filter(chain -> !Objects.equals(next.get(chain), old.get(chain)))
             .toList();
-    List<String> gone = old.keySet().stream().filter(chain -> !next.containsKey(chain)).toList();
+    List<String> removed = old.keySet().stream().filter(chain -> !next.containsKey(chain)).toList();
     StringBuilder text = new StringBuilder("*" + table + "\n");
     changed.forEach(chain -> declare(text, chain));
-    gone.forEach(chain -> declare(text, chain));
+    removed.forEach(chain -> declare(text, chain));
     changed.forEach(chain -> append(text, chain, next.getOrDefault(chain, List.of())));
-    gone.forEach(chain -> text.append("-X ").append(chain).append('\n'));
+    removed.forEach(chain -> text.append("-X ").append(chain).append('\n'));
     if (before == null) {
       IptablesRules.JUMPS.getOrDefault(table, List.of()).stream()
-          .filter(jump -> !left.contains("-A " + jump))
+          .filter(jump -> !existing.contains("-A " + jump))
           .forEach(jump -> text.append("-I ").append(jump).append('\n'));
     }
     try {
       restore(text);
-    } catch (Program.TimedOutException slow) {
+    } catch (CommandRunner.TimedOutException e) {
       // The kernel may still commit it, so the next call must write all chains.
       applied.remove(table);
-      throw slow;
+      throw e;
     }
     applied.put(table, next);
-    seen.remove(table);
+    lastListings.remove(table);
   }
 
   /** Returns the chains in a listing, each with a placeholder rule that equals no real one. */
@@ -91,53 +91,53 @@ public final class IptablesProxy implements ServiceProxy {
   }
 
   private void restore(StringBuilder text) throws IOException {
-    Program.Result result = restore(text.append("COMMIT\n").toString(), "--wait");
+    CommandRunner.Result result = restore(text.append("COMMIT\n").toString(), "--wait");
     if (!result.isSuccess()) {
-      throw new RulesRefusedException("iptables-restore", result.firstError());
+      throw new RulesRejectedException("iptables-restore", result.firstError());
     }
   }
 
-  private Program.Result restore(String text, String option) throws IOException {
-    return Program.attempt(text, node.command("iptables-restore", "--noflush", option));
+  private CommandRunner.Result restore(String text, String option) throws IOException {
+    return CommandRunner.tryRun(text, node.command("iptables-restore", "--noflush", option));
   }
 
   @Override
   public Optional<String> check(List<ServicePlan> services) throws IOException {
     StringBuilder text = new StringBuilder();
-    IptablesRules.of(services, ranges)
+    IptablesRules.of(services, cidrs)
         .forEach((table, chains) -> {
           text.append('*').append(table).append('\n');
           chains.keySet().forEach(chain -> declare(text, chain));
           chains.forEach((chain, rules) -> append(text, chain, rules));
           text.append("COMMIT\n");
         });
-    Program.Result result = restore(text.toString(), "--test");
+    CommandRunner.Result result = restore(text.toString(), "--test");
     return result.isSuccess() ? Optional.empty() : Optional.of(result.firstError());
   }
 
   @Override
   public void verify() throws IOException {
     for (String table : List.copyOf(applied.keySet())) {
-      List<String> there = listing(table);
-      SortedMap<String, List<String>> wanted = applied.getOrDefault(table, new TreeMap<>());
-      List<String> before = seen.putIfAbsent(table, there);
+      List<String> current = listing(table);
+      SortedMap<String, List<String>> desired = applied.getOrDefault(table, new TreeMap<>());
+      List<String> before = lastListings.putIfAbsent(table, current);
       // The first check after a change has no listing to compare with, so it compares only the
       // number of rules.
       long rules =
-          wanted.values().stream().mapToLong(List::size).sum()
-              + wanted.size()
+          desired.values().stream().mapToLong(List::size).sum()
+              + desired.size()
               + IptablesRules.JUMPS.getOrDefault(table, List.of()).size();
-      if (before == null ? there.size() != rules : !there.equals(before)) {
+      if (before == null ? current.size() != rules : !current.equals(before)) {
         LOG.warn("iptables rules were modified externally, restoring them: table={}", table);
         applied.remove(table);
-        apply(table, wanted);
+        apply(table, desired);
       }
     }
   }
 
   @Override
   public void remove() throws IOException {
-    if (node.attempt("sh", "-c", "command -v iptables-restore").isSuccess()) {
+    if (node.tryRun("sh", "-c", "command -v iptables-restore").isSuccess()) {
       for (String table : IptablesRules.JUMPS.keySet()) {
         remove(table);
       }
@@ -157,12 +157,12 @@ public final class IptablesProxy implements ServiceProxy {
       restore(text);
     }
     applied.remove(table);
-    seen.remove(table);
+    lastListings.remove(table);
   }
 
   /** Returns the iptables-save lines for Kontiki's chains, without counters. */
   private List<String> listing(String table) throws IOException {
-    Program.Result saved = node.attempt("iptables-save", "-t", table);
+    CommandRunner.Result saved = node.tryRun("iptables-save", "-t", table);
     if (!saved.isSuccess()) {
       throw new IOException("iptables-save failed: " + saved.lastLine());
     }

@@ -11,9 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import kontiki.node.proxy.network.PodNetwork;
-import kontiki.node.proxy.rules.ServicePlan.Door;
-import kontiki.node.proxy.rules.ServicePlan.Entrance;
-import kontiki.node.proxy.rules.ServicePlan.Refusal;
+import kontiki.node.proxy.rules.ServicePlan.DenyAction;
+import kontiki.node.proxy.rules.ServicePlan.EntryChain;
+import kontiki.node.proxy.rules.ServicePlan.Frontend;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
@@ -32,9 +32,9 @@ public final class IptablesRules {
   private static final String REFUSE = PREFIX + "REFUSE";
   private static final String REJECT = PREFIX + "REJECT";
   private static final String NEW = "-m conntrack --ctstate NEW";
-  private static final String LOCAL = "-m addrtype --dst-type LOCAL ";
-  private static final String FROM_HERE = "-m addrtype --src-type LOCAL ";
-  private static final String BIT = "0x4000";
+  private static final String LOCAL_DESTINATION = "-m addrtype --dst-type LOCAL ";
+  private static final String LOCAL_SOURCE = "-m addrtype --src-type LOCAL ";
+  private static final String MASQUERADE_BIT = "0x4000";
   private static final int HASH_DIGITS = 16;
 
   /** The jumps from the built-in chains, by table, without {@code -A}. */
@@ -52,135 +52,137 @@ public final class IptablesRules {
                   "FORWARD -j " + PREFIX + "FORWARD",
                   "OUTPUT -j " + PREFIX + "OUTPUT")));
 
-  private final Ranges ranges;
+  private final ClusterCidrs cidrs;
   private final SortedMap<String, List<String>> nat = new TreeMap<>();
   private final SortedMap<String, List<String>> filter = new TreeMap<>();
 
-  private IptablesRules(Ranges ranges) {
-    this.ranges = ranges;
+  private IptablesRules(ClusterCidrs cidrs) {
+    this.cidrs = cidrs;
   }
 
   /** Returns the rules by table and chain, without {@code -A} and the chain name. */
   public static SortedMap<String, SortedMap<String, List<String>>> of(
-      Collection<ServicePlan> services, Ranges ranges) {
-    IptablesRules rules = new IptablesRules(ranges);
+      Collection<ServicePlan> services, ClusterCidrs cidrs) {
+    IptablesRules rules = new IptablesRules(cidrs);
     for (String chain : List.of(SERVICES, NODE_PORTS)) {
       rules.nat.put(chain, new ArrayList<>());
     }
     rules.filter.put(REFUSE, new ArrayList<>());
     services.forEach(rules::add);
-    rules.addFrame();
+    rules.addBaseRules();
     SortedMap<String, SortedMap<String, List<String>>> tables = new TreeMap<>();
     tables.put("nat", rules.nat);
     tables.put("filter", rules.filter);
     return tables;
   }
 
-  private void addFrame() {
-    rule(nat, SERVICES, LOCAL + "-j " + NODE_PORTS);
-    nat.put(MARK, List.of("-j MARK --or-mark " + BIT));
+  private void addBaseRules() {
+    addRule(nat, SERVICES, LOCAL_DESTINATION + "-j " + NODE_PORTS);
+    nat.put(MARK, List.of("-j MARK --or-mark " + MASQUERADE_BIT));
     nat.put(MASQUERADE, List.of("-j MARK --and-mark 0xffffbfff", "-j MASQUERADE --random-fully"));
     nat.put(
         POSTROUTING,
         List.of(
-            "-m mark --mark " + BIT + "/" + BIT + " -j " + MASQUERADE,
+            "-m mark --mark " + MASQUERADE_BIT + "/" + MASQUERADE_BIT + " -j " + MASQUERADE,
             "-s "
-                + ranges.cluster()
+                + cidrs.cluster()
                 + " ! -d "
-                + ranges.cluster()
+                + cidrs.cluster()
                 + " -j MASQUERADE --random-fully"));
     filter.put(REJECT, List.of("-p tcp -j REJECT --reject-with tcp-reset", "-j REJECT"));
-    rule(filter, REFUSE, "-d " + ranges.services() + " -g " + REJECT);
+    addRule(filter, REFUSE, "-d " + cidrs.services() + " -g " + REJECT);
     List<String> input = new ArrayList<>();
     // route_localnet lets neighbors send to 127.0.0.1, so accept only DNATed packets.
     input.add("! -i lo -d 127.0.0.0/8 " + NEW + " -m conntrack ! --ctstate DNAT -j DROP");
-    if (!ranges.names().isEmpty()) {
+    if (!cidrs.dnsAddress().isEmpty()) {
       // Pods of a third-party CNI plugin use other interfaces.
-      for (String from : List.of("-i lo", "-i " + PodNetwork.BRIDGE, "-s " + ranges.cluster())) {
+      for (String from : List.of("-i lo", "-i " + PodNetwork.BRIDGE, "-s " + cidrs.cluster())) {
         for (String protocol : List.of("udp", "tcp")) {
-          input.add(from + " -d " + ranges.names() + " -p " + protocol + " --dport 53 -j RETURN");
+          input.add(
+              from + " -d " + cidrs.dnsAddress() + " -p " + protocol + " --dport 53 -j RETURN");
         }
       }
     }
     input.add(NEW + " -j " + REFUSE);
     filter.put(PREFIX + "INPUT", input);
-    List<String> passing = List.of(NEW + " -j " + REFUSE, "-d " + ranges.services() + " -j DROP");
-    filter.put(PREFIX + "FORWARD", passing);
+    List<String> forwardRules =
+        List.of(NEW + " -j " + REFUSE, "-d " + cidrs.services() + " -j DROP");
+    filter.put(PREFIX + "FORWARD", forwardRules);
     filter.put(
         PREFIX + "OUTPUT",
         Stream.concat(
                 // Non-DNS traffic is rejected in the input chain.
-                ranges.names().isEmpty()
+                cidrs.dnsAddress().isEmpty()
                     ? Stream.of()
-                    : Stream.of("-o lo -d " + ranges.names() + " -j RETURN"),
-                passing.stream())
+                    : Stream.of("-o lo -d " + cidrs.dnsAddress() + " -j RETURN"),
+                forwardRules.stream())
             .toList());
   }
 
-  private static void rule(SortedMap<String, List<String>> table, String chain, String rule) {
+  private static void addRule(SortedMap<String, List<String>> table, String chain, String rule) {
     table.computeIfAbsent(chain, absent -> new ArrayList<>()).add(rule);
   }
 
   private void add(ServicePlan plan) {
-    ServicePort service = plan.service();
-    for (Entrance entrance : plan.entrances()) {
-      String where =
-          entrance.address().map(address -> "-d " + address + " ").orElse("")
+    ServicePortInfo service = plan.service();
+    for (Frontend frontend : plan.frontends()) {
+      String match =
+          frontend.address().map(address -> "-d " + address + " ").orElse("")
               + "-p "
-              + service.protocol().word()
+              + service.protocol().keyword()
               + " --dport "
-              + entrance.port();
-      entrance
-          .door()
-          .ifPresent(door ->
-              rule(
+              + frontend.port();
+      frontend
+          .entryChain()
+          .ifPresent(entryChain ->
+              addRule(
                   nat,
-                  entrance.address().isPresent() ? SERVICES : NODE_PORTS,
-                  where
+                  frontend.address().isPresent() ? SERVICES : NODE_PORTS,
+                  match
                       + " -m comment --comment \""
                       + service.id()
                       + "\" -g "
-                      + name(door, service)));
-      entrance
-          .refusal()
+                      + name(entryChain, service)));
+      frontend
+          .denyAction()
           .ifPresent(refusal ->
-              rule(
+              addRule(
                   filter,
                   REFUSE,
-                  (entrance.address().isPresent() ? "" : LOCAL)
-                      + where
-                      + (refusal == Refusal.DROP ? " -j DROP" : " -g " + REJECT)));
+                  (frontend.address().isPresent() ? "" : LOCAL_DESTINATION)
+                      + match
+                      + (refusal == DenyAction.DROP ? " -j DROP" : " -g " + REJECT)));
     }
-    addDoors(plan);
-    Set<Endpoint> endpoints = new LinkedHashSet<>(plan.cluster());
+    addEntryChains(plan);
+    Set<ServiceEndpoint> endpoints = new LinkedHashSet<>(plan.cluster());
     endpoints.addAll(plan.local());
     endpoints.forEach(endpoint -> addEndpoint(service, endpoint));
     if (!plan.cluster().isEmpty()) {
-      nat.put(name("ALL", service.id()), spread(service, plan.cluster()));
+      nat.put(name("ALL", service.id()), balancingRules(service, plan.cluster()));
     }
     if (!plan.local().isEmpty()) {
-      nat.put(name("LOC", service.id()), spread(service, plan.local()));
+      nat.put(name("LOC", service.id()), balancingRules(service, plan.local()));
     }
   }
 
-  private void addDoors(ServicePlan plan) {
-    ServicePort service = plan.service();
+  private void addEntryChains(ServicePlan plan) {
+    ServicePortInfo service = plan.service();
     String cluster = "-g " + name("ALL", service.id());
     String local = "-g " + name("LOC", service.id());
-    if (plan.has(Door.INTERNAL)) {
+    if (plan.has(EntryChain.INTERNAL)) {
       nat.put(
-          name(Door.INTERNAL, service),
+          name(EntryChain.INTERNAL, service),
           List.of(
-              "! -s " + ranges.cluster() + " -j " + MARK,
+              "! -s " + cidrs.cluster() + " -j " + MARK,
               service.internalLocal() ? local : cluster));
     }
-    if (plan.has(Door.EXTERNAL) || plan.has(Door.GUARDED)) {
+    if (plan.has(EntryChain.EXTERNAL) || plan.has(EntryChain.FIREWALL)) {
       List<String> rules = new ArrayList<>();
       if (service.externalLocal()) {
         // externalTrafficPolicy does not apply to traffic from pods or from the node itself.
-        rules.add("-s " + ranges.cluster() + " " + cluster);
-        rules.add(FROM_HERE + "-j " + MARK);
-        rules.add(FROM_HERE + cluster);
+        rules.add("-s " + cidrs.cluster() + " " + cluster);
+        rules.add(LOCAL_SOURCE + "-j " + MARK);
+        rules.add(LOCAL_SOURCE + cluster);
         if (!plan.local().isEmpty()) {
           rules.add(local);
         }
@@ -188,21 +190,22 @@ public final class IptablesRules {
         rules.add("-j " + MARK);
         rules.add(cluster);
       }
-      nat.put(name(Door.EXTERNAL, service), rules);
+      nat.put(name(EntryChain.EXTERNAL, service), rules);
     }
-    if (plan.has(Door.GUARDED)) {
+    if (plan.has(EntryChain.FIREWALL)) {
       nat.put(
-          name(Door.GUARDED, service),
-          service.balancer().sourceRanges().stream()
-              .map(range -> "-s " + range + " -g " + name(Door.EXTERNAL, service))
+          name(EntryChain.FIREWALL, service),
+          service.loadBalancer().sourceRanges().stream()
+              .map(range -> "-s " + range + " -g " + name(EntryChain.EXTERNAL, service))
               .toList());
     }
   }
 
-  private static List<String> spread(ServicePort service, List<Endpoint> endpoints) {
+  private static List<String> balancingRules(
+      ServicePortInfo service, List<ServiceEndpoint> endpoints) {
     List<String> rules = new ArrayList<>();
     if (service.affinitySeconds() > 0) {
-      for (Endpoint endpoint : endpoints) {
+      for (ServiceEndpoint endpoint : endpoints) {
         String chain = name(service, endpoint);
         rules.add(
             "-m recent --name %s --rcheck --seconds %d --reap -g %s"
@@ -210,42 +213,45 @@ public final class IptablesRules {
       }
     }
     for (int i = 0; i < endpoints.size(); i++) {
-      int left = endpoints.size() - i;
-      String chance =
-          left == 1 ? "" : "-m statistic --mode random --probability %.10f ".formatted(1.0 / left);
-      rules.add(chance + "-g " + name(service, endpoints.get(i)));
+      int remaining = endpoints.size() - i;
+      String probability =
+          remaining == 1
+              ? ""
+              : "-m statistic --mode random --probability %.10f ".formatted(1.0 / remaining);
+      rules.add(probability + "-g " + name(service, endpoints.get(i)));
     }
     return rules;
   }
 
-  private void addEndpoint(ServicePort service, Endpoint endpoint) {
+  private void addEndpoint(ServicePortInfo service, ServiceEndpoint endpoint) {
     String chain = name(service, endpoint);
-    String remember = service.affinitySeconds() > 0 ? "-m recent --name " + chain + " --set " : "";
+    String affinityMatch =
+        service.affinitySeconds() > 0 ? "-m recent --name " + chain + " --set " : "";
     nat.put(
         chain,
         List.of(
             "-s " + endpoint.address() + " -j " + MARK,
             "-p "
-                + service.protocol().word()
+                + service.protocol().keyword()
                 + " "
-                + remember
+                + affinityMatch
                 + "-j DNAT --to-destination "
                 + endpoint.address()
                 + ":"
                 + endpoint.port()));
   }
 
-  private static String name(Door door, ServicePort service) {
+  private static String name(EntryChain entryChain, ServicePortInfo service) {
     return name(
-        switch (door) {
+        switch (entryChain) {
           case INTERNAL -> "SVC";
           case EXTERNAL -> "EXT";
-          case GUARDED -> "FW";
+          case FIREWALL -> "FW";
         },
         service.id());
   }
 
-  private static String name(ServicePort service, Endpoint endpoint) {
+  private static String name(ServicePortInfo service, ServiceEndpoint endpoint) {
     return name("SEP", service.id() + "/" + endpoint.address() + "/" + endpoint.port());
   }
 

@@ -16,80 +16,80 @@ import java.util.stream.Stream;
  */
 public final class IpvsProxy implements ServiceProxy {
   /** XORed into the second octet to get the virtual server for node-local endpoints. */
-  private static final int HERE = 128;
+  private static final int LOCAL_OCTET_MASK = 128;
 
-  private final ServiceProxy doors;
-  private final IpvsServers servers;
+  private final ServiceProxy nftables;
+  private final IpvsVirtualServers servers;
 
   /**
    * Creates the proxy.
    *
-   * @param doors redirects connections to the virtual servers
+   * @param nftables redirects connections to the virtual servers
    */
-  public IpvsProxy(ServiceProxy doors, IpvsServers servers) {
-    this.doors = doors;
+  public IpvsProxy(ServiceProxy nftables, IpvsVirtualServers servers) {
+    this.nftables = nftables;
     this.servers = servers;
   }
 
   @Override
   public void apply(List<ServicePlan> services) throws IOException {
-    SortedMap<String, IpvsServers.Server> wanted = new TreeMap<>();
-    List<ServicePlan> led = new ArrayList<>();
+    SortedMap<String, IpvsVirtualServers.Server> desired = new TreeMap<>();
+    List<ServicePlan> plans = new ArrayList<>();
     for (ServicePlan plan : services) {
       if (plan.service().protocol() == Protocol.SCTP
           || plan.service().clusterAddresses().isEmpty()) {
-        led.add(plan);
+        plans.add(plan);
       } else {
         List<String> pods =
             Stream.concat(plan.cluster().stream(), plan.local().stream())
-                .filter(Endpoint::local)
-                .map(Endpoint::address)
+                .filter(ServiceEndpoint::local)
+                .map(ServiceEndpoint::address)
                 .distinct()
                 .toList();
-        led.add(
-            plan.through(
-                server(plan.service(), 0, plan.cluster(), wanted),
-                server(plan.service(), HERE, plan.local(), wanted),
+        plans.add(
+            plan.withRelays(
+                addVirtualServer(plan.service(), 0, plan.cluster(), desired),
+                addVirtualServer(plan.service(), LOCAL_OCTET_MASK, plan.local(), desired),
                 pods));
       }
     }
-    servers.apply(wanted);
-    doors.apply(led);
+    servers.apply(desired);
+    nftables.apply(plans);
   }
 
-  private static Optional<Endpoint> server(
-      ServicePort service,
-      int place,
-      List<Endpoint> endpoints,
-      SortedMap<String, IpvsServers.Server> wanted) {
+  private static Optional<ServiceEndpoint> addVirtualServer(
+      ServicePortInfo service,
+      int octetMask,
+      List<ServiceEndpoint> endpoints,
+      SortedMap<String, IpvsVirtualServers.Server> desired) {
     if (endpoints.isEmpty()) {
       return Optional.empty();
     }
     String[] address = service.clusterAddresses().getFirst().split("\\.");
-    int second = Integer.parseInt(address[1]) ^ place;
-    String own = "127." + second + "." + address[2] + "." + address[3];
-    wanted.put(
-        (service.protocol() == Protocol.UDP ? "-u " : "-t ") + own + ":" + service.port(),
-        new IpvsServers.Server(
+    int secondOctet = Integer.parseInt(address[1]) ^ octetMask;
+    String virtualIp = "127." + secondOctet + "." + address[2] + "." + address[3];
+    desired.put(
+        (service.protocol() == Protocol.UDP ? "-u " : "-t ") + virtualIp + ":" + service.port(),
+        new IpvsVirtualServers.Server(
             service.affinitySeconds(),
             endpoints.stream().map(one -> one.address() + ":" + one.port()).toList()));
-    return Optional.of(new Endpoint(own, service.port(), true, true, true, false));
+    return Optional.of(new ServiceEndpoint(virtualIp, service.port(), true, true, true, false));
   }
 
   @Override
   public Optional<String> check(List<ServicePlan> services) throws IOException {
-    return doors.check(services);
+    return nftables.check(services);
   }
 
   @Override
   public void verify() throws IOException {
     servers.verify();
-    doors.verify();
+    nftables.verify();
   }
 
   @Override
   public void remove() throws IOException {
-    doors.remove();
+    nftables.remove();
     servers.remove();
   }
 }

@@ -7,11 +7,11 @@ public enum NftFamily {
   IP("ip", "ipv4_addr"),
   IP6("ip6", "ipv6_addr");
 
-  private final String word;
+  private final String keyword;
   private final String addressType;
 
-  NftFamily(String word, String addressType) {
-    this.word = word;
+  NftFamily(String keyword, String addressType) {
+    this.keyword = keyword;
     this.addressType = addressType;
   }
 
@@ -25,8 +25,8 @@ public enum NftFamily {
   }
 
   /** Returns the table family, which is also the keyword for header matches. */
-  public String word() {
-    return word;
+  public String keyword() {
+    return keyword;
   }
 
   /** Returns the address type for sets and maps. */

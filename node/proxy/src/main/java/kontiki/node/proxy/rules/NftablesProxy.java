@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.program.NetworkNamespace;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -15,53 +15,55 @@ import kontiki.orchestrator.api.value.IpFamily;
  */
 public final class NftablesProxy implements ServiceProxy {
   private final Map<IpFamily, NftablesTable> tables = new EnumMap<>(IpFamily.class);
-  private final Map<IpFamily, ServiceRules> rules = new EnumMap<>(IpFamily.class);
-  private final List<Ranges> ranges;
-  private boolean isAlone;
+  private final Map<IpFamily, ServiceTableBuilder> rules = new EnumMap<>(IpFamily.class);
+  private final List<ClusterCidrs> ranges;
+  private boolean staleTablesRemoved;
 
   /**
    * Creates the proxy.
    *
    * @param ranges the cluster's CIDRs, one entry per IP family
    */
-  public NftablesProxy(Surroundings node, List<Ranges> ranges) {
+  public NftablesProxy(NetworkNamespace node, List<ClusterCidrs> ranges) {
     this.ranges = List.copyOf(ranges);
-    for (IpFamily family : Surroundings.families()) {
-      NftFamily words = NftFamily.of(family);
-      tables.put(family, new NftablesTable(node.command("nft"), words, ServiceRules.TABLE));
+    for (IpFamily family : NetworkNamespace.families()) {
+      NftFamily nftFamily = NftFamily.of(family);
+      tables.put(
+          family, new NftablesTable(node.command("nft"), nftFamily, ServiceTableBuilder.TABLE));
     }
-    for (Ranges each : ranges) {
-      IpFamily family = IpFamily.of(each.cluster());
+    for (ClusterCidrs entry : ranges) {
+      IpFamily family = IpFamily.of(entry.cluster());
       if (!tables.containsKey(family)) {
         throw new IllegalArgumentException(
             "the kernel of this node has no IPv6, but the cluster has the pod CIDR "
-                + each.cluster());
+                + entry.cluster());
       }
-      rules.put(family, new ServiceRules(each));
+      rules.put(family, new ServiceTableBuilder(entry));
     }
   }
 
   @Override
   public void apply(List<ServicePlan> services) throws IOException {
-    for (Map.Entry<IpFamily, ServiceRules> each : rules.entrySet()) {
-      List<ServicePlan> own = ofFamily(services, each.getKey());
-      Objects.requireNonNull(tables.get(each.getKey())).apply(each.getValue().update(own));
+    for (Map.Entry<IpFamily, ServiceTableBuilder> entry : rules.entrySet()) {
+      List<ServicePlan> familyPlans = ofFamily(services, entry.getKey());
+      Objects.requireNonNull(tables.get(entry.getKey()))
+          .apply(entry.getValue().update(familyPlans));
     }
-    if (!isAlone) {
-      for (Map.Entry<IpFamily, NftablesTable> each : tables.entrySet()) {
-        if (!rules.containsKey(each.getKey())) {
-          each.getValue().remove();
+    if (!staleTablesRemoved) {
+      for (Map.Entry<IpFamily, NftablesTable> entry : tables.entrySet()) {
+        if (!rules.containsKey(entry.getKey())) {
+          entry.getValue().remove();
         }
       }
-      isAlone = true;
+      staleTablesRemoved = true;
     }
   }
 
   @Override
   public Optional<String> check(List<ServicePlan> services) throws IOException {
-    for (Ranges each : ranges) {
-      IpFamily family = IpFamily.of(each.cluster());
-      RuleSet all = ServiceRules.of(ofFamily(services, family), each);
+    for (ClusterCidrs entry : ranges) {
+      IpFamily family = IpFamily.of(entry.cluster());
+      NftRuleSet all = ServiceTableBuilder.of(ofFamily(services, family), entry);
       Optional<String> error = Objects.requireNonNull(tables.get(family)).check(all);
       if (error.isPresent()) {
         return error;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,10 +21,10 @@ public final class NftablesTable {
   private final List<String> nft;
   private final NftFamily family;
   private final String name;
-  private @Nullable RuleSet applied;
+  private @Nullable NftRuleSet applied;
 
   /** The listing from the first check after the last change; empty until that check. */
-  private String seen = "";
+  private String lastListing = "";
 
   /**
    * Manages a table in the network namespace in which the command runs.
@@ -44,16 +44,16 @@ public final class NftablesTable {
   }
 
   /** Updates the kernel's table to match the rule set. */
-  public void apply(RuleSet next) throws IOException {
-    RuleSet before = applied;
+  public void apply(NftRuleSet next) throws IOException {
+    NftRuleSet before = applied;
     if (before != null) {
       String change = next.changeFrom(before);
       if (change.isEmpty()) {
         return;
       }
-      Program.Result result = transaction(change);
+      CommandRunner.Result result = transaction(change);
       if (result.isSuccess()) {
-        applied(next);
+        recordApplied(next);
         return;
       }
       LOG.warn("nftables change refused, replacing the table: reason={}", result.firstError());
@@ -67,47 +67,50 @@ public final class NftablesTable {
    * objects.
    */
   public void verify() throws IOException {
-    RuleSet current = applied;
+    NftRuleSet current = applied;
     if (current == null) {
       return;
     }
-    String there = listing();
-    boolean isAsLeft = seen.isEmpty() ? current.size() == size(there) : there.equals(seen);
-    seen = there;
-    if (!isAsLeft) {
+    String actual = listing();
+    boolean isUnchanged =
+        lastListing.isEmpty() ? current.size() == size(actual) : actual.equals(lastListing);
+    lastListing = actual;
+    if (!isUnchanged) {
       LOG.warn("nftables table was modified externally, restoring it: table={}", current.table());
       replace(current);
-      seen = listing();
+      lastListing = listing();
     }
   }
 
   /** Checks a rule set without applying it. Returns nft's error, or empty if it is valid. */
-  public Optional<String> check(RuleSet rules) throws IOException {
-    Program.Result result = Program.attempt(rules.replacement(), command("--check", "-f", "-"));
+  public Optional<String> check(NftRuleSet rules) throws IOException {
+    CommandRunner.Result result =
+        CommandRunner.tryRun(rules.replacement(), command("--check", "-f", "-"));
     return result.isSuccess() ? Optional.empty() : Optional.of(result.firstError());
   }
 
   /** Removes the table. */
   public void remove() throws IOException {
-    Program.Result result =
-        transaction("add table %1$s %2$s\ndelete table %1$s %2$s\n".formatted(family.word(), name));
+    CommandRunner.Result result =
+        transaction(
+            "add table %1$s %2$s\ndelete table %1$s %2$s\n".formatted(family.keyword(), name));
     if (!result.isSuccess()) {
       throw new IOException("cannot remove the nftables table: " + result.firstError());
     }
     applied = null;
   }
 
-  private void replace(RuleSet next) throws IOException {
-    Program.Result result = transaction(next.replacement());
+  private void replace(NftRuleSet next) throws IOException {
+    CommandRunner.Result result = transaction(next.replacement());
     if (!result.isSuccess()) {
-      throw new RulesRefusedException("nft", result.firstError());
+      throw new RulesRejectedException("nft", result.firstError());
     }
-    applied(next);
+    recordApplied(next);
   }
 
-  private void applied(RuleSet next) {
+  private void recordApplied(NftRuleSet next) {
     applied = next;
-    seen = "";
+    lastListing = "";
   }
 
   /** Counts the chains, rules, sets, maps and map elements in a listing. */
@@ -125,20 +128,20 @@ public final class NftablesTable {
     return size;
   }
 
-  private Program.Result transaction(String text) throws IOException {
+  private CommandRunner.Result transaction(String text) throws IOException {
     try {
-      return Program.attempt(text, command("-f", "-"));
-    } catch (Program.TimedOutException slow) {
+      return CommandRunner.tryRun(text, command("-f", "-"));
+    } catch (CommandRunner.TimedOutException e) {
       // The kernel may still commit it, so the next transaction must replace the table.
       applied = null;
-      throw slow;
+      throw e;
     }
   }
 
   /** Lists the table from the kernel, without the dynamic affinity sets. */
   private String listing() throws IOException {
-    Program.Result result =
-        Program.attempt("", command("-s", "-a", "list", "table", family.word(), name));
+    CommandRunner.Result result =
+        CommandRunner.tryRun("", command("-s", "-a", "list", "table", family.keyword(), name));
     return result.isSuccess() ? withoutSets(result.output()) : "";
   }
 

@@ -1,6 +1,6 @@
 package kontiki.node.proxy.rules;
 
-import kontiki.node.proxy.input.Problem;
+import kontiki.node.proxy.input.ObjectProblem;
 import org.jspecify.annotations.Nullable;
 
 /** The transport protocol of a Service port. */
@@ -9,10 +9,10 @@ public enum Protocol {
   UDP("udp"),
   SCTP("sctp");
 
-  private final String word;
+  private final String keyword;
 
-  Protocol(String word) {
-    this.word = word;
+  Protocol(String keyword) {
+    this.keyword = keyword;
   }
 
   /**
@@ -26,12 +26,13 @@ public enum Protocol {
       case "", "TCP" -> TCP;
       case "UDP" -> UDP;
       case "SCTP" -> SCTP;
-      default -> throw new IllegalArgumentException(Problem.quote(name) + " is not a protocol");
+      default ->
+          throw new IllegalArgumentException(ObjectProblem.quote(name) + " is not a protocol");
     };
   }
 
   /** Returns the name used by nftables and conntrack. */
-  public String word() {
-    return word;
+  public String keyword() {
+    return keyword;
   }
 }

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import kontiki.node.proxy.rules.RuleSet.Chain;
-import kontiki.node.proxy.rules.ServicePlan.Door;
+import kontiki.node.proxy.rules.NftRuleSet.Chain;
+import kontiki.node.proxy.rules.ServicePlan.EntryChain;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
@@ -18,27 +18,27 @@ import kontiki.orchestrator.api.value.Sha256;
  */
 final class ServiceChains {
   /** The capacity of one affinity set. Further clients are balanced without affinity. */
-  static final int AFFINITY_CLIENTS_LIMIT = 65_535;
+  static final int MAX_AFFINITY_CLIENTS = 65_535;
 
   /** The name prefix of affinity sets. */
   static final String AFFINITY = "affinity";
 
-  private static final int NAME_LIMIT = 96;
+  private static final int MAX_NAME_LENGTH = 96;
   private static final int HASH_DIGITS = 8;
 
   /** A shortened name is unique by its hash alone, which must resist collision attacks. */
   private static final int LONG_HASH_DIGITS = 40;
 
-  private final String clusterRange;
+  private final String clusterCidr;
   private final NftFamily family;
   private final String ip;
   private final SortedMap<String, String> sets = new TreeMap<>();
   private final SortedMap<String, Chain> chains = new TreeMap<>();
 
-  ServiceChains(String clusterRange) {
-    this.clusterRange = clusterRange;
-    this.family = NftFamily.of(clusterRange);
-    this.ip = family.word();
+  ServiceChains(String clusterCidr) {
+    this.clusterCidr = clusterCidr;
+    this.family = NftFamily.of(clusterCidr);
+    this.ip = family.keyword();
   }
 
   SortedMap<String, String> sets() {
@@ -51,62 +51,63 @@ final class ServiceChains {
 
   /** Adds a regular chain. */
   void put(String name, String... rules) {
-    hook(name, "", rules);
+    putBaseChain(name, "", rules);
   }
 
   /** Adds a base chain. */
-  void hook(String name, String hook, String... rules) {
+  void putBaseChain(String name, String hook, String... rules) {
     chains.put(name, new Chain(hook, List.of(rules)));
   }
 
   /** Returns the name of an entry chain of a Service. */
-  String name(Door door, ServicePort service) {
-    return switch (door) {
+  String name(EntryChain entryChain, ServicePortInfo service) {
+    return switch (entryChain) {
       case INTERNAL -> name("service", service);
       case EXTERNAL -> name("external", service);
-      case GUARDED -> name("guard", service);
+      case FIREWALL -> name("guard", service);
     };
   }
 
   /** Adds a Service's entry chains and every chain that they jump to. */
   void add(ServicePlan plan) {
-    ServicePort service = plan.service();
-    boolean isExternal = plan.has(Door.EXTERNAL) || plan.has(Door.GUARDED);
-    boolean isInternal = plan.has(Door.INTERNAL);
+    ServicePortInfo service = plan.service();
+    boolean isExternal = plan.has(EntryChain.EXTERNAL) || plan.has(EntryChain.FIREWALL);
+    boolean isInternal = plan.has(EntryChain.INTERNAL);
     boolean usesLocal =
         isInternal && service.internalLocal()
             || isExternal && service.externalLocal() && !plan.local().isEmpty();
     boolean usesCluster = isExternal || isInternal && !service.internalLocal();
-    Set<Endpoint> used = new LinkedHashSet<>();
+    Set<ServiceEndpoint> used = new LinkedHashSet<>();
     if (usesCluster) {
-      put(name("cluster", service), spread(service, plan.cluster()));
+      put(name("cluster", service), balancingRules(service, plan.cluster()));
       used.addAll(plan.cluster());
     }
     if (usesLocal) {
-      put(name("local", service), spread(service, plan.local()));
+      put(name("local", service), balancingRules(service, plan.local()));
       used.addAll(plan.local());
     }
     used.forEach(endpoint -> addEndpoint(service, endpoint));
     if (isInternal) {
       put(
-          name(Door.INTERNAL, service),
-          ip + " saddr != " + clusterRange + " jump mark-it;",
+          name(EntryChain.INTERNAL, service),
+          ip + " saddr != " + clusterCidr + " jump mark-it;",
           "goto " + name(service.internalLocal() ? "local" : "cluster", service) + ";");
     }
     if (isExternal) {
-      put(name(Door.EXTERNAL, service), externalRules(service, !plan.local().isEmpty()));
+      put(name(EntryChain.EXTERNAL, service), externalRules(service, !plan.local().isEmpty()));
     }
-    if (plan.has(Door.GUARDED)) {
-      String ranges = String.join(", ", service.balancer().sourceRanges());
+    if (plan.has(EntryChain.FIREWALL)) {
+      String ranges = String.join(", ", service.loadBalancer().sourceRanges());
       put(
-          name(Door.GUARDED, service),
-          ip + " saddr { " + ranges + " } goto " + name(Door.EXTERNAL, service) + ";");
+          name(EntryChain.FIREWALL, service),
+          ip + " saddr { " + ranges + " } goto " + name(EntryChain.EXTERNAL, service) + ";");
     }
   }
 
   /** Adds one chain that picks among many endpoints at random, and returns its name. */
-  String addLarge(Door door, ServicePort service, List<Endpoint> endpoints) {
-    String name = name(door == Door.INTERNAL ? "large-service" : "large-external", service);
+  String addLarge(EntryChain entryChain, ServicePortInfo service, List<ServiceEndpoint> endpoints) {
+    String name =
+        name(entryChain == EntryChain.INTERNAL ? "large-service" : "large-external", service);
     String targets =
         IntStream.range(0, endpoints.size())
             .mapToObj(i -> i + " : " + endpoints.get(i).address() + " . " + endpoints.get(i).port())
@@ -114,30 +115,30 @@ final class ServiceChains {
     put(
         name,
         "meta l4proto %s dnat %s addr . port to numgen random mod %d map { %s };"
-            .formatted(service.protocol().word(), ip, endpoints.size(), targets));
+            .formatted(service.protocol().keyword(), ip, endpoints.size(), targets));
     return name;
   }
 
-  private String[] externalRules(ServicePort service, boolean here) {
+  private String[] externalRules(ServicePortInfo service, boolean hasLocalEndpoints) {
     String cluster = name("cluster", service);
     if (!service.externalLocal()) {
       return new String[] {"jump mark-it;", "goto " + cluster + ";"};
     }
     List<String> rules = new ArrayList<>();
     // externalTrafficPolicy does not apply to traffic from pods or from the node itself.
-    rules.add(ip + " saddr " + clusterRange + " goto " + cluster + ";");
+    rules.add(ip + " saddr " + clusterCidr + " goto " + cluster + ";");
     rules.add("fib saddr type local jump mark-it;");
     rules.add("fib saddr type local goto " + cluster + ";");
-    if (here) {
+    if (hasLocalEndpoints) {
       rules.add("goto " + name("local", service) + ";");
     }
     return rules.toArray(String[]::new);
   }
 
-  private String[] spread(ServicePort service, List<Endpoint> endpoints) {
+  private String[] balancingRules(ServicePortInfo service, List<ServiceEndpoint> endpoints) {
     List<String> rules = new ArrayList<>();
     if (service.affinitySeconds() > 0) {
-      for (Endpoint endpoint : endpoints) {
+      for (ServiceEndpoint endpoint : endpoints) {
         rules.add(
             ip
                 + " saddr @"
@@ -160,7 +161,7 @@ final class ServiceChains {
     return rules.toArray(String[]::new);
   }
 
-  private void addEndpoint(ServicePort service, Endpoint endpoint) {
+  private void addEndpoint(ServicePortInfo service, ServiceEndpoint endpoint) {
     List<String> rules = new ArrayList<>();
     rules.add(ip + " saddr " + endpoint.address() + " jump mark-it;");
     if (service.affinitySeconds() > 0) {
@@ -170,7 +171,7 @@ final class ServiceChains {
           "type "
               + family.addressType()
               + "; flags dynamic,timeout; size "
-              + AFFINITY_CLIENTS_LIMIT
+              + MAX_AFFINITY_CLIENTS
               + "; timeout "
               + service.affinitySeconds()
               + "s;");
@@ -178,7 +179,7 @@ final class ServiceChains {
     }
     rules.add(
         "meta l4proto "
-            + service.protocol().word()
+            + service.protocol().keyword()
             + " dnat to "
             + (family == NftFamily.IP ? endpoint.address() : "[" + endpoint.address() + "]")
             + ":"
@@ -187,25 +188,26 @@ final class ServiceChains {
     put(name("endpoint", service, endpoint), rules.toArray(String[]::new));
   }
 
-  private static String name(String kind, ServicePort service) {
-    return bounded(kind, service.id(), "");
+  private static String name(String kind, ServicePortInfo service) {
+    return boundedName(kind, service.id(), "");
   }
 
   /** The timeout is part of an affinity set's definition, so it is also part of the name. */
-  private static String name(String kind, ServicePort service, Endpoint endpoint) {
+  private static String name(String kind, ServicePortInfo service, ServiceEndpoint endpoint) {
     // nftables does not allow colons in names.
     String rest = "/" + endpoint.address().replace(':', '-') + "/" + endpoint.port();
-    String time = kind.equals(AFFINITY) ? "/" + service.affinitySeconds() : "";
-    return bounded(kind, service.id(), rest + time);
+    String timeout = kind.equals(AFFINITY) ? "/" + service.affinitySeconds() : "";
+    return boundedName(kind, service.id(), rest + timeout);
   }
 
   /** Returns a readable name within the nftables length limit, made unique by a hash. */
-  private static String bounded(String kind, String id, String rest) {
-    String whole = id + rest;
-    String hash = Sha256.hex(whole);
-    String name = kind + "-" + hash.substring(0, HASH_DIGITS) + "-" + whole;
-    return name.length() <= NAME_LIMIT
+  private static String boundedName(String kind, String id, String rest) {
+    String fullName = id + rest;
+    String hash = Sha256.hex(fullName);
+    String name = kind + "-" + hash.substring(0, HASH_DIGITS) + "-" + fullName;
+    return name.length() <= MAX_NAME_LENGTH
         ? name
-        : (kind + "-" + hash.substring(0, LONG_HASH_DIGITS) + "-" + whole).substring(0, NAME_LIMIT);
+        : (kind + "-" + hash.substring(0, LONG_HASH_DIGITS) + "-" + fullName)
+            .substring(0, MAX_NAME_LENGTH);
   }
 }

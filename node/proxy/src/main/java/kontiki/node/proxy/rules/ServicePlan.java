@@ -10,28 +10,28 @@ import java.util.Optional;
  *
  * @param cluster the endpoints for traffic that may leave the node
  * @param local the endpoints for traffic that must stay on the node
- * @param entrances every address and port of the Service
- * @param beyond the pod IPs behind the endpoints, if these are relays
+ * @param frontends every address and port of the Service
+ * @param relayedPodIps the pod IPs behind the endpoints, if these are relays
  */
 public record ServicePlan(
-    ServicePort service,
-    List<Endpoint> cluster,
-    List<Endpoint> local,
-    List<Entrance> entrances,
-    List<String> beyond) {
+    ServicePortInfo service,
+    List<ServiceEndpoint> cluster,
+    List<ServiceEndpoint> local,
+    List<Frontend> frontends,
+    List<String> relayedPodIps) {
 
   /** The chain that first handles a connection to a frontend. */
-  enum Door {
+  enum EntryChain {
     /** Applies internalTrafficPolicy, and masquerades clients that are not pods. */
     INTERNAL,
     /** Applies externalTrafficPolicy. */
     EXTERNAL,
     /** Like EXTERNAL, but only for clients in the load balancer's source ranges. */
-    GUARDED
+    FIREWALL
   }
 
   /** The action for a connection that no entry chain forwards. */
-  enum Refusal {
+  enum DenyAction {
     /** Rejects it with an error. */
     REJECT,
     /** Drops it silently, as the API specifies. Another node may serve it. */
@@ -43,78 +43,85 @@ public record ServicePlan(
    *
    * @param address empty for a node port, which is open on all of the node's addresses
    */
-  record Entrance(
-      Optional<String> address, int port, Optional<Door> door, Optional<Refusal> refusal) {}
+  record Frontend(
+      Optional<String> address,
+      int port,
+      Optional<EntryChain> entryChain,
+      Optional<DenyAction> denyAction) {}
 
   public ServicePlan {
     cluster = List.copyOf(cluster);
     local = List.copyOf(local);
-    entrances = List.copyOf(entrances);
-    beyond = List.copyOf(beyond);
+    frontends = List.copyOf(frontends);
+    relayedPodIps = List.copyOf(relayedPodIps);
   }
 
   /** Computes the plan for a Service port. */
-  public static ServicePlan of(ServicePort service) {
-    List<Endpoint> cluster = service.clusterEndpoints();
-    List<Endpoint> local = service.localEndpoints();
-    List<Entrance> entrances = new ArrayList<>();
-    boolean isServed = !(service.internalLocal() ? local : cluster).isEmpty();
+  public static ServicePlan of(ServicePortInfo service) {
+    List<ServiceEndpoint> cluster = service.clusterEndpoints();
+    List<ServiceEndpoint> local = service.localEndpoints();
+    List<Frontend> frontends = new ArrayList<>();
+    boolean hasEndpoints = !(service.internalLocal() ? local : cluster).isEmpty();
     for (String address : service.clusterAddresses()) {
-      entrances.add(
-          new Entrance(
+      frontends.add(
+          new Frontend(
               Optional.of(address),
               service.port(),
-              isServed ? Optional.of(Door.INTERNAL) : Optional.empty(),
-              isServed ? Optional.empty() : refusal(cluster)));
+              hasEndpoints ? Optional.of(EntryChain.INTERNAL) : Optional.empty(),
+              hasEndpoints ? Optional.empty() : denyAction(cluster)));
     }
-    boolean mayMiss = cluster.isEmpty() || service.externalLocal() && local.isEmpty();
-    Optional<Refusal> missed = mayMiss ? refusal(cluster) : Optional.empty();
-    Optional<Door> open = cluster.isEmpty() ? Optional.empty() : Optional.of(Door.EXTERNAL);
+    boolean mayLackEndpoints = cluster.isEmpty() || service.externalLocal() && local.isEmpty();
+    Optional<DenyAction> fallback = mayLackEndpoints ? denyAction(cluster) : Optional.empty();
+    Optional<EntryChain> external =
+        cluster.isEmpty() ? Optional.empty() : Optional.of(EntryChain.EXTERNAL);
     for (String address : service.externalAddresses()) {
-      entrances.add(new Entrance(Optional.of(address), service.port(), open, missed));
+      frontends.add(new Frontend(Optional.of(address), service.port(), external, fallback));
     }
-    boolean isLimited = service.balancer().isLimited();
-    for (String address : service.balancer().addresses()) {
-      entrances.add(
-          new Entrance(
+    boolean hasSourceRanges = service.loadBalancer().hasSourceRanges();
+    for (String address : service.loadBalancer().addresses()) {
+      frontends.add(
+          new Frontend(
               Optional.of(address),
               service.port(),
-              isLimited ? open.map(door -> Door.GUARDED) : open,
-              isLimited ? refusal(cluster) : missed));
+              hasSourceRanges ? external.map(entryChain -> EntryChain.FIREWALL) : external,
+              hasSourceRanges ? denyAction(cluster) : fallback));
     }
     if (service.nodePort() != 0) {
-      entrances.add(new Entrance(Optional.empty(), service.nodePort(), open, missed));
+      frontends.add(new Frontend(Optional.empty(), service.nodePort(), external, fallback));
     }
-    return new ServicePlan(service, cluster, local, entrances, List.of());
+    return new ServicePlan(service, cluster, local, frontends, List.of());
   }
 
   /** Rejects if the Service has no endpoints at all, and drops otherwise. */
-  private static Optional<Refusal> refusal(List<Endpoint> cluster) {
-    return Optional.of(cluster.isEmpty() ? Refusal.REJECT : Refusal.DROP);
+  private static Optional<DenyAction> denyAction(List<ServiceEndpoint> cluster) {
+    return Optional.of(cluster.isEmpty() ? DenyAction.REJECT : DenyAction.DROP);
   }
 
   /** Returns this plan with relays in place of the endpoints. The relays select the endpoint. */
-  public ServicePlan through(Optional<Endpoint> clusterRelay, Optional<Endpoint> localRelay) {
-    return through(clusterRelay, localRelay, List.of());
+  public ServicePlan withRelays(
+      Optional<ServiceEndpoint> clusterRelay, Optional<ServiceEndpoint> localRelay) {
+    return withRelays(clusterRelay, localRelay, List.of());
   }
 
   /** Returns this plan with relays that preserve the client IP and forward to these pods. */
-  ServicePlan through(
-      Optional<Endpoint> clusterRelay, Optional<Endpoint> localRelay, List<String> pods) {
+  ServicePlan withRelays(
+      Optional<ServiceEndpoint> clusterRelay,
+      Optional<ServiceEndpoint> localRelay,
+      List<String> pods) {
     return new ServicePlan(
         service.withoutAffinity(),
         clusterRelay.stream().toList(),
         localRelay.stream().toList(),
-        entrances,
+        frontends,
         pods);
   }
 
-  /** Returns the endpoints for {@link Door#INTERNAL}. */
-  List<Endpoint> internal() {
+  /** Returns the endpoints for {@link EntryChain#INTERNAL}. */
+  List<ServiceEndpoint> internal() {
     return service.internalLocal() ? local : cluster;
   }
 
-  boolean has(Door door) {
-    return entrances.stream().anyMatch(one -> one.door().equals(Optional.of(door)));
+  boolean has(EntryChain entryChain) {
+    return frontends.stream().anyMatch(one -> one.entryChain().equals(Optional.of(entryChain)));
   }
 }

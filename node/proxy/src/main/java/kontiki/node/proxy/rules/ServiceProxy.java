@@ -9,7 +9,7 @@ public interface ServiceProxy {
   /**
    * Replaces the current rules with those for these plans.
    *
-   * @throws RulesRefusedException if nft or iptables rejects the rules
+   * @throws RulesRejectedException if nft or iptables rejects the rules
    */
   void apply(List<ServicePlan> services) throws IOException;
 
@@ -25,7 +25,7 @@ public interface ServiceProxy {
    *
    * @return whether this changes the path of connections
    */
-  default boolean showClients(boolean needed) {
+  default boolean preserveSourceIp(boolean needed) {
     return false;
   }
 

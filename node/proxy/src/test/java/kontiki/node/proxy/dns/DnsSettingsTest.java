@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DnsSettingsTest {
   /** The example from the Kubernetes documentation. */
   @Test
-  void readsWhatKubernetesKnows() {
+  void parsesKubeDnsConfigMap() {
     DnsSettings settings =
         DnsSettings.of(
             Map.of(
@@ -27,16 +27,16 @@ class DnsSettingsTest {
   }
 
   @Test
-  void theMostParticularNameCounts() {
+  void mostSpecificRewriteWins() {
     DnsSettings settings =
         DnsSettings.of(
             Map.of(
                 "rewrites",
                 "{\"a.b.c\": \"whole.x\", \"*.b.c\": \"*.near.x\", \"*.c\": \"*.far.x\"}"));
-    assertThat(settings.rewritten(DnsName.of("A.b.C"))).contains(DnsName.of("whole.x"));
-    assertThat(settings.rewritten(DnsName.of("z.y.b.c"))).contains(DnsName.of("z.y.near.x"));
-    assertThat(settings.rewritten(DnsName.of("b.c"))).contains(DnsName.of("b.far.x"));
-    assertThat(settings.rewritten(DnsName.of("c"))).isEmpty();
+    assertThat(settings.rewrite(DnsName.of("A.b.C"))).contains(DnsName.of("whole.x"));
+    assertThat(settings.rewrite(DnsName.of("z.y.b.c"))).contains(DnsName.of("z.y.near.x"));
+    assertThat(settings.rewrite(DnsName.of("b.c"))).contains(DnsName.of("b.far.x"));
+    assertThat(settings.rewrite(DnsName.of("c"))).isEmpty();
   }
 
   @ParameterizedTest
@@ -51,7 +51,7 @@ class DnsSettingsTest {
         "rewrites | [] | rewrites is not a JSON object",
         "rewrites | {\"*.a\": \"b\"} | rewrites: '*.a' and its target must both start with *",
       })
-  void whatMakesNoSenseIsNamed(String key, String value, String problem) {
+  void errorNamesInvalidKey(String key, String value, String problem) {
     assertThatThrownBy(() -> DnsSettings.of(Map.of(key, value)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith(problem);

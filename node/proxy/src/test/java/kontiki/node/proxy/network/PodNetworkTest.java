@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
-import kontiki.node.proxy.network.PodNetworkPlan.Own;
 import kontiki.node.proxy.network.PodNetworkPlan.Peer;
-import kontiki.node.proxy.program.Program;
-import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.program.CommandRunner;
+import kontiki.node.proxy.program.NetworkNamespace;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,11 +30,12 @@ class PodNetworkTest {
   }
 
   private static PodNetworkPlan plan(PodNetworkMode mode, List<NodeNetwork> nodes) {
-    return PodNetworkPlan.of(mode, nodes, new Own("kn1", "10.200.0.11", List.of("10.244.0.0/16")));
+    return PodNetworkPlan.of(
+        mode, nodes, new LocalNode("kn1", "10.200.0.11", List.of("10.244.0.0/16")));
   }
 
   @Test
-  void routesLeadToTheOtherNodesThatAreComplete() {
+  void routesOnlyToNodesWithAddressAndPodCidr() {
     PodNetworkPlan plan =
         plan(
             PodNetworkMode.ROUTES,
@@ -43,19 +44,19 @@ class PodNetworkTest {
                 node("kn2", "10.244.2.0/24", "10.200.0.12"),
                 node("kn3", "10.244.3.0/24", ""),
                 node("kn4", "", "10.200.0.14")));
-    assertThat(plan.ownRanges()).containsExactly("10.244.1.0/24");
+    assertThat(plan.localPodCidrs()).containsExactly("10.244.1.0/24");
     assertThat(plan.peers()).isEqualTo(Map.of("10.244.2.0/24", new Peer("kn2", "10.200.0.12", "")));
   }
 
   @Test
-  void aSecondFamilyHasRoutesOfItsOwnAndGoesByTheSameTunnel() {
+  void secondFamilyHasOwnRoutesAndSharesTunnel() {
     List<NodeNetwork> nodes =
         List.of(
             node("kn1", "10.244.1.0/24,fd00:1::/64", "10.200.0.11,fd00::11"),
             node("kn2", "10.244.2.0/24,fd00:2::/64", "10.200.0.12,fd00::12"),
             node("kn3", "10.244.3.0/24,fd00:3::/64", "10.200.0.13"));
     PodNetworkPlan routes = plan(PodNetworkMode.ROUTES, nodes);
-    assertThat(new PlainWay().prepare(routes))
+    assertThat(new HostGatewayBackend().prepare(routes))
         .isEqualTo(
             Map.of(
                 "10.244.2.0/24",
@@ -64,7 +65,7 @@ class PodNetworkTest {
                 "via 10.200.0.13",
                 "fd00:2::/64",
                 "via fd00::12"));
-    assertThat(CniConfiguration.text(routes.ownRanges(), Path.of("d"), 0))
+    assertThat(CniConfiguration.render(routes.localPodCidrs(), Path.of("d"), 0))
         .contains("[[{ \"subnet\": \"10.244.1.0/24\" }], [{ \"subnet\": \"fd00:1::/64\" }]]");
     assertThat(plan(PodNetworkMode.VXLAN, nodes).peers())
         .containsEntry("fd00:2::/64", new Peer("kn2", "10.200.0.12", ""))
@@ -72,20 +73,20 @@ class PodNetworkTest {
   }
 
   @Test
-  void aConfigurationNeedsACidr() {
+  void cniConfigurationRequiresCidr() {
     assertThatThrownBy(
-            () -> CniConfiguration.text(List.of("10.244.1.0/24\", \"x"), Path.of("d"), 0))
+            () -> CniConfiguration.render(List.of("10.244.1.0/24\", \"x"), Path.of("d"), 0))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void theKernelHasTheRoutesAndNoOtherIsTouched(@TempDir Path folder) throws IOException {
+  void installsRoutesWithoutTouchingOthers(@TempDir Path directory) throws IOException {
     assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
     String name = "kr" + ProcessHandle.current().pid() % 100_000;
-    Program.run("ip", "netns", "add", name);
+    CommandRunner.run("ip", "netns", "add", name);
     try {
-      Surroundings surroundings =
-          new Surroundings(List.of("nsenter", "--net=/run/netns/" + name, "--"));
+      NetworkNamespace surroundings =
+          new NetworkNamespace(List.of("nsenter", "--net=/run/netns/" + name, "--"));
       List<String> ip = List.of("ip", "-n", name);
       run(ip, "link", "add", "eth0", "type", "bridge");
       run(ip, "addr", "add", "10.200.0.11/24", "dev", "eth0");
@@ -93,7 +94,10 @@ class PodNetworkTest {
       run(ip, "route", "add", "10.9.0.0/16", "dev", "eth0");
       PodNetwork network =
           new PodNetwork(
-              surroundings, folder.resolve("cni"), folder.resolve("ipam"), TunnelKeys.NONE);
+              surroundings,
+              directory.resolve("cni"),
+              directory.resolve("ipam"),
+              WireGuardKeys.NONE);
       network.apply(
           plan(
               PodNetworkMode.ROUTES,
@@ -102,7 +106,7 @@ class PodNetworkTest {
                   node("kn2", "10.244.2.0/24", "10.200.0.12"),
                   node("kn3", "10.244.3.0/24", "10.200.0.13"))));
       assertThat(run(ip, "route")).contains("10.244.2.0/24 via 10.200.0.12");
-      assertThat(folder.resolve("cni")).doesNotExist();
+      assertThat(directory.resolve("cni")).doesNotExist();
       network.apply(
           plan(
               PodNetworkMode.ROUTES,
@@ -112,17 +116,17 @@ class PodNetworkTest {
       assertThat(run(ip, "route"))
           .contains("10.244.3.0/24 via 10.200.0.23", "10.9.0.0/16")
           .doesNotContain("10.244.2.0/24");
-      assertThat(Files.readString(folder.resolve("cni/10-kontiki.conflist")))
+      assertThat(Files.readString(directory.resolve("cni/10-kontiki.conflist")))
           .contains("\"subnet\": \"10.244.1.0/24\"")
-          .contains("\"dataDir\": \"" + folder.resolve("ipam") + "\"");
+          .contains("\"dataDir\": \"" + directory.resolve("ipam") + "\"");
     } finally {
-      Program.run("ip", "netns", "del", name);
+      CommandRunner.run("ip", "netns", "del", name);
     }
   }
 
   private static String run(List<String> ip, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(ip);
     command.addAll(List.of(arguments));
-    return Program.run(command.toArray(String[]::new));
+    return CommandRunner.run(command.toArray(String[]::new));
   }
 }

@@ -15,19 +15,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.proxy.dns.AddressRange;
-import kontiki.node.proxy.dns.ClusterDns;
+import kontiki.node.proxy.dns.ClusterDnsServer;
+import kontiki.node.proxy.dns.ClusterDnsZone;
 import kontiki.node.proxy.dns.DnsName;
-import kontiki.node.proxy.dns.ServiceNames;
-import kontiki.node.proxy.dns.Zone;
-import kontiki.node.proxy.program.Program;
-import kontiki.node.proxy.rules.Balancer;
-import kontiki.node.proxy.rules.Endpoint;
+import kontiki.node.proxy.dns.IpPrefix;
+import kontiki.node.proxy.dns.ServiceDnsInfo;
+import kontiki.node.proxy.program.CommandRunner;
+import kontiki.node.proxy.rules.ClusterCidrs;
+import kontiki.node.proxy.rules.LoadBalancerInfo;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.Protocol;
-import kontiki.node.proxy.rules.Ranges;
-import kontiki.node.proxy.rules.ServicePort;
-import kontiki.node.proxy.rules.ServiceRules;
+import kontiki.node.proxy.rules.ServiceEndpoint;
+import kontiki.node.proxy.rules.ServicePortInfo;
+import kontiki.node.proxy.rules.ServiceTableBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,29 +38,30 @@ import org.junit.jupiter.api.io.TempDir;
 class DnsPacketTest {
 
   private static final String ADDRESS = "10.96.0.10";
-  private static final String QUESTION = "+short kubernetes.default.svc.cluster.local";
+  private static final String QUERY = "+short kubernetes.default.svc.cluster.local";
 
-  private static Lab lab;
-  private static ClusterDns dns;
+  private static NetworkLab lab;
+  private static ClusterDnsServer dns;
 
   @BeforeAll
   static void build() throws Exception {
-    assumeTrue(Lab.isPossible(), "needs root, nft, nsenter and conntrack");
-    lab = new Lab();
+    assumeTrue(NetworkLab.isSupported(), "needs root, nft, nsenter and conntrack");
+    lab = new NetworkLab();
     lab.serveUdp(lab.podA, "a", "10.244.1.2", 5353);
-    Lab.run("ip -n " + lab.outside + " route add 10.96.0.0/16 via " + Lab.NODE_ADDRESS);
-    dns = Namespace.in(lab.node, DnsPacketTest::served);
+    NetworkLab.run(
+        "ip -n " + lab.outside + " route add 10.96.0.0/16 via " + NetworkLab.NODE_ADDRESS);
+    dns = NetnsExecutor.in(lab.node, DnsPacketTest::served);
   }
 
-  private static ClusterDns served() throws IOException {
-    Zone.Place place =
-        new Zone.Place(
+  private static ClusterDnsServer served() throws IOException {
+    ClusterDnsZone.Config place =
+        new ClusterDnsZone.Config(
             DnsName.of("cluster.local"),
             InetAddress.ofLiteral(ADDRESS),
-            List.of(AddressRange.of("10.96.0.0/16")));
-    ClusterDns server = new ClusterDns(place, List::of, lab.nodeCommand("ip"));
-    ServiceNames kubernetes =
-        new ServiceNames(
+            List.of(IpPrefix.of("10.96.0.0/16")));
+    ClusterDnsServer server = new ClusterDnsServer(place, List::of, lab.nodeCommand("ip"));
+    ServiceDnsInfo kubernetes =
+        new ServiceDnsInfo(
             "default",
             "kubernetes",
             List.of(InetAddress.ofLiteral("10.96.0.1")),
@@ -72,7 +73,7 @@ class DnsPacketTest {
   }
 
   @AfterAll
-  static void end() throws IOException {
+  static void tearDown() throws IOException {
     if (dns != null) {
       dns.close();
     }
@@ -82,25 +83,25 @@ class DnsPacketTest {
   }
 
   @BeforeEach
-  void theServiceHasNoEndpoints() throws IOException {
+  void applyServiceWithoutEndpoints() throws IOException {
     apply(service(Protocol.UDP), service(Protocol.TCP));
   }
 
-  private static void apply(ServicePort... services) throws IOException {
-    new NftablesTable(lab.nodeCommand("nft"), ServiceRules.TABLE)
+  private static void apply(ServicePortInfo... services) throws IOException {
+    new NftablesTable(lab.nodeCommand("nft"), ServiceTableBuilder.TABLE)
         .apply(
-            ServiceRules.of(
-                ServiceContract.plans(services),
-                new Ranges("10.244.0.0/16", "10.96.0.0/16", ADDRESS)));
+            ServiceTableBuilder.of(
+                ServiceProxyContract.plans(services),
+                new ClusterCidrs("10.244.0.0/16", "10.96.0.0/16", ADDRESS)));
   }
 
-  private static ServicePort service(Protocol protocol, Endpoint... endpoints) {
-    return new ServicePort(
-        "kube-system/kube-dns/" + protocol.word() + "/dns",
+  private static ServicePortInfo service(Protocol protocol, ServiceEndpoint... endpoints) {
+    return new ServicePortInfo(
+        "kube-system/kube-dns/" + protocol.keyword() + "/dns",
         protocol,
         List.of(ADDRESS),
         List.of(),
-        Balancer.NONE,
+        LoadBalancerInfo.NONE,
         53,
         0,
         false,
@@ -109,22 +110,22 @@ class DnsPacketTest {
         List.of(endpoints));
   }
 
-  private static Program.Result dig(String namespace, String arguments) throws IOException {
+  private static CommandRunner.Result dig(String namespace, String arguments) throws IOException {
     String command = "dig -r @" + ADDRESS + " +time=5 +tries=1 " + arguments;
-    return Program.attempt("", Lab.command(namespace, command.split(" ")));
+    return CommandRunner.tryRun("", NetworkLab.command(namespace, command.split(" ")));
   }
 
   @Test
-  void podsAndTheNodeItselfAreAnswered() throws IOException {
+  void servesPodsAndLocalNode() throws IOException {
     for (String client : List.of(lab.podA, lab.podB, lab.node)) {
-      assertThat(dig(client, QUESTION).output()).isEqualTo("10.96.0.1\n");
-      assertThat(dig(client, "+tcp " + QUESTION).output()).isEqualTo("10.96.0.1\n");
+      assertThat(dig(client, QUERY).output()).isEqualTo("10.96.0.1\n");
+      assertThat(dig(client, "+tcp " + QUERY).output()).isEqualTo("10.96.0.1\n");
     }
   }
 
   @Test
-  void theSystemsResolverFindsShortNames(@TempDir Path folder) throws IOException {
-    Path settings = folder.resolve("resolv.conf");
+  void systemResolverFindsShortNames(@TempDir Path directory) throws IOException {
+    Path settings = directory.resolve("resolv.conf");
     Files.writeString(
         settings,
         """
@@ -142,9 +143,9 @@ class DnsPacketTest {
 
   /** Resolves a name with glibc in a pod that has this resolv.conf. */
   private static String resolved(Path settings, String name) throws IOException {
-    return Program.attempt(
+    return CommandRunner.tryRun(
             "",
-            Lab.command(
+            NetworkLab.command(
                 lab.podA,
                 "unshare",
                 "--mount",
@@ -158,11 +159,11 @@ class DnsPacketTest {
   }
 
   @Test
-  void nobodyElseIs() throws Exception {
-    assertThat(dig(lab.outside, QUESTION).isSuccess()).isFalse();
+  void doesNotServeOtherHosts() throws Exception {
+    assertThat(dig(lab.outside, QUERY).isSuccess()).isFalse();
     assertThatThrownBy(() -> lab.tcp(lab.outside, ADDRESS, 53))
         .isInstanceOf(ConnectException.class);
-    assertThatThrownBy(() -> Lab.ask(lab.udp(lab.outside, ADDRESS, 53)))
+    assertThatThrownBy(() -> NetworkLab.request(lab.udp(lab.outside, ADDRESS, 53)))
         .isInstanceOf(PortUnreachableException.class);
   }
 
@@ -176,9 +177,9 @@ class DnsPacketTest {
   }
 
   @Test
-  void aServiceWithEndpointsComesFirst() throws Exception {
-    apply(service(Protocol.UDP, new Endpoint("10.244.1.2", 5353, true, true, true, false)));
-    assertThat(Lab.ask(lab.udp(lab.podB, ADDRESS, 53))).startsWith("a ");
-    assertThat(Lab.ask(lab.udp(lab.node, ADDRESS, 53))).startsWith("a ");
+  void serviceWithEndpointsTakesPrecedence() throws Exception {
+    apply(service(Protocol.UDP, new ServiceEndpoint("10.244.1.2", 5353, true, true, true, false)));
+    assertThat(NetworkLab.request(lab.udp(lab.podB, ADDRESS, 53))).startsWith("a ");
+    assertThat(NetworkLab.request(lab.udp(lab.node, ADDRESS, 53))).startsWith("a ");
   }
 }

@@ -5,23 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import kontiki.node.proxy.ProxyMode;
-import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.program.NetworkNamespace;
 import kontiki.node.proxy.rules.IptablesProxy;
-import kontiki.node.proxy.rules.IpvsServers;
+import kontiki.node.proxy.rules.IpvsVirtualServers;
 import kontiki.node.proxy.rules.NftablesProxy;
 import kontiki.node.proxy.rules.ServiceProxy;
 import org.junit.jupiter.api.Test;
 
 /** Runs the Service contract in iptables mode, and tests switching between modes. */
-class IptablesPacketTest extends ServiceContract {
+class IptablesPacketTest extends ServiceProxyContract {
   IptablesPacketTest() {
     super(ProxyMode.IPTABLES);
   }
 
   @Test
-  void nothingOfAnotherModeStays() throws Exception {
-    Surroundings node = new Surroundings(lab.nodeCommand());
-    boolean hasIpvs = IpvsServers.missing().isEmpty();
+  void modeChangeRemovesPreviousRules() throws Exception {
+    NetworkNamespace node = new NetworkNamespace(lab.nodeCommand());
+    boolean hasIpvs = IpvsVirtualServers.missingRequirement().isEmpty();
     for (ProxyMode last : ProxyMode.values()) {
       if (last == ProxyMode.IPVS && !hasIpvs) {
         continue;
@@ -35,26 +35,27 @@ class IptablesPacketTest extends ServiceContract {
       ServiceProxy proxy = proxy(last);
       proxy.apply(plans(service(0, A)));
       assertThat(lab.tcp(lab.podB, SERVICE, 80)).startsWith("a ");
-      assertThat(traces(node).contains("KONTIKI-")).isEqualTo(last == ProxyMode.IPTABLES);
-      assertThat(traces(node).contains("kontiki-proxy")).isEqualTo(last != ProxyMode.IPTABLES);
+      assertThat(leftovers(node).contains("KONTIKI-")).isEqualTo(last == ProxyMode.IPTABLES);
+      assertThat(leftovers(node).contains("kontiki-proxy")).isEqualTo(last != ProxyMode.IPTABLES);
       if (hasIpvs) {
         assertThat(node.run("ipvsadm", "-Ln").contains(" 127.")).isEqualTo(last == ProxyMode.IPVS);
       }
       proxy.remove();
-      assertThat(traces(node)).doesNotContain("KONTIKI-", "kontiki-proxy");
+      assertThat(leftovers(node)).doesNotContain("KONTIKI-", "kontiki-proxy");
     }
   }
 
-  private static String traces(Surroundings node) throws IOException {
+  private static String leftovers(NetworkNamespace node) throws IOException {
     return node.run("iptables-save") + node.run("nft", "list", "tables");
   }
 
   @Test
-  void whatSomebodyElseChangedIsPutBack() throws Exception {
+  void restoresExternallyModifiedRules() throws Exception {
     ServiceProxy proxy = proxy(ProxyMode.IPTABLES);
     proxy.apply(plans(service(0, A)));
     for (int i = 0; i < 2; i++) {
-      new Surroundings(lab.nodeCommand()).run("iptables", "-t", "nat", "-F", "KONTIKI-SERVICES");
+      new NetworkNamespace(lab.nodeCommand())
+          .run("iptables", "-t", "nat", "-F", "KONTIKI-SERVICES");
       proxy.verify();
       assertThat(lab.tcp(lab.podB, SERVICE, 80)).startsWith("a ");
       proxy.verify();

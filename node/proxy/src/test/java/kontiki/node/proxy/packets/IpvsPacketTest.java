@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.policy.PolicyPod;
-import kontiki.node.proxy.policy.PolicyRules;
-import kontiki.node.proxy.program.Surroundings;
-import kontiki.node.proxy.rules.IpvsServers;
+import kontiki.node.proxy.policy.PolicyTableBuilder;
+import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.rules.IpvsVirtualServers;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.ServiceProxy;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,27 +24,27 @@ import org.junit.jupiter.api.Test;
  * Runs the Service contract in ipvs mode. If the host's kernel lacks IPVS, {@code
  * .ci/debian-kernel} runs it on one that has it.
  */
-class IpvsPacketTest extends ServiceContract {
+class IpvsPacketTest extends ServiceProxyContract {
   IpvsPacketTest() {
     super(ProxyMode.IPVS);
   }
 
   @BeforeAll
-  static void look() {
-    Optional<String> missing = IpvsServers.missing();
+  static void requireIpvs() {
+    Optional<String> missing = IpvsVirtualServers.missingRequirement();
     assumeTrue(missing.isEmpty(), () -> missing.orElse(""));
   }
 
   private static String servers() throws Exception {
-    return new Surroundings(lab.nodeCommand()).run("ipvsadm", "-Ln");
+    return new NetworkNamespace(lab.nodeCommand()).run("ipvsadm", "-Ln");
   }
 
   @Test
-  void whatSomebodyElseChangedIsPutBack() throws Exception {
+  void restoresExternallyModifiedServers() throws Exception {
     ServiceProxy proxy = proxy(ProxyMode.IPVS);
     proxy.apply(plans(service(0, A)));
     assertThat(servers()).contains("127.96.0.80:80 rr", "10.244.1.2:8080");
-    new Surroundings(lab.nodeCommand()).run("ipvsadm", "--clear");
+    new NetworkNamespace(lab.nodeCommand()).run("ipvsadm", "--clear");
     proxy.verify();
     assertThat(lab.tcp(lab.podB, SERVICE, 80)).startsWith("a ");
     proxy.remove();
@@ -55,7 +55,7 @@ class IpvsPacketTest extends ServiceContract {
    * IPVS takes a packet on the input hook and sends it on from there, bypassing the forward hook.
    */
   @Test
-  void networkPoliciesCountForWhatItLeads() throws Exception {
+  void enforcesNetworkPoliciesOnIpvsTraffic() throws Exception {
     proxy(ProxyMode.IPVS).apply(plans(service(0, A)));
     assertThat(lab.tcp(lab.podB, SERVICE, 80)).startsWith("a ");
     NetworkPolicy closed =
@@ -73,15 +73,15 @@ class IpvsPacketTest extends ServiceContract {
         List.of(A, B).stream()
             .map(one -> new PolicyPod("default", Map.of(), "n1", one.address(), List.of()))
             .toList();
-    NftablesTable table = new NftablesTable(lab.nodeCommand("nft"), PolicyRules.TABLE);
+    NftablesTable table = new NftablesTable(lab.nodeCommand("nft"), PolicyTableBuilder.TABLE);
     table.apply(
-        PolicyRules.of(
+        PolicyTableBuilder.of(
             List.of(closed),
             pods,
             Map.of("default", Map.of()),
             "n1",
             "10.244.1.0/24",
-            PolicyRules.Where.LEAVING));
+            PolicyTableBuilder.FilterHook.POSTROUTING));
     try {
       assertThatThrownBy(() -> lab.tcp(lab.podB, SERVICE, 80))
           .isInstanceOf(SocketTimeoutException.class);

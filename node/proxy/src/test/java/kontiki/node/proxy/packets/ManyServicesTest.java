@@ -24,12 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import kontiki.node.proxy.ServiceView;
-import kontiki.node.proxy.program.Surroundings;
-import kontiki.node.proxy.rules.Difference;
-import kontiki.node.proxy.rules.RuleSet;
+import kontiki.node.proxy.ServicePlanner;
+import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.rules.IdentityDiff;
+import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.ServicePlan;
-import kontiki.node.proxy.rules.ServiceRules;
+import kontiki.node.proxy.rules.ServiceTableBuilder;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.memory.MemoryApi;
@@ -87,7 +87,7 @@ class ManyServicesTest {
   }
 
   /** Updates a slice, waits until the proxy is idle, and returns how long the rules took. */
-  private long change(RunningProxy running, EndpointSlice slice) throws Exception {
+  private long change(NodeProxyFixture running, EndpointSlice slice) throws Exception {
     long start = System.nanoTime();
     slices.mergePatch(slice.getMetadata().getName(), Map.of("endpoints", slice.getEndpoints()));
     long millis = running.millisUntilRules(start);
@@ -97,19 +97,19 @@ class ManyServicesTest {
   }
 
   @Test
-  void aChangeRewritesItsOwnEntriesAlone() {
+  void changeRewritesOnlyItsOwnEntries() {
     List<Service> services =
         IntStream.range(0, SERVICES).mapToObj(ManyServicesTest::service).toList();
     List<EndpointSlice> all =
         new ArrayList<>(
             IntStream.range(0, SERVICES).mapToObj(one -> slice(one, one * 2, 2)).toList());
-    ServiceView view = new ServiceView("n1", List.of(ServiceContract.RANGES));
-    ServiceRules rules = new ServiceRules(ServiceContract.RANGES);
+    ServicePlanner view = new ServicePlanner("n1", List.of(ServiceProxyContract.RANGES));
+    ServiceTableBuilder rules = new ServiceTableBuilder(ServiceProxyContract.RANGES);
     List<ServicePlan> plans = view.plans(services, all, List.of()).result();
-    RuleSet before = rules.update(plans);
+    NftRuleSet before = rules.update(plans);
     all.set(7, slice(7, 30_000, 2));
     List<ServicePlan> next = view.plans(services, all, List.of()).result();
-    assertThat(Difference.between(plans, next).come()).hasSize(1);
+    assertThat(IdentityDiff.between(plans, next).added()).hasSize(1);
     String change = rules.update(next).changeFrom(before);
     assertThat(change.lines()).hasSize(6).allMatch(line -> line.contains(" element "));
     assertThat(Pattern.compile("10[.0-9]+").matcher(change).results().map(MatchResult::group))
@@ -122,19 +122,19 @@ class ManyServicesTest {
   }
 
   @Test
-  void aChangeCostsWhatItChanges(@TempDir Path folder) throws Exception {
-    assumeTrue(Lab.isPossible(), "needs root, nft, nsenter and conntrack");
+  void syncCostIsProportionalToChange(@TempDir Path directory) throws Exception {
+    assumeTrue(NetworkLab.isSupported(), "needs root, nft, nsenter and conntrack");
     for (int number = 0; number < SERVICES; number++) {
       api.resource(Service.class).create(service(number));
       slices.create(slice(number, number * 2, 2));
     }
-    try (Lab lab = new Lab();
-        RunningProxy running = new RunningProxy(lab, api, folder)) {
-      long full = running.millisUntilRules(running.begunNanos);
-      running.await(() -> running.proxy.behind().isEmpty());
-      Surroundings node = new Surroundings(lab.nodeCommand());
+    try (NetworkLab lab = new NetworkLab();
+        NodeProxyFixture running = new NodeProxyFixture(lab, api, directory)) {
+      long full = running.millisUntilRules(running.startNanos);
+      running.await(() -> running.proxy.syncError().isEmpty());
+      NetworkNamespace node = new NetworkNamespace(lab.nodeCommand());
       // The first line has the table's handle, which changes with each replacement.
-      String[] listing = {"nft", "-a", "-t", "list", "table", "ip", ServiceRules.TABLE};
+      String[] listing = {"nft", "-a", "-t", "list", "table", "ip", ServiceTableBuilder.TABLE};
       String table = node.run(listing).lines().findFirst().orElseThrow();
       long[] changes = new long[CHANGES];
       for (int i = 0; i < CHANGES; i++) {
@@ -143,7 +143,7 @@ class ManyServicesTest {
       long large = change(running, slice(0, 32_000, ENDPOINTS));
       long largeChange = change(running, slice(0, 32_001, ENDPOINTS));
       assertThat(node.run(listing)).as("the table was never replaced").startsWith(table + "\n");
-      assertThat(reached(lab))
+      assertThat(reachedEndpoints(lab))
           .hasSizeGreaterThan(50)
           .isSubsetOf(
               IntStream.range(32_001, 32_001 + ENDPOINTS)
@@ -167,18 +167,19 @@ class ManyServicesTest {
    * Returns the endpoints that a hundred connections to the large Service reach. One pod has all of
    * their addresses.
    */
-  private static Set<String> reached(Lab lab) throws Exception {
-    Lab.run("ip -n " + lab.node + " route add 10.244.128.0/17 via " + Lab.OUTSIDE_ADDRESS);
-    Lab.run("ip -n " + lab.outside + " route add local 10.244.128.0/17 dev lo");
-    Set<String> reached = new TreeSet<>();
-    try (ServerSocket server = Namespace.in(lab.outside, () -> new ServerSocket(8080))) {
+  private static Set<String> reachedEndpoints(NetworkLab lab) throws Exception {
+    NetworkLab.run(
+        "ip -n " + lab.node + " route add 10.244.128.0/17 via " + NetworkLab.OUTSIDE_ADDRESS);
+    NetworkLab.run("ip -n " + lab.outside + " route add local 10.244.128.0/17 dev lo");
+    Set<String> reachedEndpoints = new TreeSet<>();
+    try (ServerSocket server = NetnsExecutor.in(lab.outside, () -> new ServerSocket(8080))) {
       for (int i = 0; i < 100; i++) {
-        try (Socket _ = Namespace.in(lab.podB, () -> new Socket(address(96, 0), 80));
+        try (Socket _ = NetnsExecutor.in(lab.podB, () -> new Socket(address(96, 0), 80));
             Socket arrived = server.accept()) {
-          reached.add(arrived.getLocalAddress().getHostAddress());
+          reachedEndpoints.add(arrived.getLocalAddress().getHostAddress());
         }
       }
     }
-    return reached;
+    return reachedEndpoints;
   }
 }

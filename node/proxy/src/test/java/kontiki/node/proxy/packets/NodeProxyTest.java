@@ -27,9 +27,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import kontiki.node.proxy.ProxyMode;
-import kontiki.node.proxy.network.OtherPlugins;
-import kontiki.node.proxy.policy.Policies;
-import kontiki.node.proxy.program.Surroundings;
+import kontiki.node.proxy.network.CniPluginDetector;
+import kontiki.node.proxy.policy.NetworkPolicyEnforcer;
+import kontiki.node.proxy.program.NetworkNamespace;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
@@ -43,11 +43,11 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeProxyTest {
   private final MemoryApi server = new MemoryApi(InstantSource.system(), new Random(1));
   private final ApiClient api = new ApiClient(server);
-  @TempDir private Path folder;
+  @TempDir private Path dir;
 
   @BeforeEach
   void cluster() {
-    assumeTrue(Lab.isPossible(), "needs root, nft, nsenter and conntrack");
+    assumeTrue(NetworkLab.isSupported(), "needs root, nft, nsenter and conntrack");
     addNode(1);
     addNode(3);
   }
@@ -81,22 +81,23 @@ class NodeProxyTest {
   }
 
   @Test
-  void podsWaitForPoliciesAndRoutesDoNot() throws Exception {
+  void podsWaitForPoliciesButRoutesDoNot() throws Exception {
     addPolicy();
     server.faults((method, path) ->
         path.contains("networkpolicies") ? MemoryApi.Fault.FORBIDDEN : MemoryApi.Fault.NONE);
-    Path configuration = folder.resolve("cni/10-kontiki.conflist");
-    try (Lab lab = new Lab();
-        RunningProxy running = new RunningProxy(lab, api, folder)) {
-      running.await(() -> running.proxy.behind().orElse("").contains("kontiki:network-policies"));
+    Path configuration = dir.resolve("cni/10-kontiki.conflist");
+    try (NetworkLab lab = new NetworkLab();
+        NodeProxyFixture running = new NodeProxyFixture(lab, api, dir)) {
+      running.await(
+          () -> running.proxy.syncError().orElse("").contains("kontiki:network-policies"));
       // The last stage of a round.
-      running.await(() -> running.programs().contains("ip -4 -o addr show"));
-      Surroundings node = new Surroundings(lab.nodeCommand());
+      running.await(() -> running.commands().contains("ip -4 -o addr show"));
+      NetworkNamespace node = new NetworkNamespace(lab.nodeCommand());
       assertThat(node.run("ip", "route")).contains("10.244.3.0/24 via 10.200.0.13");
       assertThat(configuration).doesNotExist();
       server.faults(MemoryApi.Faults.NONE);
       running.await(() -> Files.exists(configuration));
-      assertThat(node.run("nft", "list", "tables")).contains(Policies.TABLE);
+      assertThat(node.run("nft", "list", "tables")).contains(NetworkPolicyEnforcer.TABLE);
     }
   }
 
@@ -107,18 +108,18 @@ class NodeProxyTest {
   }
 
   @Test
-  void aNodeThatRunsSaysWhileAPolicyDoesNotCount() throws Exception {
-    try (Lab lab = new Lab();
-        RunningProxy running = new RunningProxy(lab, api, folder)) {
-      running.await(() -> running.proxy.behind().isEmpty());
+  void setsNodeConditionWhilePolicyIsNotEnforced() throws Exception {
+    try (NetworkLab lab = new NetworkLab();
+        NodeProxyFixture running = new NodeProxyFixture(lab, api, dir)) {
+      running.await(() -> running.proxy.syncError().isEmpty());
       server.faults((method, path) ->
           path.contains("/pods") ? MemoryApi.Fault.FORBIDDEN : MemoryApi.Fault.NONE);
       addPolicy();
       running.await(() -> conditions().contains("NetworkUnavailable=True NetworkPoliciesFailed"));
       server.faults(MemoryApi.Faults.NONE);
       running.await(() -> conditions().contains("NetworkUnavailable=False NetworkPoliciesApplied"));
-      assertThat(Lab.run("ip netns exec " + lab.node + " nft list tables"))
-          .contains(Policies.TABLE);
+      assertThat(NetworkLab.run("ip netns exec " + lab.node + " nft list tables"))
+          .contains(NetworkPolicyEnforcer.TABLE);
     }
   }
 
@@ -134,19 +135,21 @@ class NodeProxyTest {
   }
 
   @Test
-  void policiesHoldInTheModeUserspaceAlsoForWhatItHasRelayed() throws Exception {
+  void userspaceModeEnforcesPoliciesOnRelayedConnections() throws Exception {
     addServiceOfPodA();
     addPod("default", "10.244.1.2");
     addPod("kube-system", "10.244.1.3");
     InetSocketAddress service = new InetSocketAddress("10.96.0.1", 80);
-    try (Lab lab = new Lab();
-        RunningProxy running = new RunningProxy(lab, api, folder, ProxyMode.USERSPACE);
-        ServerSocketChannel listener = Namespace.in(lab.podA, ServerSocketChannel::open);
-        SocketChannel client = Namespace.in(lab.podB, SocketChannel::open)) {
+    try (NetworkLab lab = new NetworkLab();
+        NodeProxyFixture running = new NodeProxyFixture(lab, api, dir, ProxyMode.USERSPACE);
+        ServerSocketChannel listener = NetnsExecutor.in(lab.podA, ServerSocketChannel::open);
+        SocketChannel client = NetnsExecutor.in(lab.podB, SocketChannel::open)) {
       listener.bind(new InetSocketAddress("10.244.1.2", 8080));
       Callable<Boolean> isRelayed =
-          () -> Lab.run("ip netns exec " + lab.node + " nft list ruleset").contains("127.0.0.1 . ");
-      running.await(() -> running.proxy.behind().isEmpty() && isRelayed.call());
+          () ->
+              NetworkLab.run("ip netns exec " + lab.node + " nft list ruleset")
+                  .contains("127.0.0.1 . ");
+      running.await(() -> running.proxy.syncError().isEmpty() && isRelayed.call());
       client.connect(service);
       try (SocketChannel relayed = listener.accept()) {
         assertThat(relayed.getRemoteAddress().toString()).doesNotContain("10.244.1.3");
@@ -154,9 +157,11 @@ class NodeProxyTest {
         relayed.socket().setSoTimeout(60_000);
         assertThat(relayed.socket().getInputStream().read()).isEqualTo(-1);
       }
-      running.await(
-          () -> Lab.run("ip netns exec " + lab.node + " nft list tables").contains(Policies.TABLE));
-      assertThatThrownBy(() -> lab.tcp(lab.podB, "10.96.0.1", 80, PodMatrix.REFUSED_MILLIS))
+      running.await(() ->
+          NetworkLab.run("ip netns exec " + lab.node + " nft list tables")
+              .contains(NetworkPolicyEnforcer.TABLE));
+      assertThatThrownBy(
+              () -> lab.tcp(lab.podB, "10.96.0.1", 80, ReachabilityMatrix.REFUSED_MILLIS))
           .isInstanceOf(SocketTimeoutException.class);
       listener.configureBlocking(false);
       assertThat(listener.accept()).isNull();
@@ -168,11 +173,11 @@ class NodeProxyTest {
   }
 
   @Test
-  void aChangeRunsOnlyWhatItConcerns() throws Exception {
-    try (Lab lab = new Lab();
-        RunningProxy running = new RunningProxy(lab, api, folder)) {
-      running.await(() -> running.proxy.behind().isEmpty());
-      int before = running.programs().size();
+  void changeRunsOnlyAffectedStages() throws Exception {
+    try (NetworkLab lab = new NetworkLab();
+        NodeProxyFixture running = new NodeProxyFixture(lab, api, dir)) {
+      running.await(() -> running.proxy.syncError().isEmpty());
+      int before = running.commands().size();
       api.resource(Node.class)
           .mergePatch("n3", Map.of("metadata", Map.of("labels", Map.of("a", "b"))));
       for (int number = 1; number <= 2; number++) {
@@ -180,9 +185,9 @@ class NodeProxyTest {
         api.resource(Service.class).create(ManyServicesTest.service(number));
         running.millisUntilRules(start);
       }
-      assertThat(running.programs().stream().skip(before)).containsExactly("nft -f -", "nft -f -");
+      assertThat(running.commands().stream().skip(before)).containsExactly("nft -f -", "nft -f -");
       addNode(4);
-      running.await(() -> Lab.run("ip -n " + lab.node + " route").contains("10.244.4.0/24"));
+      running.await(() -> NetworkLab.run("ip -n " + lab.node + " route").contains("10.244.4.0/24"));
     }
   }
 
@@ -202,16 +207,16 @@ class NodeProxyTest {
   }
 
   @Test
-  void anotherPluginTakesOverAndPoliciesGoOn() throws Exception {
+  void policiesStayEnforcedWithExternalCniPlugin() throws Exception {
     addPolicy();
     addPod("default", "10.244.1.2");
     addPod("kube-system", "10.244.1.3");
-    Path programs = Files.createDirectory(folder.resolve("bin"));
-    OtherPlugins.prepare(folder.resolve("cni-bin"), programs);
-    Path theirs = Files.createDirectory(folder.resolve("net.d")).resolve("10-other.conflist");
-    Path engines = folder.resolve("cni/10-kontiki.conflist");
-    try (Lab lab = new Lab();
-        RunningProxy running = new RunningProxy(lab, api, folder)) {
+    Path programs = Files.createDirectory(dir.resolve("bin"));
+    CniPluginDetector.prepare(dir.resolve("cni-bin"), programs);
+    Path theirs = Files.createDirectory(dir.resolve("net.d")).resolve("10-other.conflist");
+    Path engines = dir.resolve("cni/10-kontiki.conflist");
+    try (NetworkLab lab = new NetworkLab();
+        NodeProxyFixture running = new NodeProxyFixture(lab, api, dir)) {
       lab.serveTcp(lab.podA, "a", "10.244.1.2", 80);
       lab.serveTcp(lab.podB, "b", "10.244.1.3", 80);
       running.await(() -> Files.exists(engines));
@@ -219,41 +224,43 @@ class NodeProxyTest {
         Files.createFile(programs.resolve(type));
         Files.writeString(theirs, "{\"plugins\": [{\"type\": \"" + type + "\"}]}");
         running.await(() -> Files.readString(engines).contains(type));
-        assertThat(Lab.run("ip -n " + lab.node + " route")).doesNotContain("10.244.3.0/24");
-        assertThat(lab.tcp(lab.podA, "10.244.1.3", 80, PodMatrix.ALLOWED_MILLIS)).startsWith("b ");
-        assertThatThrownBy(() -> lab.tcp(lab.podB, "10.244.1.2", 80, PodMatrix.REFUSED_MILLIS))
+        assertThat(NetworkLab.run("ip -n " + lab.node + " route")).doesNotContain("10.244.3.0/24");
+        assertThat(lab.tcp(lab.podA, "10.244.1.3", 80, ReachabilityMatrix.ALLOWED_MILLIS))
+            .startsWith("b ");
+        assertThatThrownBy(
+                () -> lab.tcp(lab.podB, "10.244.1.2", 80, ReachabilityMatrix.REFUSED_MILLIS))
             .isInstanceOf(SocketTimeoutException.class);
       }
       Files.delete(theirs);
       running.await(() -> Files.readString(engines).contains("host-local"));
-      assertThat(Lab.run("ip -n " + lab.node + " route")).contains("10.244.3.0/24");
+      assertThat(NetworkLab.run("ip -n " + lab.node + " route")).contains("10.244.3.0/24");
     }
   }
 
   /** CVE-2020-10749. */
   @Test
-  void aPodCannotBecomeTheRouterOfAnother() throws Exception {
-    assumeTrue(Lab.IS_DUAL, "needs IPv6");
-    try (Lab lab = new Lab()) {
+  void podCannotBecomeRouterOfAnother() throws Exception {
+    assumeTrue(NetworkLab.IS_DUAL_STACK, "needs IPv6");
+    try (NetworkLab lab = new NetworkLab()) {
       lab.serveTcp(lab.podB, "b", "10.244.1.3", 80);
       Callable<String> learned =
           () -> {
             RouterAdvertisement.send(lab.podA);
             // This packet follows the advertisement on the same interface.
             assertThat(lab.tcp(lab.podA, "10.244.1.3", 80)).startsWith("b ");
-            return Lab.run("ip -n " + lab.podB + " -6 route show proto ra");
+            return NetworkLab.run("ip -n " + lab.podB + " -6 route show proto ra");
           };
       assertThat(learned.call()).contains("default via fe80:");
-      Lab.run("ip -n " + lab.podB + " -6 route flush proto ra");
-      try (RunningProxy running = new RunningProxy(lab, api, folder)) {
-        running.await(() -> running.proxy.behind().isEmpty());
+      NetworkLab.run("ip -n " + lab.podB + " -6 route flush proto ra");
+      try (NodeProxyFixture running = new NodeProxyFixture(lab, api, dir)) {
+        running.await(() -> running.proxy.syncError().isEmpty());
         assertThat(learned.call()).isEmpty();
       }
     }
   }
 
   @Test
-  void badObjectsGetEventsAndTheProxyStaysReady() throws Exception {
+  void invalidObjectsGetEventsAndProxyStaysReady() throws Exception {
     Resource<Node> nodes = api.resource(Node.class);
     for (int number : List.of(4, 5)) {
       String address = number == 4 ? "worker-2" : "203.0.113.7";
@@ -262,23 +269,23 @@ class NodeProxyTest {
       nodes.mergePatchStatus("n" + number, Map.of("status", Map.of("addresses", addresses)));
     }
     Service service = ManyServicesTest.service(0);
-    service.getSpec().setExternalIPs(List.of(Lab.NODE_ADDRESS));
+    service.getSpec().setExternalIPs(List.of(NetworkLab.NODE_ADDRESS));
     api.resource(Service.class).create(service);
     addPolicy();
     api.resource(NetworkPolicy.class)
         .inNamespace("default")
         .mergePatch(
             "closed", Map.of("spec", Map.of("ingress", Collections.nCopies(501, Map.of()))));
-    try (Lab lab = new Lab();
-        RunningProxy running = new RunningProxy(lab, api, folder)) {
-      running.await(() -> running.proxy.behind().isEmpty() && events().size() == 4);
+    try (NetworkLab lab = new NetworkLab();
+        NodeProxyFixture running = new NodeProxyFixture(lab, api, dir)) {
+      running.await(() -> running.proxy.syncError().isEmpty() && events().size() == 4);
       assertThat(events())
           .containsExactlyInAnyOrder(
               "n4 NodeNetworkRejected",
               "n5 RouteFailed",
               "s0 AddressRejected",
               "closed PolicyNotApplied");
-      assertThat(Lab.run("ip -n " + lab.node + " route")).contains("10.244.3.0/24");
+      assertThat(NetworkLab.run("ip -n " + lab.node + " route")).contains("10.244.3.0/24");
     }
   }
 

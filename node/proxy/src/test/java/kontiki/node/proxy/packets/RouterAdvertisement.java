@@ -30,7 +30,7 @@ final class RouterAdvertisement {
   private RouterAdvertisement() {}
 
   static void send(String namespace) throws Exception {
-    long sent = Namespace.in(namespace, RouterAdvertisement::sendHere);
+    long sent = NetnsExecutor.in(namespace, RouterAdvertisement::sendHere);
     assertThat(sent).isEqualTo(MESSAGE.length);
   }
 
@@ -77,7 +77,8 @@ final class RouterAdvertisement {
   private static long call(String name, FunctionDescriptor shape, Object... arguments)
       throws IOException {
     try {
-      return ((Number) Namespace.function(name, shape).invokeWithArguments(arguments)).longValue();
+      return ((Number) NetnsExecutor.function(name, shape).invokeWithArguments(arguments))
+          .longValue();
     } catch (Throwable failed) {
       throw new IOException(name + " failed", failed);
     }

@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.util.List;
-import kontiki.node.proxy.SampleRules;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.SampleNftRules;
+import kontiki.node.proxy.program.CommandRunner;
 import org.junit.jupiter.api.Test;
 
 class SampleRulesTest {
   /** Ubuntu 22.04 ships nft 1.0.2, which rejects variable-size integers in concatenations. */
   @Test
-  void theRulesAvoidWhatNft102Rejects() {
-    assertThat(SampleRules.nftScript())
+  void avoidsSyntaxThatNft102Rejects() {
+    assertThat(SampleNftRules.nftScript())
         .contains(
             "numgen random",
             "dnat ip to",
@@ -25,10 +25,11 @@ class SampleRulesTest {
   }
 
   @Test
-  void theRulesLoadInAnEmptyNetworkNamespace() throws IOException {
-    assumeTrue(Lab.isPossible(), "needs root, nft, nsenter and conntrack");
-    Program.Result result =
-        Program.attempt(SampleRules.nftScript(), List.of("unshare", "--net", "nft", "-f", "-"));
+  void loadsInEmptyNetworkNamespace() throws IOException {
+    assumeTrue(NetworkLab.isSupported(), "needs root, nft, nsenter and conntrack");
+    CommandRunner.Result result =
+        CommandRunner.tryRun(
+            SampleNftRules.nftScript(), List.of("unshare", "--net", "nft", "-f", "-"));
     assertThat(result.isSuccess()).as(result.output()).isTrue();
   }
 }

@@ -8,7 +8,7 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.util.List;
 import java.util.Map;
-import kontiki.node.proxy.program.Program;
+import kontiki.node.proxy.program.CommandRunner;
 
 /**
  * Measures one NetworkPolicy with many peers and ports: the planning in the JVM, and nft loading
@@ -23,12 +23,13 @@ public final class PolicyBenchmark {
   public static void main(String[] arguments) throws IOException {
     int peers = arguments.length == 2 ? Integer.parseInt(arguments[0]) : 1000;
     int ports = arguments.length == 2 ? Integer.parseInt(arguments[1]) : 200;
-    NetworkPolicy policy = PolicyExamples.policy("x/p", PolicyExamples.rule(peers, ports));
+    NetworkPolicy policy =
+        NetworkPolicyFixtures.policy("x/p", NetworkPolicyFixtures.rule(peers, ports));
     System.out.printf("%d peers, %d ports%n", peers, ports);
     measure("first planning", policy);
     String script = measure("second planning", policy);
-    Program.Result nft =
-        Program.attempt(
+    CommandRunner.Result nft =
+        CommandRunner.tryRun(
             script,
             List.of("unshare", "--net", "time", "-f", "%e s, peak RSS %M KiB", "nft", "-f", "-"));
     if (!nft.isSuccess()) {
@@ -40,8 +41,13 @@ public final class PolicyBenchmark {
 
   private static String plan(NetworkPolicy policy) {
     List<PolicyPod> pods = List.of(new PolicyPod("x", Map.of(), "n1", "10.244.1.2", List.of()));
-    return PolicyRules.of(
-            List.of(policy), pods, Map.of(), "n1", "10.244.1.0/24", PolicyRules.Where.FORWARDED)
+    return PolicyTableBuilder.of(
+            List.of(policy),
+            pods,
+            Map.of(),
+            "n1",
+            "10.244.1.0/24",
+            PolicyTableBuilder.FilterHook.FORWARD)
         .replacement();
   }
 

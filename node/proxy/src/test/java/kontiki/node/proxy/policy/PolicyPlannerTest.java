@@ -1,8 +1,8 @@
 package kontiki.node.proxy.policy;
 
-import static kontiki.node.proxy.policy.PolicyExamples.policy;
-import static kontiki.node.proxy.policy.PolicyExamples.repeat;
-import static kontiki.node.proxy.policy.PolicyExamples.rule;
+import static kontiki.node.proxy.policy.NetworkPolicyFixtures.policy;
+import static kontiki.node.proxy.policy.NetworkPolicyFixtures.repeat;
+import static kontiki.node.proxy.policy.NetworkPolicyFixtures.rule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -11,10 +11,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import kontiki.node.proxy.input.Problem;
-import kontiki.node.proxy.input.Translation;
+import kontiki.node.proxy.input.ObjectProblem;
+import kontiki.node.proxy.input.ProxyTranslation;
+import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.NftablesTable;
-import kontiki.node.proxy.rules.RuleSet;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,44 +22,49 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PolicyPlannerTest {
   private static final PolicyNode NODE =
-      new PolicyNode("n1", "10.244.1.0/24", "", PolicyRules.Where.FORWARDED, PolicyScope.RANGE);
+      new PolicyNode(
+          "n1",
+          "10.244.1.0/24",
+          "",
+          PolicyTableBuilder.FilterHook.FORWARD,
+          PolicyEnforcementScope.POD_CIDR);
   private static final List<PolicyPod> PODS =
       List.of(
           new PolicyPod("x", Map.of(), "n1", "10.244.1.2", List.of()),
           new PolicyPod("y", Map.of(), "n1", "10.244.1.3", List.of()));
-  private static final PolicyPeers PEERS =
-      new PolicyPeers(IpFamily.IPV4, PODS, Map.of(), List.of());
+  private static final PolicyPeerIndex PEERS =
+      new PolicyPeerIndex(IpFamily.IPV4, PODS, Map.of(), List.of());
   private static final NetworkPolicy BYSTANDER = policy("y/p", "{'ports': [{'port': 80}]}");
 
-  private static Translation<RuleSet> plan(NetworkPolicy... policies) {
+  private static ProxyTranslation<NftRuleSet> plan(NetworkPolicy... policies) {
     return new PolicyPlanner().plan(List.of(policies), PEERS, NODE);
   }
 
-  private static List<String> rules(Translation<RuleSet> plan, String namespace) {
+  private static List<String> rules(ProxyTranslation<NftRuleSet> plan, String namespace) {
     return plan.result().chains().get("ingress/" + namespace).rules();
   }
 
-  private static void assertOnlyXIsClosed(Translation<RuleSet> plan, String message) {
+  private static void assertOnlyXFailsClosed(ProxyTranslation<NftRuleSet> plan, String message) {
     assertThat(rules(plan, "x")).containsExactly("drop;");
     assertThat(rules(plan, "y"))
         .containsExactly("ip daddr 10.244.1.3 tcp dport 80 accept;", "drop;");
     assertThat(plan.problems())
         .singleElement()
-        .extracting(Problem::message)
+        .extracting(ObjectProblem::message)
         .asString()
         .contains(message);
   }
 
   @Test
   void sizeGrowsWithPeersPlusPorts() {
-    Translation<RuleSet> plan = plan(policy("x/p", rule(1000, 200)));
+    ProxyTranslation<NftRuleSet> plan = plan(policy("x/p", rule(1000, 200)));
     assertThat(plan.problems()).isEmpty();
     assertThat(rules(plan, "x")).hasSize(2);
     assertThat(plan.result().replacement().length()).isLessThan(40 * (1000 + 200));
   }
 
   @Test
-  void overlappingAndNonCanonicalRangesAreMerged() {
+  void mergesOverlappingAndNonCanonicalCidrs() {
     String rule =
         """
         {'from': [{'ipBlock': {'cidr': '10.0.0.77/24', 'except': ['10.0.0.0/26', '10.0.0.32/27',
@@ -82,43 +87,43 @@ class PolicyPlannerTest {
         "{'ports': [{'port': 90, 'endPort': 80}]}",
         "{'ports': [{'protocol': 'ICMP'}]}"
       })
-  void anInvalidPolicyIsClosedAlone(String rule) {
-    assertOnlyXIsClosed(plan(policy("x/p", "{}, " + rule), BYSTANDER), " is not a ");
+  void onlyInvalidPolicyFailsClosed(String rule) {
+    assertOnlyXFailsClosed(plan(policy("x/p", "{}, " + rule), BYSTANDER), " is not a ");
   }
 
   @Test
-  void aPolicyOverALimitIsClosedAlone() {
+  void onlyOversizedPolicyFailsClosed() {
     String rules = repeat(ParsedPolicy.MAX_RULES + 1, _ -> "{}");
-    assertOnlyXIsClosed(plan(policy("x/p", rules), BYSTANDER), "501 rules");
-    assertOnlyXIsClosed(
+    assertOnlyXFailsClosed(plan(policy("x/p", rules), BYSTANDER), "501 rules");
+    assertOnlyXFailsClosed(
         plan(policy("x/p", rule(1, ParsedPolicy.MAX_ENTRIES)), BYSTANDER), "10001 peers");
   }
 
   @Test
-  void theOldestPoliciesOfANamespaceFitItsLimit() {
+  void namespaceLimitKeepsOldestPolicies() {
     String rules = repeat(ParsedPolicy.MAX_RULES, _ -> "{}");
     NetworkPolicy youngest = policy("x/a", rules);
     youngest.getMetadata().setCreationTimestamp("2030-01-01T00:00:00Z");
     assertThat(plan(youngest, policy("x/b", rules), policy("x/c", rules), BYSTANDER).problems())
-        .extracting(Problem::object)
+        .extracting(ObjectProblem::object)
         .containsExactly(youngest);
   }
 
   @Test
-  void theLargestNamespaceIsClosedWhenTheNodeHasTooManyRules() {
+  void nodeLimitFailsLargestNamespaceClosed() {
     List<NetworkPolicy> policies = List.of(policy("x/p", rule(100, 20)), BYSTANDER);
-    assertOnlyXIsClosed(new PolicyPlanner(150).plan(policies, PEERS, NODE), "among the largest");
+    assertOnlyXFailsClosed(new PolicyPlanner(150).plan(policies, PEERS, NODE), "among the largest");
   }
 
   @Test
-  void aSetThatNamespacesShareCountsOnceForTheNode() {
+  void sharedSetCountsOnceTowardsNodeLimit() {
     List<NetworkPolicy> policies =
         List.of(policy("x/p", rule(100, 20)), policy("y/p", rule(100, 20)));
     assertThat(new PolicyPlanner(200).plan(policies, PEERS, NODE).problems()).isEmpty();
   }
 
   @Test
-  void selectorsThatResolveToTooManyAddressesCloseTheirPolicy() {
+  void policyWithTooManyResolvedAddressesFailsClosed() {
     List<PolicyPod> pods = new ArrayList<>(PODS);
     for (int i = 0; i < 1000; i++) {
       pods.add(
@@ -129,19 +134,20 @@ class PolicyPlannerTest {
         "{'from': [{'podSelector': {'matchExpressions': [{'key': 'n', 'operator': 'NotIn',"
             + " 'values': ['%d']}]}}]}";
     List<NetworkPolicy> policies = List.of(policy("x/p", repeat(51, allBut::formatted)), BYSTANDER);
-    PolicyPeers peers = new PolicyPeers(IpFamily.IPV4, pods, Map.of(), List.of());
-    assertOnlyXIsClosed(new PolicyPlanner().plan(policies, peers, NODE), "more than 50000");
+    PolicyPeerIndex peers = new PolicyPeerIndex(IpFamily.IPV4, pods, Map.of(), List.of());
+    assertOnlyXFailsClosed(new PolicyPlanner().plan(policies, peers, NODE), "more than 50000");
   }
 
   @Test
-  void aPolicyThatNftRefusesIsFoundAndClosed() throws IOException {
+  void policyRejectedByNftFailsClosed() throws IOException {
     assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
     // Runs the real nft in its own namespace, with one port number replaced by an invalid token.
     String script = "sed s/6666/no-port/ | unshare --net nft \"$@\"";
-    NftablesTable table = new NftablesTable(List.of("sh", "-c", script, "sh"), PolicyRules.TABLE);
+    NftablesTable table =
+        new NftablesTable(List.of("sh", "-c", script, "sh"), PolicyTableBuilder.TABLE);
     List<NetworkPolicy> policies = List.of(policy("x/p", "{'ports': [{'port': 6666}]}"), BYSTANDER);
     PolicyPlanner planner = new PolicyPlanner();
     assertThat(planner.apply(policies, PEERS, NODE, table)).hasSize(1);
-    assertOnlyXIsClosed(planner.plan(policies, PEERS, NODE), "nft refused its rules: Error: ");
+    assertOnlyXFailsClosed(planner.plan(policies, PEERS, NODE), "nft refused its rules: Error: ");
   }
 }

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import kontiki.node.proxy.input.Problem;
+import kontiki.node.proxy.input.ObjectProblem;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.Informer;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class UnreadablePolicyTest {
   @Test
-  void aPolicyThatCannotBeReadIsolatesItsNamespace() {
+  void unreadablePolicyIsolatesNamespace() {
     SteppingClock clock = new SteppingClock();
     ApiClient client = new ApiClient(new MemoryApi(clock, new Random(1)));
     byte[] policy = "{\"metadata\":{\"name\":\"p\"},\"spec\":{\"ingress\":1}}".getBytes(UTF_8);
@@ -32,8 +32,8 @@ class UnreadablePolicyTest {
         new Informer<>(client.resource(NetworkPolicy.class), ListOptions.ALL, clock, new Random(1));
     informer.poll();
 
-    List<Problem> problems = new ArrayList<>();
-    NetworkPolicy enforced = Policies.enforced(informer.store(), problems).getFirst();
+    List<ObjectProblem> problems = new ArrayList<>();
+    NetworkPolicy enforced = NetworkPolicyEnforcer.enforced(informer.store(), problems).getFirst();
 
     assertThat(enforced.getMetadata().getNamespace()).isEqualTo("a");
     assertThat(enforced.getSpec().getPolicyTypes()).containsExactly("Ingress", "Egress");

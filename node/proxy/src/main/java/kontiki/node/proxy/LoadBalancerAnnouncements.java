@@ -1,0 +1,123 @@
+package kontiki.node.proxy;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeCondition;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kontiki.node.proxy.input.IpAddressParser;
+import kontiki.orchestrator.api.value.Sha256;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Elects the node that announces each LoadBalancer Service IP on the node network. Every proxy
+ * computes the same result independently: a ready node, and with externalTrafficPolicy Local one
+ * that has a ready endpoint. Pure.
+ */
+final class LoadBalancerAnnouncements {
+  /**
+   * Marks Services whose IP comes from the built-in pool. Other load balancers announce their own
+   * IPs.
+   */
+  private static final String FROM_POOL = "kontiki.io/AddressFromPool";
+
+  private static final String EXCLUDE_LABEL =
+      "node.kubernetes.io/exclude-from-external-load-balancers";
+  private static final String SERVICE_NAME = "kubernetes.io/service-name";
+
+  private LoadBalancerAnnouncements() {}
+
+  /** Returns the IPs that {@code node} announces. */
+  static SortedSet<String> of(
+      Collection<Service> services,
+      Collection<EndpointSlice> slices,
+      Collection<Node> nodes,
+      String node) {
+    Set<String> eligible =
+        nodes.stream()
+            .filter(LoadBalancerAnnouncements::isEligible)
+            .map(one -> one.getMetadata().getName())
+            .collect(Collectors.toSet());
+    SortedSet<String> addresses = new TreeSet<>();
+    for (Service service : services) {
+      for (String address : poolAddresses(service)) {
+        Set<String> candidates =
+            "Local".equals(service.getSpec().getExternalTrafficPolicy())
+                ? nodesWithEndpoints(service, slices, eligible)
+                : eligible;
+        if (electNode(address, candidates.isEmpty() ? eligible : candidates)
+            .filter(node::equals)
+            .isPresent()) {
+          addresses.add(address);
+        }
+      }
+    }
+    return addresses;
+  }
+
+  static boolean isEligible(Node node) {
+    boolean isExcluded =
+        node.getMetadata().getLabels() != null
+            && node.getMetadata().getLabels().containsKey(EXCLUDE_LABEL);
+    return !isExcluded
+        && node.getStatus() != null
+        && list(node.getStatus().getConditions()).stream()
+            .anyMatch(LoadBalancerAnnouncements::isReady);
+  }
+
+  private static boolean isReady(NodeCondition condition) {
+    return "Ready".equals(condition.getType()) && "True".equals(condition.getStatus());
+  }
+
+  /** Returns the IPs that the load balancer controller has assigned to a Service. */
+  static List<String> poolAddresses(Service service) {
+    if (service.getStatus() == null
+        || service.getStatus().getLoadBalancer() == null
+        || list(service.getStatus().getConditions()).stream()
+            .noneMatch(one -> FROM_POOL.equals(one.getType()))) {
+      return List.of();
+    }
+    return list(service.getStatus().getLoadBalancer().getIngress()).stream()
+        .flatMap(ingress -> IpAddressParser.parseUnicast(ingress.getIp()).stream())
+        .toList();
+  }
+
+  private static Set<String> nodesWithEndpoints(
+      Service service, Collection<EndpointSlice> slices, Set<String> eligible) {
+    return slices.stream()
+        .filter(slice ->
+            Objects.equals(slice.getMetadata().getNamespace(), service.getMetadata().getNamespace())
+                && slice.getMetadata().getLabels() != null
+                && service
+                    .getMetadata()
+                    .getName()
+                    .equals(slice.getMetadata().getLabels().get(SERVICE_NAME)))
+        .flatMap(slice -> list(slice.getEndpoints()).stream())
+        .filter(endpoint ->
+            endpoint.getConditions() == null
+                || !Boolean.FALSE.equals(endpoint.getConditions().getReady()))
+        .flatMap((Endpoint endpoint) -> Stream.ofNullable(endpoint.getNodeName()))
+        .filter(eligible::contains)
+        .collect(Collectors.toSet());
+  }
+
+  /** Picks the node with the highest hash, so that removing a node moves only that node's IPs. */
+  private static Optional<String> electNode(String address, Set<String> candidates) {
+    return candidates.stream()
+        .max(Comparator.comparing((String node) -> Sha256.hex(address + "/" + node)));
+  }
+
+  private static <T> List<T> list(@Nullable List<T> list) {
+    return list == null ? List.of() : list;
+  }
+}

@@ -1,0 +1,64 @@
+package kontiki.node.proxy;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
+import kontiki.node.proxy.peers.PeerNode;
+import kontiki.node.proxy.rules.ServicePlan;
+import kontiki.node.proxy.rules.ServicePortInfo;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Extracts the values that the proxy needs from Services, EndpointSlices and Nodes. Pure; never
+ * modifies an object.
+ */
+final class ProxyObjectReader {
+
+  private static final String SERVICE_NAME = "kubernetes.io/service-name";
+
+  private ProxyObjectReader() {}
+
+  /**
+   * Returns every Service port that this proxy handles, with its endpoints as seen from {@code
+   * node}.
+   */
+  static List<ServicePortInfo> servicePorts(
+      Collection<Service> services, Collection<EndpointSlice> slices, String node) {
+    NodeTopology topology = new NodeTopology(node, "");
+    return new PerServiceCache<>(
+            (service, own) -> ServiceTranslator.translate(service, own, topology))
+        .of(services, slices).stream()
+            .flatMap(service -> service.plans().stream())
+            .map(ServicePlan::service)
+            .toList();
+  }
+
+  /** Returns the key of the Service that a slice holds IPs for, or an empty list. */
+  static List<String> serviceKeys(EndpointSlice slice) {
+    String service = labels(slice.getMetadata().getLabels()).get(SERVICE_NAME);
+    return service == null || "FQDN".equals(slice.getAddressType())
+        ? List.of()
+        : List.of(slice.getMetadata().getNamespace() + "/" + service);
+  }
+
+  private static Map<String, String> labels(@Nullable Map<String, String> labels) {
+    return labels == null ? Map.of() : labels;
+  }
+
+  /** Returns a peer for each node that already has an address. */
+  static List<PeerNode> peers(List<NodeNetwork> nodes) {
+    return nodes.stream()
+        .flatMap(node ->
+            node.addresses().stream().limit(1).map(address -> new PeerNode(node.name(), address)))
+        .toList();
+  }
+
+  /** Returns a node's zone, or an empty string if it has none. */
+  static String zone(Node node) {
+    return labels(node.getMetadata().getLabels()).getOrDefault("topology.kubernetes.io/zone", "");
+  }
+}

@@ -1,0 +1,136 @@
+package kontiki.node.proxy.dns;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import kontiki.node.proxy.program.CommandRunner;
+import kontiki.orchestrator.client.ApiClient;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The node-local cluster DNS server. It adds the DNS Service IP to the loopback interface, so that
+ * queries from the node and its pods never leave the node. It serves the zone that was applied
+ * last. {@link #apply} and {@link #close} are not thread-safe.
+ */
+public final class ClusterDnsServer implements AutoCloseable {
+
+  private static final int PORT = 53;
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterDnsServer.class);
+
+  private final ClusterDnsZone.Config zoneConfig;
+  private final InetAddress address;
+  private final DnsQueryHandler handler;
+  private final List<String> ip;
+  private final Supplier<List<InetSocketAddress>> upstream;
+  private volatile ClusterDnsZone zone;
+  private volatile DnsForwarders forwarders;
+  private List<ServiceDnsInfo> served = List.of();
+  private @Nullable DnsUdpServer udp;
+  private @Nullable DnsTcpServer tcp;
+  private @Nullable DnsConfigWatcher settings;
+
+  /**
+   * Creates a server that starts listening at the first {@link #apply}.
+   *
+   * @param zoneConfig the zone configuration, including the address to listen on
+   * @param upstream the name servers for external names, read for each query
+   * @param ip the command, such as {@code ip}
+   */
+  public ClusterDnsServer(
+      ClusterDnsZone.Config zoneConfig,
+      Supplier<List<InetSocketAddress>> upstream,
+      List<String> ip) {
+    this.zoneConfig = zoneConfig;
+    this.address = zoneConfig.server();
+    this.zone = new ClusterDnsZone(zoneConfig, List.of());
+    this.upstream = upstream;
+    this.forwarders = createForwarders(DnsSettings.NONE);
+    this.handler = new DnsQueryHandler(() -> zone, () -> forwarders);
+    this.ip = List.copyOf(ip);
+  }
+
+  private DnsForwarders createForwarders(DnsSettings settings) {
+    RandomGenerator random = new SecureRandom();
+    return DnsForwarders.of(
+        settings,
+        upstream,
+        servers -> new UpstreamDnsResolver(servers, InstantSource.system(), random));
+  }
+
+  /** Switches to these settings. Thread-safe. */
+  void configure(DnsSettings settings) {
+    if (!settings.equals(forwarders.settings())) {
+      forwarders = createForwarders(settings);
+      LOG.info(
+          "DNS settings updated: stubDomains={} upstream={} rewrites={}",
+          settings.stubDomains().size(),
+          settings.upstream().size(),
+          settings.rewrites().size());
+    }
+  }
+
+  /** Watches the kube-dns ConfigMap until {@link #close}. */
+  public void watchConfig(ApiClient api) {
+    settings = DnsConfigWatcher.start(api, this::configure);
+  }
+
+  /** Serves these Services, and makes sure that the address and both listeners are up. */
+  public void apply(List<ServiceDnsInfo> services) throws IOException {
+    if (!services.equals(served)) {
+      zone = new ClusterDnsZone(zoneConfig, services);
+      served = List.copyOf(services);
+    }
+    if (NetworkInterface.getByInetAddress(address) == null) {
+      ip("add");
+    }
+    InetSocketAddress listenAddress = new InetSocketAddress(address, PORT);
+    if (udp == null || !udp.isOpen()) {
+      udp = DnsUdpServer.start(listenAddress, handler);
+      LOG.info("serving DNS: address={}", address.getHostAddress());
+    }
+    if (tcp == null || !tcp.isOpen()) {
+      tcp = DnsTcpServer.start(listenAddress, handler);
+    }
+  }
+
+  /** Removes the loopback address that an earlier run may have left. */
+  public void remove() throws IOException {
+    if (NetworkInterface.getByInetAddress(address) != null) {
+      ip("del");
+    }
+  }
+
+  private void ip(String verb) throws IOException {
+    List<String> command = new ArrayList<>(ip);
+    command.addAll(
+        List.of(
+            "addr",
+            verb,
+            address.getHostAddress() + "/" + 8 * address.getAddress().length,
+            "dev",
+            "lo"));
+    CommandRunner.run(command.toArray(String[]::new));
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (settings != null) {
+      settings.close();
+    }
+    if (udp != null) {
+      udp.close();
+    }
+    if (tcp != null) {
+      tcp.close();
+    }
+  }
+}

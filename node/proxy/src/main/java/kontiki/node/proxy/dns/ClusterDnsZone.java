@@ -1,0 +1,381 @@
+package kontiki.node.proxy.dns;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import kontiki.node.proxy.dns.DnsRecordData.Address;
+import kontiki.node.proxy.dns.DnsRecordData.Cname;
+import kontiki.node.proxy.dns.DnsRecordData.NameServer;
+import kontiki.node.proxy.dns.DnsRecordData.Ptr;
+import kontiki.node.proxy.dns.DnsRecordData.Soa;
+import kontiki.node.proxy.dns.DnsRecordData.Srv;
+import kontiki.node.proxy.dns.DnsRecordData.Text;
+import kontiki.node.proxy.dns.DnsResponse.Code;
+import kontiki.node.proxy.dns.ServiceDnsInfo.Host;
+import kontiki.node.proxy.dns.ServiceDnsInfo.Port;
+
+/**
+ * A snapshot of the cluster's DNS zone, following "Kubernetes DNS-Based Service Discovery" 1.1.0.
+ * Immutable and pure: the same query always gets the same response.
+ */
+public final class ClusterDnsZone {
+
+  static final String SCHEMA_VERSION = "1.1.0";
+
+  /** The TTL of all records. It is short because a Service can change at any time. */
+  static final int TTL_SECONDS = 5;
+
+  /** The maximum number of CNAMEs followed for one query. */
+  private static final int MAX_CNAME_CHAIN = 8;
+
+  /**
+   * The maximum number of targets whose addresses go in the additional section. More would not fit.
+   */
+  private static final int MAX_ADDITIONAL_TARGETS = 32;
+
+  /**
+   * The longest cluster domain under which every valid object name still gives a valid DNS name.
+   */
+  private static final int MAX_DOMAIN_LENGTH = 58;
+
+  private static final int WEIGHT = 100;
+
+  /** The maximum number of SRV records for a Service's own name. No DNS message can hold more. */
+  private static final int MAX_RECORDS = 4096;
+
+  /** The maximum number of Services that give one address a PTR record. */
+  private static final int MAX_REVERSE_SERVICES = 32;
+
+  /** The SRV data of an endpoint without ports. */
+  private static final List<Port> NO_PORTS = List.of(new Port("", "", 0));
+
+  private static final Comparator<ServiceDnsInfo> OLDEST_FIRST =
+      Comparator.comparing(ServiceDnsInfo::created).thenComparing(ServiceDnsInfo::namespace);
+
+  /**
+   * The configuration of the zone.
+   *
+   * @param domain such as {@code cluster.local}
+   * @param server the address of the DNS server
+   * @param ranges the cluster's CIDRs, whose reverse lookups are never forwarded
+   */
+  public record Config(DnsName domain, InetAddress server, List<IpPrefix> ranges) {
+    public Config {
+      domain = domain.toLowerCase();
+      ranges = List.copyOf(ranges);
+      if (domain.labels().isEmpty() || domain.toString().length() > MAX_DOMAIN_LENGTH) {
+        throw new IllegalArgumentException(
+            "the cluster domain must have 1 to " + MAX_DOMAIN_LENGTH + " bytes: " + domain);
+      }
+    }
+  }
+
+  private final Config config;
+  private final Map<String, Map<String, ServiceDnsInfo>> namespaces = new HashMap<>();
+  private final Map<InetAddress, List<ServiceDnsInfo>> byAddress = new HashMap<>();
+
+  public ClusterDnsZone(Config config, Collection<ServiceDnsInfo> services) {
+    this.config = config;
+    for (ServiceDnsInfo service : services) {
+      namespaces
+          .computeIfAbsent(service.namespace(), absent -> new HashMap<>())
+          .put(service.name(), service);
+    }
+    List<ServiceDnsInfo> byAge = services.stream().sorted(OLDEST_FIRST).toList();
+    byAge.forEach(service -> service.addresses().forEach(address -> claim(address, service)));
+    for (boolean isPod : List.of(true, false)) {
+      for (ServiceDnsInfo service : byAge) {
+        service.hosts().stream()
+            .filter(host -> host.isPod() == isPod)
+            .map(Host::address)
+            .distinct()
+            .forEach(address -> claim(address, service));
+      }
+    }
+  }
+
+  /**
+   * The PTR records of an address come from the first namespace to claim it. ClusterIPs take
+   * precedence over pods, and pods over manually listed endpoints.
+   */
+  private void claim(InetAddress address, ServiceDnsInfo service) {
+    List<ServiceDnsInfo> owners = byAddress.computeIfAbsent(address, absent -> new ArrayList<>(1));
+    if (owners.isEmpty()
+        || owners.size() < MAX_REVERSE_SERVICES
+            && owners.getFirst().namespace().equals(service.namespace())) {
+      owners.add(service);
+    }
+  }
+
+  /** Returns the response to a query of class IN, or empty if the name is outside the zone. */
+  public Optional<DnsResponse> lookup(DnsName queryName, int type) {
+    DnsName name = queryName.toLowerCase();
+    if (name.isIn(config.domain())) {
+      return Optional.of(resolve(queryName, type));
+    }
+    return ReverseDnsNames.address(name)
+        .filter(address -> byAddress.containsKey(address) || isClusterAddress(address))
+        .map(address -> reverse(queryName, type, address));
+  }
+
+  private boolean isClusterAddress(InetAddress address) {
+    return config.ranges().stream().anyMatch(range -> range.contains(address));
+  }
+
+  private DnsResponse reverse(DnsName queryName, int type, InetAddress address) {
+    List<DnsRecordData> pointers = pointers(address);
+    List<DnsRecord> answers = matching(queryName, pointers, type);
+    if (!answers.isEmpty()) {
+      return new DnsResponse(Code.NOERROR, answers, List.of(), List.of(), Optional.empty());
+    }
+    Code code = pointers.isEmpty() ? Code.NXDOMAIN : Code.NOERROR;
+    return negative(code, List.of(), ReverseDnsNames.zone(queryName.toLowerCase()));
+  }
+
+  /** Looks up a name and follows CNAMEs until the chain ends or leaves the zone. */
+  private DnsResponse resolve(DnsName queryName, int type) {
+    List<DnsRecord> answers = new ArrayList<>();
+    DnsName owner = queryName;
+    while (answers.size() <= MAX_CNAME_CHAIN) {
+      DnsName name = owner.toLowerCase();
+      if (!name.isIn(config.domain())) {
+        return new DnsResponse(Code.NOERROR, answers, List.of(), List.of(), Optional.of(owner));
+      }
+      Optional<List<DnsRecordData>> data = data(name.relativeTo(config.domain()), type);
+      List<DnsRecord> found = matching(owner, data.orElse(List.of()), type);
+      answers.addAll(found);
+      if (found.isEmpty()) {
+        Code code = data.isEmpty() ? Code.NXDOMAIN : Code.NOERROR;
+        return negative(code, answers, config.domain());
+      }
+      if (type == DnsRecordData.ANY || !(found.getFirst().data() instanceof Cname alias)) {
+        return new DnsResponse(
+            Code.NOERROR, answers, List.of(), additionalRecords(found), Optional.empty());
+      }
+      if (type == DnsRecordData.CNAME) {
+        return new DnsResponse(Code.NOERROR, answers, List.of(), List.of(), Optional.empty());
+      }
+      owner = alias.target();
+    }
+    return DnsResponse.of(Code.SERVFAIL);
+  }
+
+  private static List<DnsRecord> matching(DnsName owner, List<DnsRecordData> data, int type) {
+    return data.stream()
+        .filter(one ->
+            one.type() == type || one.type() == DnsRecordData.CNAME || type == DnsRecordData.ANY)
+        .map(one -> new DnsRecord(owner, TTL_SECONDS, one))
+        .toList();
+  }
+
+  private DnsResponse negative(Code code, List<DnsRecord> answers, DnsName zone) {
+    DnsRecord soaRecord = new DnsRecord(zone, TTL_SECONDS, soa());
+    return new DnsResponse(code, answers, List.of(soaRecord), List.of(), Optional.empty());
+  }
+
+  private DnsRecordData soa() {
+    return new Soa(serverName(), config.domain().child("hostmaster"), TTL_SECONDS);
+  }
+
+  private DnsName serverName() {
+    return config.domain().child("ns", "dns");
+  }
+
+  /** Returns the addresses of the SRV and NS targets. */
+  private List<DnsRecord> additionalRecords(List<DnsRecord> records) {
+    return records.stream()
+        .flatMap(record ->
+            switch (record.data()) {
+              case Srv srv -> Stream.of(srv.target());
+              case NameServer server -> Stream.of(server.target());
+              case Address _, Cname _, Ptr _, Text _, Soa _ -> Stream.<DnsName>empty();
+            })
+        .distinct()
+        .limit(MAX_ADDITIONAL_TARGETS)
+        .flatMap(target ->
+            data(target.relativeTo(config.domain()), DnsRecordData.A).stream()
+                .flatMap(List::stream)
+                .filter(Address.class::isInstance)
+                .map(address -> new DnsRecord(target, TTL_SECONDS, address)))
+        .toList();
+  }
+
+  /**
+   * Returns all records of a name in the cluster domain: empty if the name does not exist, and an
+   * empty list if it has only subdomains (RFC 8020). The SRV records of a Service's own name are
+   * returned only for SRV queries.
+   */
+  private Optional<List<DnsRecordData>> data(List<String> labels, int type) {
+    if (labels.isEmpty()) {
+      return Optional.of(List.of(soa(), new NameServer(serverName())));
+    }
+    List<String> rest = labels.subList(0, labels.size() - 1);
+    return switch (labels.getLast()) {
+      case "svc" -> lookupService(rest, type);
+      case "pod" -> lookupPod(rest);
+      case "dns-version" -> leafRecord(rest, new Text(SCHEMA_VERSION));
+      case "dns" ->
+          rest.isEmpty()
+              ? Optional.of(List.of())
+              : leafRecord(rest.subList(1, rest.size()), new Address(config.server()))
+                  .filter(found -> rest.getFirst().equals("ns"));
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<List<DnsRecordData>> leafRecord(List<String> below, DnsRecordData data) {
+    return below.isEmpty() ? Optional.of(List.of(data)) : Optional.empty();
+  }
+
+  /**
+   * Resolves any IP in any namespace, as the specification allows. Verifying pods would require
+   * every node to cache all of them.
+   */
+  private static Optional<List<DnsRecordData>> lookupPod(List<String> labels) {
+    return switch (labels.size()) {
+      case 0, 1 -> Optional.of(List.of());
+      case 2 -> DashedIpLabels.address(labels.getFirst()).map(found -> List.of(new Address(found)));
+      default -> Optional.empty();
+    };
+  }
+
+  private Optional<List<DnsRecordData>> lookupService(List<String> labels, int type) {
+    if (labels.isEmpty()) {
+      return Optional.of(List.of());
+    }
+    Map<String, ServiceDnsInfo> namespace = namespaces.get(labels.getLast());
+    if (namespace == null) {
+      return Optional.empty();
+    }
+    if (labels.size() == 1) {
+      return Optional.of(List.of());
+    }
+    ServiceDnsInfo service = namespace.get(labels.get(labels.size() - 2));
+    if (service == null) {
+      return Optional.empty();
+    }
+    List<String> below = labels.subList(0, labels.size() - 2);
+    return switch (below.size()) {
+      case 0 ->
+          type == DnsRecordData.SRV && service.externalName().isEmpty()
+              ? serviceRecords(service).map(_ -> allSrvRecords(service))
+              : serviceRecords(service);
+      case 1 -> lookupServiceChild(service, below.getFirst());
+      case 2 -> lookupPort(service, below.getFirst(), below.getLast());
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<List<DnsRecordData>> serviceRecords(ServiceDnsInfo service) {
+    if (service.externalName().isPresent()) {
+      return Optional.of(List.of(new Cname(service.externalName().get())));
+    }
+    Stream<InetAddress> addresses =
+        service.isHeadless()
+            ? service.hosts().stream().map(Host::address).distinct()
+            : service.addresses().stream();
+    return nonEmpty(addresses.map(Address::new));
+  }
+
+  /**
+   * Returns SRV records for every port, named or not, of the Service or of each endpoint of a
+   * headless Service.
+   */
+  private List<DnsRecordData> allSrvRecords(ServiceDnsInfo service) {
+    Stream<DnsRecordData> all =
+        service.isHeadless()
+            ? service.hosts().stream()
+                .flatMap(host -> srvRecords(host.ports(), nameOf(service).child(host.hostname())))
+            : srvRecords(service.ports(), nameOf(service));
+    return all.distinct().limit(MAX_RECORDS).toList();
+  }
+
+  private static Stream<DnsRecordData> srvRecords(List<Port> ports, DnsName target) {
+    return (ports.isEmpty() ? NO_PORTS : ports)
+        .stream().map(port -> new Srv(0, WEIGHT, port.number(), target));
+  }
+
+  /** Returns the records, or empty (no such name) if there are none. */
+  private static Optional<List<DnsRecordData>> nonEmpty(Stream<? extends DnsRecordData> records) {
+    List<DnsRecordData> all = records.<DnsRecordData>map(one -> one).toList();
+    return all.isEmpty() ? Optional.empty() : Optional.of(all);
+  }
+
+  private Optional<List<DnsRecordData>> lookupServiceChild(ServiceDnsInfo service, String label) {
+    if (label.startsWith("_")) {
+      boolean exists =
+          ports(service).anyMatch(port -> !port.name().isEmpty() && isProtocol(port, label));
+      return exists ? Optional.of(List.of()) : Optional.empty();
+    }
+    return nonEmpty(
+        service.hosts().stream()
+            .filter(host -> host.hostname().equals(label))
+            .map(Host::address)
+            .distinct()
+            .map(Address::new));
+  }
+
+  private static Stream<Port> ports(ServiceDnsInfo service) {
+    return service.isHeadless()
+        ? service.hosts().stream().flatMap(host -> host.ports().stream())
+        : service.ports().stream();
+  }
+
+  private static boolean isProtocol(Port port, String label) {
+    return label.equals("_" + port.protocol());
+  }
+
+  private Optional<List<DnsRecordData>> lookupPort(
+      ServiceDnsInfo service, String name, String protocol) {
+    if (!service.isHeadless()) {
+      return nonEmpty(srvRecords(service.ports(), name, protocol, nameOf(service)));
+    }
+    return nonEmpty(
+        service.hosts().stream()
+            .flatMap(host ->
+                srvRecords(host.ports(), name, protocol, nameOf(service).child(host.hostname())))
+            .distinct());
+  }
+
+  private static Stream<DnsRecordData> srvRecords(
+      List<Port> ports, String name, String protocol, DnsName target) {
+    return ports.stream()
+        .filter(port -> !port.name().isEmpty())
+        .filter(port -> name.equals("_" + port.name()) && isProtocol(port, protocol))
+        .map(port -> new Srv(0, WEIGHT, port.number(), target));
+  }
+
+  private DnsName nameOf(ServiceDnsInfo service) {
+    return config.domain().child(service.name(), service.namespace(), "svc");
+  }
+
+  /**
+   * Returns the PTR records: the Service name for a ClusterIP, or one name per Service for an
+   * endpoint.
+   */
+  private List<DnsRecordData> pointers(InetAddress address) {
+    List<ServiceDnsInfo> owners = byAddress.getOrDefault(address, List.of());
+    List<DnsRecordData> clusterIpRecords =
+        owners.stream()
+            .filter(service -> service.addresses().contains(address))
+            .<DnsRecordData>map(service -> new Ptr(nameOf(service)))
+            .distinct()
+            .toList();
+    return clusterIpRecords.isEmpty()
+        ? owners.stream()
+            .flatMap(service ->
+                service.hosts().stream()
+                    .filter(host -> host.address().equals(address))
+                    .map(host -> nameOf(service).child(host.hostname())))
+            .distinct()
+            .<DnsRecordData>map(Ptr::new)
+            .toList()
+        : clusterIpRecords;
+  }
+}

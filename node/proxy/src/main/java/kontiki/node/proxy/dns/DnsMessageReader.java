@@ -1,0 +1,87 @@
+package kontiki.node.proxy.dns;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decodes one DNS message. For any input, each method terminates with a value or a {@link
+ * MalformedMessageException}. Not thread-safe.
+ */
+final class DnsMessageReader {
+
+  private static final int POINTER = 0xc0;
+
+  private final byte[] message;
+  private int position;
+
+  DnsMessageReader(byte[] message) {
+    this.message = message;
+  }
+
+  int position() {
+    return position;
+  }
+
+  int readUint8() throws MalformedMessageException {
+    skip(1);
+    return Byte.toUnsignedInt(message[position - 1]);
+  }
+
+  int readUint16() throws MalformedMessageException {
+    return readUint8() << 8 | readUint8();
+  }
+
+  long readUint32() throws MalformedMessageException {
+    return (long) readUint16() << 16 | readUint16();
+  }
+
+  byte[] readBytes(int count) throws MalformedMessageException {
+    skip(count);
+    byte[] octets = new byte[count];
+    System.arraycopy(message, position - count, octets, 0, count);
+    return octets;
+  }
+
+  void skip(int count) throws MalformedMessageException {
+    if (count > message.length - position) {
+      throw new MalformedMessageException("unexpected end of message");
+    }
+    position += count;
+  }
+
+  /**
+   * Reads a name, following compression pointers. Each must point backwards, which rules out loops.
+   */
+  DnsName readName() throws MalformedMessageException {
+    List<String> labels = new ArrayList<>();
+    int octets = 0;
+    int end = -1;
+    int start = position;
+    while (true) {
+      int length = readUint8();
+      if (length == 0) {
+        break;
+      }
+      if (length >= POINTER) {
+        int target = (length & ~POINTER) << 8 | readUint8();
+        if (target >= start) {
+          throw new MalformedMessageException("compression pointer does not point backwards");
+        }
+        end = end < 0 ? position : end;
+        position = target;
+        start = target;
+      } else if (length > DnsName.MAX_LABEL_BYTES) {
+        throw new MalformedMessageException("unknown label type");
+      } else {
+        octets += length + 1;
+        if (octets >= DnsName.MAX_NAME_BYTES) {
+          throw new MalformedMessageException("name is too long");
+        }
+        labels.add(new String(readBytes(length), StandardCharsets.ISO_8859_1));
+      }
+    }
+    position = end < 0 ? position : end;
+    return new DnsName(labels);
+  }
+}

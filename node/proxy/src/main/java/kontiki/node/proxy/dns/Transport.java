@@ -1,7 +1,0 @@
-package kontiki.node.proxy.dns;
-
-/** The transport protocol of a DNS message. */
-enum Transport {
-  UDP,
-  TCP
-}

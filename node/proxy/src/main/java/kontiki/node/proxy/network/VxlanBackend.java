@@ -1,0 +1,191 @@
+package kontiki.node.proxy.network;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.IpFamily;
+import kontiki.orchestrator.api.value.Sha256;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@code vxlan} backend. As in flannel, learning is off: the interface has one static neighbor
+ * entry and one FDB entry per node. A node's MAC address is derived from its IP, so it need not be
+ * published. Not thread-safe.
+ */
+final class VxlanBackend implements PodNetworkBackend {
+  static final String LINK = PodNetwork.LINK_PREFIX + "-vxlan";
+
+  /** The VXLAN network identifier. It differs from flannel's, which may run on the same host. */
+  private static final String VNI = "75";
+
+  /** The port that flannel uses on Linux. */
+  static final String PORT = "8472";
+
+  /** The sizes of the UDP, VXLAN and Ethernet headers, and of the IP header in each family. */
+  private static final int OVERHEAD = 8 + 8 + 14;
+
+  private static final int HEADER_V4 = 20;
+  private static final int HEADER_V6 = 40;
+
+  private static final int MAC_BYTES = 6;
+
+  private static final Logger LOG = LoggerFactory.getLogger(VxlanBackend.class);
+
+  private final NetworkNamespace node;
+  private int mtu;
+
+  VxlanBackend(NetworkNamespace node) {
+    this.node = node;
+  }
+
+  @Override
+  public Optional<String> link() {
+    return Optional.of(LINK);
+  }
+
+  @Override
+  public int mtu() {
+    return mtu;
+  }
+
+  @Override
+  public SortedMap<String, String> prepare(PodNetworkPlan plan) throws IOException {
+    SortedMap<String, String> routes = new TreeMap<>();
+    if (plan.localPodCidrs().isEmpty()) {
+      return routes;
+    }
+    ensureLink(plan.localAddress());
+    TunnelAddresses.assign(node, LINK, plan.localPodCidrs());
+    Map<String, String> neighbors = new HashMap<>();
+    Map<String, String> forwarding = new HashMap<>();
+    plan.peers()
+        .forEach((cidr, peer) -> {
+          String mac = macAddress(peer.address());
+          String gateway = gateway(cidr, mac);
+          neighbors.put(gateway, mac);
+          forwarding.put(mac, peer.address());
+          routes.put(cidr, "via " + gateway + " dev " + LINK + " onlink");
+        });
+    syncNeighbors(neighbors);
+    syncFdb(forwarding);
+    return routes;
+  }
+
+  private void ensureLink(String address) throws IOException {
+    UnderlayInterface underlay = UnderlayInterface.of(node, address);
+    int header = IpFamily.of(address) == IpFamily.IPV4 ? HEADER_V4 : HEADER_V6;
+    mtu = underlay.mtu() - OVERHEAD - header;
+    String mac = macAddress(address);
+    String current = node.run("ip", "-d", "-o", "link", "show", "type", "vxlan");
+    String line =
+        current.lines().filter(entry -> entry.contains(" " + LINK + ": ")).findFirst().orElse("");
+    boolean isUpToDate =
+        IpOutputParser.after(line, "local").equals(address)
+            && IpOutputParser.after(line, "dev").equals(underlay.link())
+            && IpOutputParser.after(line, "link/ether").equals(mac);
+    if (!isUpToDate) {
+      if (!line.isEmpty()) {
+        node.run("ip", "link", "del", LINK);
+      }
+      node.run(
+          "ip",
+          "link",
+          "add",
+          LINK,
+          "address",
+          mac,
+          "type",
+          "vxlan",
+          "id",
+          VNI,
+          "local",
+          address,
+          "dev",
+          underlay.link(),
+          "dstport",
+          PORT,
+          "nolearning");
+      LOG.info("VXLAN interface created: link={} port={} mtu={}", LINK, PORT, mtu);
+    }
+    if (!isUpToDate || !IpOutputParser.after(line, "mtu").equals(Integer.toString(mtu))) {
+      node.run("ip", "link", "set", LINK, "mtu", Integer.toString(mtu), "up");
+    }
+  }
+
+  private void syncNeighbors(Map<String, String> desired) throws IOException {
+    Map<String, String> current = new HashMap<>();
+    node.run("ip", "-o", "neigh", "show", "dev", LINK, "nud", "permanent")
+        .lines()
+        .forEach(
+            line -> current.put(IpOutputParser.first(line), IpOutputParser.after(line, "lladdr")));
+    for (Map.Entry<String, String> entry : desired.entrySet()) {
+      if (!entry.getValue().equals(current.get(entry.getKey()))) {
+        node.run(
+            "ip",
+            "neigh",
+            "replace",
+            entry.getKey(),
+            "lladdr",
+            entry.getValue(),
+            "dev",
+            LINK,
+            "nud",
+            "permanent");
+      }
+    }
+    for (String stale : current.keySet()) {
+      if (!desired.containsKey(stale)) {
+        node.run("ip", "neigh", "del", stale, "dev", LINK);
+      }
+    }
+  }
+
+  private void syncFdb(Map<String, String> desired) throws IOException {
+    Map<String, String> current = new HashMap<>();
+    node.run("bridge", "fdb", "show", "dev", LINK)
+        .lines()
+        .filter(line -> IpOutputParser.has(line, "dst"))
+        .forEach(
+            line -> current.put(IpOutputParser.first(line), IpOutputParser.after(line, "dst")));
+    for (Map.Entry<String, String> entry : desired.entrySet()) {
+      if (!entry.getValue().equals(current.get(entry.getKey()))) {
+        node.run("bridge", "fdb", "replace", entry.getKey(), "dev", LINK, "dst", entry.getValue());
+      }
+    }
+    for (String stale : current.keySet()) {
+      if (!desired.containsKey(stale)) {
+        node.run("bridge", "fdb", "del", stale, "dev", LINK);
+      }
+    }
+  }
+
+  /**
+   * Returns a locally administered MAC address that contains the IPv4 address, or a hash of the
+   * IPv6 address.
+   */
+  static String macAddress(String address) {
+    return IpFamily.of(address) == IpFamily.IPV4
+        ? "02:4b:"
+            + HexFormat.ofDelimiter(":").formatHex(InetAddress.ofLiteral(address).getAddress())
+        : "06:" + Sha256.hex(address).substring(0, 2 * MAC_BYTES - 2).replaceAll("..(?=.)", "$0:");
+  }
+
+  /**
+   * Returns the next hop for a pod CIDR. For IPv6 it is link-local, because the kernel rejects a
+   * next hop that another route covers, such as that of the previous mode.
+   */
+  private static String gateway(String cidr, String mac) {
+    return IpFamily.of(cidr) == IpFamily.IPV4
+        ? PodNetworkPlan.firstAddress(cidr)
+        : IpAddresses.text(
+            InetAddress.ofLiteral("fe80::" + mac.replace(":", "").replaceAll("....(?=.)", "$0:")));
+  }
+}

@@ -1,0 +1,38 @@
+package kontiki.node.proxy.peers;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import kontiki.orchestrator.api.value.Sha256;
+
+/**
+ * A node whose connectivity other nodes probe.
+ *
+ * @param address the address at which they reach it
+ */
+public record PeerNode(String name, String address) {
+
+  /** The number of nodes that each node probes, and is probed by. */
+  public static final int MAX_WATCHED = 8;
+
+  private static final Comparator<PeerNode> RING_ORDER =
+      Comparator.comparing((PeerNode peer) -> Sha256.hex(peer.name()))
+          .thenComparing(PeerNode::name);
+
+  /**
+   * Returns the nodes that the local node probes: all others in a small cluster, or else its
+   * successors in a hash ring. Hashing spreads out nodes with similar names, which may share a
+   * rack.
+   */
+  public static List<PeerNode> watchedBy(String localNode, Collection<PeerNode> nodes) {
+    List<PeerNode> ring = nodes.stream().sorted(RING_ORDER).toList();
+    int self = ring.stream().map(PeerNode::name).toList().indexOf(localNode);
+    if (self < 0) {
+      return List.of();
+    }
+    return IntStream.range(1, Math.min(ring.size(), MAX_WATCHED + 1))
+        .mapToObj(step -> ring.get((self + step) % ring.size()))
+        .toList();
+  }
+}

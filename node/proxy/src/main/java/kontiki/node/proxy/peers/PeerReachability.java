@@ -1,0 +1,91 @@
+package kontiki.node.proxy.peers;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.pki.transport.Reach.Obstacle;
+
+/**
+ * The result of probing another node.
+ *
+ * @param parseFailure the kind of failure; empty if the node is reachable
+ * @param detail the system's error message
+ * @param roundTrip the round-trip time of the last successful probe; zero if there was none
+ * @param since when this state began
+ */
+public record PeerReachability(
+    PeerNode peer,
+    Optional<Obstacle> parseFailure,
+    String detail,
+    Duration roundTrip,
+    Instant since) {
+
+  public boolean isReachable() {
+    return parseFailure.isEmpty();
+  }
+
+  /** Returns the JSON form that {@link #of} reads. */
+  public JsonObject toJson() {
+    JsonObject json =
+        JsonObject.of(
+            "node",
+            peer.name(),
+            "address",
+            peer.address(),
+            "reached",
+            isReachable(),
+            "since",
+            since.toString(),
+            "roundTripMicros",
+            TimeUnit.NANOSECONDS.toMicros(roundTrip.toNanos()));
+    parseFailure.ifPresent(one -> json.put("obstacle", label(one)).put("detail", detail));
+    return json;
+  }
+
+  /**
+   * Parses the probe results of a node.
+   *
+   * @throws IllegalArgumentException if they are malformed
+   */
+  public static List<PeerReachability> of(JsonObject report) {
+    return report.objects("ways").stream().map(PeerReachability::fromJson).toList();
+  }
+
+  private static PeerReachability fromJson(JsonObject json) {
+    return new PeerReachability(
+        new PeerNode(json.string("node", ""), json.string("address", "")),
+        json.bool("reached") ? Optional.empty() : Optional.of(parseFailure(json)),
+        json.string("detail", ""),
+        Duration.of(json.integer("roundTripMicros", 0), ChronoUnit.MICROS),
+        Instant.parse(json.string("since", "")));
+  }
+
+  /** Treats an unknown failure kind, which a newer release may report, as a broken connection. */
+  private static Obstacle parseFailure(JsonObject json) {
+    return Arrays.stream(Obstacle.values())
+        .filter(one -> label(one).equals(json.string("obstacle")))
+        .findFirst()
+        .orElse(Obstacle.BROKEN);
+  }
+
+  /** Returns all results of one node, as served to clients with a node-to-node certificate. */
+  static JsonObject toReport(String node, List<PeerReachability> results) {
+    return JsonObject.of(
+        "node",
+        node,
+        "ways",
+        JsonArray.copyOf(results.stream().map(PeerReachability::toJson).toList()));
+  }
+
+  /** Returns the name used in JSON and metrics. */
+  public static String label(Obstacle failure) {
+    return failure.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,259 @@
+package kontiki.node.proxy.policy;
+
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpecBuilder;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import kontiki.node.proxy.input.ObjectProblem;
+import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
+import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.rules.NftFamily;
+import kontiki.node.proxy.rules.NftablesTable;
+import kontiki.orchestrator.api.value.IpFamily;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Informer;
+import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.client.ObjectBudget;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.UnreadableObject;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Syncs the node's nftables rules with the cluster's NetworkPolicies. Pods and namespaces are
+ * watched only once a policy exists. {@link #apply} is not thread-safe.
+ */
+public final class NetworkPolicyEnforcer implements AutoCloseable {
+
+  /** The nftables table reserved for network policies. */
+  public static final String TABLE = PolicyTableBuilder.TABLE;
+
+  /** Short, because waiting blocks the sync of Service rules. */
+  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(1);
+
+  /** The informers for the objects that policies select. */
+  private record PeerInformers(Informer<Pod> pods, Informer<Namespace> namespaces) {}
+
+  private final ApiClient api;
+  private final Map<IpFamily, NftablesTable> tables = new EnumMap<>(IpFamily.class);
+  private final String node;
+  private final String dnsAddress;
+  private final PolicyTableBuilder.FilterHook hook;
+  private final PolicyPlanner planner = new PolicyPlanner();
+  private final Runnable onChange;
+  private final Informer<NetworkPolicy> policies;
+  private @Nullable PeerInformers peerInformers;
+  private boolean clean;
+  private boolean waited;
+
+  /**
+   * Starts watching NetworkPolicies.
+   *
+   * @param nft the command, such as {@code nft}
+   * @param dnsAddress the node's DNS address; empty if it serves no DNS
+   * @param hook the hook at which packets are filtered
+   * @param onChange called on any thread when there is something to apply
+   */
+  public NetworkPolicyEnforcer(
+      ApiClient api,
+      List<String> nft,
+      String node,
+      String dnsAddress,
+      PolicyTableBuilder.FilterHook hook,
+      Runnable onChange) {
+    this.api = api;
+    this.dnsAddress = dnsAddress;
+    this.hook = hook;
+    for (IpFamily family : NetworkNamespace.families()) {
+      tables.put(family, new NftablesTable(nft, NftFamily.of(family), TABLE));
+    }
+    this.node = node;
+    this.onChange = onChange;
+    this.policies =
+        Informer.of(api.resource(NetworkPolicy.class))
+            .within(ObjectBudget.OF_PROCESS)
+            .handler(ResourceHandler.each(_ -> onChange.run()))
+            .handler(ResourceHandler.ofUnreadable(_ -> onChange.run()))
+            .start();
+  }
+
+  /**
+   * Applies the current policies.
+   *
+   * @param podCidrs this node's pod CIDRs; empty until they are allocated
+   * @param nodes all nodes, since a gateway may run on any of them
+   * @return a problem for each policy that cannot be applied and therefore allows nothing
+   * @throws IOException if applying fails or the policies have not synced; the rules stay unchanged
+   */
+  public List<ObjectProblem> apply(
+      List<String> podCidrs, PolicyEnforcementScope scope, List<NodeNetwork> nodes)
+      throws IOException {
+    if (podCidrs.isEmpty()) {
+      return List.of();
+    }
+    requireSynced();
+    List<ObjectProblem> problems = new ArrayList<>();
+    List<NetworkPolicy> all = enforced(policies.store(), problems);
+    if (all.isEmpty() && peerInformers == null) {
+      if (!clean) {
+        // An earlier run may have left rules for policies that have since been deleted.
+        remove();
+        clean = true;
+      }
+      return List.of();
+    }
+    PeerInformers informers = syncedPeerInformers();
+    Map<String, Map<String, String>> namespaces = new HashMap<>();
+    for (Namespace namespace : informers.namespaces().store().list()) {
+      namespaces.put(namespace.getMetadata().getName(), LabelSelectors.labels(namespace));
+    }
+    for (String cidr : podCidrs) {
+      IpFamily family = IpFamily.of(cidr);
+      List<PolicyPod> pods =
+          informers.pods().store().list().stream()
+              .flatMap(pod -> PolicyPod.of(pod, family).stream())
+              .toList();
+      PolicyPeerIndex peers = new PolicyPeerIndex(family, pods, namespaces, nodes);
+      PolicyNode policyNode = new PolicyNode(node, cidr, dnsAddress, hook, scope);
+      problems.addAll(
+          planner.apply(all, peers, policyNode, Objects.requireNonNull(tables.get(family))));
+    }
+    NftablesTable ipv6 = tables.get(IpFamily.IPV6);
+    if (ipv6 != null && IpFamily.IPV6.among(podCidrs).isEmpty()) {
+      ipv6.apply(PolicyTableBuilder.linkLocalTable(all));
+    }
+    return problems;
+  }
+
+  /** An unreadable policy may select any pod of its namespace, so it isolates them all. */
+  static List<NetworkPolicy> enforced(Store<NetworkPolicy> store, List<ObjectProblem> problems) {
+    List<NetworkPolicy> all = new ArrayList<>(store.list());
+    for (UnreadableObject unreadable : store.unreadable()) {
+      NetworkPolicy denyAll = new NetworkPolicy();
+      denyAll.setMetadata(unreadable.metadata().getMetadata());
+      denyAll.setSpec(
+          new NetworkPolicySpecBuilder()
+              .withNewPodSelector()
+              .endPodSelector()
+              .withPolicyTypes("Ingress", "Egress")
+              .build());
+      all.removeIf(older -> Store.key(older).equals(unreadable.key()));
+      all.add(denyAll);
+      problems.add(
+          new ObjectProblem(
+              denyAll,
+              "PolicyNotApplied",
+              "all pods of the namespace are isolated, because the policy cannot be read: "
+                  + unreadable.reason()));
+    }
+    return all;
+  }
+
+  /** Restores the rules if another program has changed them. */
+  public void verify() throws IOException {
+    for (NftablesTable table : tables.values()) {
+      table.verify();
+    }
+  }
+
+  /** Returns true if the cluster has policies, or if the informer has not synced yet. */
+  public boolean mayExist() {
+    return !policies.hasSynced()
+        || !policies.store().list().isEmpty()
+        || !policies.store().unreadable().isEmpty();
+  }
+
+  private void remove() throws IOException {
+    for (NftablesTable table : tables.values()) {
+      table.remove();
+    }
+  }
+
+  /** Removes the rules of any earlier run from this network namespace. */
+  public static void removeRules(List<String> nft) throws IOException {
+    for (IpFamily family : NetworkNamespace.families()) {
+      new NftablesTable(nft, NftFamily.of(family), TABLE).remove();
+    }
+  }
+
+  /** Waits only on the first call, so that unavailable policies do not delay Services or DNS. */
+  private void requireSynced() throws IOException {
+    boolean isSynced = waited ? policies.hasSynced() : awaitSync(policies);
+    waited = true;
+    if (!isSynced) {
+      throw new IOException(
+          "cannot list the network policies, which new pods wait for: upgrade the control plane"
+              + " nodes first, and check that the proxy's user is bound to the cluster role"
+              + " kontiki:network-policies");
+    }
+  }
+
+  private static boolean awaitSync(Informer<?> informer) throws IOException {
+    try {
+      return informer.awaitSync(SYNC_TIMEOUT);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while waiting for " + informer.name(), interrupted);
+    }
+  }
+
+  private PeerInformers syncedPeerInformers() throws IOException {
+    PeerInformers informers = peerInformers;
+    if (informers == null) {
+      informers =
+          new PeerInformers(
+              Informer.of(api.resource(Pod.class).inOutline())
+                  .within(ObjectBudget.OF_PROCESS)
+                  .handler(new PodHandler())
+                  .start(),
+              Informer.of(api.resource(Namespace.class))
+                  .handler(ResourceHandler.each(_ -> onChange.run()))
+                  .start());
+      peerInformers = informers;
+    }
+    if (!awaitSync(informers.pods()) || !awaitSync(informers.namespaces())) {
+      throw new IOException("the pod and namespace caches have not synced yet");
+    }
+    return informers;
+  }
+
+  /** Ignores pod updates that do not affect policies, which is most of them. */
+  private final class PodHandler implements ResourceHandler<Pod> {
+    @Override
+    public void added(Pod pod) {
+      onChange.run();
+    }
+
+    @Override
+    public void updated(Pod old, Pod pod) {
+      if (Stream.of(IpFamily.values())
+          .anyMatch(family -> !PolicyPod.of(old, family).equals(PolicyPod.of(pod, family)))) {
+        onChange.run();
+      }
+    }
+
+    @Override
+    public void deleted(Pod pod) {
+      onChange.run();
+    }
+  }
+
+  @Override
+  public void close() {
+    policies.close();
+    PeerInformers informers = peerInformers;
+    if (informers != null) {
+      informers.pods().close();
+      informers.namespaces().close();
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package kontiki.node.proxy.policy;
+
+import java.util.Optional;
+import kontiki.node.proxy.network.ExternalCniPlugin;
+import kontiki.node.proxy.network.PodNetwork;
+
+/**
+ * The pods of a node for which the proxy enforces policies. It depends on the CNI plugin in use.
+ */
+public enum PolicyEnforcementScope {
+  /**
+   * All pods have IPs in the node's pod CIDR. Traffic of an IP that is not known yet is dropped.
+   */
+  POD_CIDR("are enforced for all pods"),
+
+  /**
+   * The plugin enforces policies itself. Only older pods, which are still on the bridge, are
+   * covered.
+   */
+  BRIDGE("are left to that plugin, except for pods that predate it"),
+
+  /** Pods may have any IP, so only known pods are covered. */
+  KNOWN_PODS("are enforced only for traffic that this node forwards, once a pod's IP is known");
+
+  private final String description;
+
+  PolicyEnforcementScope(String description) {
+    this.description = description;
+  }
+
+  /** Returns the scope for a third-party plugin, or for the built-in network. */
+  public static PolicyEnforcementScope of(Optional<ExternalCniPlugin> external) {
+    return external
+        .map(plugin ->
+            switch (plugin.type()) {
+              case "flannel" -> POD_CIDR;
+              case "calico", "cilium-cni" -> BRIDGE;
+              default -> KNOWN_PODS;
+            })
+        .orElse(POD_CIDR);
+  }
+
+  /** Describes the scope for a log message. */
+  public String description() {
+    return description;
+  }
+
+  /**
+   * Returns the rule prefix that matches packets with a covered pod on the given side: saddr or
+   * daddr.
+   */
+  String match(String ip, String side, String podCidr) {
+    return switch (this) {
+      case POD_CIDR -> ip + " " + side + " " + podCidr + " ";
+      case BRIDGE ->
+          "%s \"%s\" ".formatted(side.equals("saddr") ? "iifname" : "oifname", PodNetwork.BRIDGE);
+      case KNOWN_PODS -> "";
+    };
+  }
+}

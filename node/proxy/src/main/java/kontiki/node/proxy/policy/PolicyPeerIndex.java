@@ -1,0 +1,149 @@
+package kontiki.node.proxy.policy;
+
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import kontiki.node.proxy.input.Cidr;
+import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
+import kontiki.node.proxy.policy.IntervalSet.Interval;
+import kontiki.node.proxy.policy.PolicyRule.PortName;
+import kontiki.orchestrator.api.value.IpFamily;
+import kontiki.orchestrator.client.LabelSelectors;
+import org.jspecify.annotations.Nullable;
+
+/** The pods and gateways of a cluster in one IP family, indexed for policies. Immutable. */
+public final class PolicyPeerIndex {
+  /** Selectors see the gateway as a pod in this namespace with {@link #GATEWAY_LABELS}. */
+  private static final String GATEWAY_NAMESPACE = "kube-system";
+
+  private static final Map<String, String> GATEWAY_LABELS =
+      Map.of("app.kubernetes.io/name", "kontiki-gateway");
+
+  /** A pod and its numeric address. */
+  record IndexedPod(PolicyPod pod, Interval address) {}
+
+  /** A named port of a pod. */
+  record PodPort(IndexedPod member, int number) {}
+
+  /** A node's own address, and all source addresses that a gateway on it can have. */
+  private record GatewayHost(Interval address, List<Interval> sources) {}
+
+  private final Map<String, Map<String, String>> namespaces;
+  private final Map<String, List<IndexedPod>> members = new HashMap<>();
+  private final Map<PortName, List<PodPort>> listeners = new HashMap<>();
+  private final List<GatewayHost> hosts = new ArrayList<>();
+
+  /**
+   * Builds the index.
+   *
+   * @param pods the pods of all nodes, with their addresses in this family
+   * @param namespaces the labels of each namespace
+   */
+  public PolicyPeerIndex(
+      IpFamily family,
+      List<PolicyPod> pods,
+      Map<String, Map<String, String>> namespaces,
+      List<NodeNetwork> nodes) {
+    this.namespaces = namespaces;
+    for (PolicyPod pod : pods) {
+      IndexedPod member = new IndexedPod(pod, interval(pod.address()));
+      members.computeIfAbsent(pod.namespace(), _ -> new ArrayList<>()).add(member);
+      for (PolicyPod.NamedPort port : pod.ports()) {
+        listeners
+            .computeIfAbsent(new PortName(port.name(), port.protocol()), _ -> new ArrayList<>())
+            .add(new PodPort(member, port.number()));
+      }
+    }
+    for (NodeNetwork node : nodes) {
+      family.among(node.addresses()).stream()
+          .findFirst()
+          .ifPresent(address -> hosts.add(host(address, family.among(node.podCidrs()))));
+    }
+  }
+
+  private static Interval interval(String address) {
+    return Interval.of(Cidr.ofAddress(address));
+  }
+
+  /**
+   * The first two addresses of a pod CIDR belong to the node: one to its tunnel and one to its
+   * bridge.
+   */
+  private static GatewayHost host(String address, List<String> podCidrs) {
+    List<Interval> sources = new ArrayList<>(List.of(interval(address)));
+    for (String range : podCidrs) {
+      BigInteger first = Cidr.of(range).first();
+      sources.add(new Interval(first, first.add(BigInteger.ONE)));
+    }
+    return new GatewayHost(interval(address), sources);
+  }
+
+  /** Returns the pods of a node, by namespace. */
+  Map<String, List<IndexedPod>> podsOn(String node) {
+    return members.values().stream()
+        .flatMap(List::stream)
+        .filter(member -> member.pod().node().equals(node))
+        .collect(Collectors.groupingBy(member -> member.pod().namespace()));
+  }
+
+  /** Resolves the peers of a rule in this namespace to addresses. */
+  IntervalSet addresses(PolicyRule.Peers peers, String namespace, IpFamily family) {
+    List<Interval> addresses = new ArrayList<>(peers.blocks(family).list());
+    members.forEach((other, pods) -> {
+      List<NetworkPolicyPeer> selectors =
+          peers.selectors().stream().filter(peer -> covers(peer, namespace, other)).toList();
+      for (IndexedPod member : selectors.isEmpty() ? List.<IndexedPod>of() : pods) {
+        if (selectsAny(selectors, member.pod().labels())) {
+          addresses.add(member.address());
+        }
+      }
+    });
+    return IntervalSet.of(addresses);
+  }
+
+  /**
+   * Returns the source addresses of the gateways that a selector matches, or whose node is in an
+   * ipBlock.
+   */
+  IntervalSet gateways(PolicyRule.Peers peers, String namespace, IpFamily family) {
+    boolean isSelected =
+        peers.selectors().stream()
+            .filter(peer -> covers(peer, namespace, GATEWAY_NAMESPACE))
+            .anyMatch(peer -> matches(peer.getPodSelector(), GATEWAY_LABELS));
+    IntervalSet blocks = peers.blocks(family);
+    return IntervalSet.of(
+        hosts.stream()
+            .filter(host -> isSelected || blocks.contains(host.address()))
+            .flatMap(host -> host.sources().stream())
+            .toList());
+  }
+
+  List<PodPort> listeners(PortName name) {
+    return listeners.getOrDefault(name, List.of());
+  }
+
+  private boolean covers(NetworkPolicyPeer peer, String policyNamespace, String namespace) {
+    return peer.getNamespaceSelector() == null
+        ? namespace.equals(policyNamespace)
+        : matches(peer.getNamespaceSelector(), namespaces.getOrDefault(namespace, Map.of()));
+  }
+
+  private static boolean selectsAny(List<NetworkPolicyPeer> peers, Map<String, String> labels) {
+    for (NetworkPolicyPeer peer : peers) {
+      if (matches(peer.getPodSelector(), labels)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** An absent selector matches everything. */
+  static boolean matches(@Nullable LabelSelector selector, Map<String, String> labels) {
+    return selector == null || LabelSelectors.matches(selector, labels);
+  }
+}

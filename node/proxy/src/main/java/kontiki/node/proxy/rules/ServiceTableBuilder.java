@@ -1,0 +1,175 @@
+package kontiki.node.proxy.rules;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import kontiki.node.proxy.rules.NftRuleSet.Chain;
+import kontiki.node.proxy.rules.NftRuleSet.VerdictMap;
+
+/**
+ * Builds the nftables table for Service plans and updates it incrementally. Equal plans give an
+ * equal table regardless of the order of updates, and an update costs only as much as it changes.
+ * Not thread-safe; the returned rule sets never change.
+ *
+ * <p>Most Services are entries in a few maps. A random number selects a map, in which the kernel
+ * looks up the endpoint by destination, protocol and port, as fast with ten thousand Services as
+ * with one. Services with session affinity, a Local traffic policy or source ranges get their own
+ * chains. A packet that still has a destination in the Service CIDR afterwards matches no Service,
+ * and is rejected rather than forwarded.
+ */
+public final class ServiceTableBuilder {
+
+  /** The nftables table reserved for Services. */
+  public static final String TABLE = "kontiki-proxy";
+
+  private final ServiceNftEntries entries;
+  private final NftBaseRules baseRules;
+  private final String family;
+  private List<ServicePlan> plans = List.of();
+  private final Map<String, Integer> hairpins = new HashMap<>();
+  private final Map<String, Integer> picks = new HashMap<>();
+  private SortedMap<String, VerdictMap> maps = new TreeMap<>();
+  private SortedMap<String, Chain> chains = new TreeMap<>();
+  private SortedMap<String, String> sets = new TreeMap<>();
+
+  /** The maps created or copied in this update, which no caller has seen yet. */
+  private final Set<String> copiedMaps = new HashSet<>();
+
+  /**
+   * Whether two Services claim the same address and port. Removing one must not delete the other's
+   * entry.
+   */
+  private boolean hasConflict;
+
+  public ServiceTableBuilder(ClusterCidrs cidrs) {
+    this.entries = new ServiceNftEntries(cidrs);
+    this.baseRules = new NftBaseRules(cidrs);
+    this.family = cidrs.family().keyword();
+    clear();
+  }
+
+  /** Builds the rules for these plans from scratch. */
+  public static NftRuleSet of(Collection<ServicePlan> services, ClusterCidrs cidrs) {
+    return new ServiceTableBuilder(cidrs).update(services);
+  }
+
+  /** Returns the rules for these plans, computed incrementally from the previous call. */
+  public NftRuleSet update(Collection<ServicePlan> services) {
+    boolean isRebuild = hasConflict || plans.isEmpty();
+    if (isRebuild) {
+      clear();
+    }
+    NftRuleSet next = applyDiff(services);
+    if (hasConflict && !isRebuild) {
+      clear();
+      return applyDiff(services);
+    }
+    return next;
+  }
+
+  private NftRuleSet applyDiff(Collection<ServicePlan> services) {
+    maps = new TreeMap<>(maps);
+    chains = new TreeMap<>(chains);
+    sets = new TreeMap<>(sets);
+    copiedMaps.clear();
+    List<ServicePlan> next = List.copyOf(services);
+    IdentityDiff<ServicePlan> difference = IdentityDiff.between(plans, next);
+    // If this update fails, the next one rebuilds from scratch.
+    plans = List.of();
+    Set<ServicePlan> removed = new HashSet<>(difference.removed());
+    List<ServicePlan> added = new ArrayList<>();
+    for (ServicePlan plan : difference.added()) {
+      if (removed.isEmpty() || !removed.remove(plan)) {
+        added.add(plan);
+      }
+    }
+    removed.forEach(this::remove);
+    // Sort, so that the same Service always wins a conflict.
+    added.sort(Comparator.comparing(plan -> plan.service().id()));
+    added.forEach(this::add);
+    plans = next;
+    chains
+        .keySet()
+        .removeIf(name ->
+            name.startsWith(NftBaseRules.DNAT_CHAIN_PREFIX) || name.startsWith(NftBaseRules.PICK));
+    chains.putAll(baseRules.dispatch(maps.keySet(), picks.keySet()));
+    return new NftRuleSet(family, TABLE, sets, maps, chains);
+  }
+
+  private void clear() {
+    hasConflict = false;
+    plans = List.of();
+    hairpins.clear();
+    picks.clear();
+    maps = baseRules.maps();
+    chains = baseRules.chains();
+    sets = new TreeMap<>();
+  }
+
+  private void add(ServicePlan plan) {
+
+    ServiceNftEntries.Entries generated = entries.of(plan);
+    for (ServiceNftEntries.Element element : generated.elements()) {
+      hasConflict |= mutableElements(element).put(element.key(), element.value()) != null;
+    }
+    for (String hairpin : generated.hairpins()) {
+      int count = hairpins.getOrDefault(hairpin, 0) + 1;
+      hairpins.put(hairpin, count);
+      if (count == 1) {
+        mutableElements(NftBaseRules.hairpin(hairpin)).put(hairpin, NftBaseRules.HAIRPIN_VERDICT);
+      }
+    }
+    generated.picks().forEach(pick -> picks.merge(pick, 1, Integer::sum));
+    chains.putAll(generated.chains());
+    sets.putAll(generated.sets());
+  }
+
+  private void remove(ServicePlan plan) {
+
+    ServiceNftEntries.Entries generated = entries.of(plan);
+    for (ServiceNftEntries.Element element : generated.elements()) {
+      SortedMap<String, String> elements = mutableElements(element);
+      elements.remove(element.key());
+      if (elements.isEmpty() && !NftBaseRules.isStaticMap(element.map())) {
+        maps.remove(element.map());
+        copiedMaps.remove(element.map());
+      }
+    }
+    for (String hairpin : generated.hairpins()) {
+      int count = hairpins.getOrDefault(hairpin, 0) - 1;
+      hairpins.put(hairpin, count);
+      if (count == 0) {
+        hairpins.remove(hairpin);
+        mutableElements(NftBaseRules.hairpin(hairpin)).remove(hairpin);
+      }
+    }
+    generated
+        .picks()
+        .forEach(pick -> picks.computeIfPresent(pick, (_, n) -> n == 1 ? null : n - 1));
+    generated.chains().keySet().forEach(chains::remove);
+    generated.sets().keySet().forEach(sets::remove);
+  }
+
+  /**
+   * Returns the elements of a map for modification, copying them first if a caller has seen them.
+   */
+  private SortedMap<String, String> mutableElements(ServiceNftEntries.Element element) {
+    VerdictMap map = maps.get(element.map());
+    if (map == null || copiedMaps.add(element.map())) {
+      copiedMaps.add(element.map());
+      map =
+          map == null
+              ? new VerdictMap(baseRules.definition(element.map()), new TreeMap<>())
+              : new VerdictMap(map.definition(), new TreeMap<>(map.elements()));
+      maps.put(element.map(), map);
+    }
+    return map.elements();
+  }
+}

@@ -1,0 +1,11 @@
+package kontiki.node.proxy.packets;
+
+import kontiki.node.proxy.policy.PolicyTableBuilder;
+
+/** Runs the policy tests with filtering on the postrouting hook, as in ipvs mode. */
+class PostroutingPolicyTest extends NetworkPolicyPacketTest {
+  @Override
+  PolicyTableBuilder.FilterHook filterHook() {
+    return PolicyTableBuilder.FilterHook.POSTROUTING;
+  }
+}
