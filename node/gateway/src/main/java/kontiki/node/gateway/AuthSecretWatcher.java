@@ -21,15 +21,15 @@ import kontiki.orchestrator.client.Store;
 final class AuthSecretWatcher implements AuthSecrets, AutoCloseable {
   private final ApiClient api;
   private final InstantSource clock;
-  private final Runnable changed;
+  private final Runnable onChange;
   private final Map<String, Informer<Secret>> informers = new ConcurrentHashMap<>();
   private final Set<String> used = new HashSet<>();
   private boolean isLoading;
 
-  AuthSecretWatcher(ApiClient api, InstantSource clock, Runnable changed) {
+  AuthSecretWatcher(ApiClient api, InstantSource clock, Runnable onChange) {
     this.api = api;
     this.clock = clock;
-    this.changed = changed;
+    this.onChange = onChange;
   }
 
   @Override
@@ -37,7 +37,7 @@ final class AuthSecretWatcher implements AuthSecrets, AutoCloseable {
     used.add(key);
     Informer<Secret> informer = informers.computeIfAbsent(key, this::watch);
     if (informer.hasSynced()) {
-      return new State.Known(informer.store().get(key));
+      return new State.Loaded(informer.store().get(key));
     }
     isLoading = true;
     return new State.Loading();
@@ -49,7 +49,7 @@ final class AuthSecretWatcher implements AuthSecrets, AutoCloseable {
             ListOptions.fields("metadata.name=" + Store.nameOf(key)),
             clock,
             RandomGenerator.getDefault())
-        .handler(ResourceHandler.each(secret -> changed.run()))
+        .handler(ResourceHandler.each(secret -> onChange.run()))
         .start();
   }
 

@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import kontiki.node.gateway.gatewayapi.GatewayApiTranslator;
 import kontiki.node.gateway.gatewayapi.GatewayServices;
-import kontiki.node.gateway.gatewayapi.Translator;
 import kontiki.node.gateway.objects.IngressClasses;
+import kontiki.node.gateway.wire.GatewayLimits;
 import kontiki.node.gateway.wire.GatewayServer;
-import kontiki.node.gateway.wire.Limits;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.client.ApiClient;
@@ -59,9 +59,9 @@ import picocli.CommandLine.Spec;
     })
 public final class GatewayCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayCommand.class);
-  private static final Duration CLASS_RETRY = Duration.ofSeconds(5);
-  private static final Duration SYNC_REPORT = Duration.ofSeconds(10);
-  private static final int LAST_PORT = 65_535;
+  private static final Duration CLASS_RETRY_DELAY = Duration.ofSeconds(5);
+  private static final Duration SYNC_LOG_INTERVAL = Duration.ofSeconds(10);
+  private static final int MAX_PORT = 65_535;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -125,7 +125,7 @@ public final class GatewayCommand implements Callable<Integer> {
       names = "--trusted-proxy",
       paramLabel = "CIDR",
       description = {"Proxies whose X-Forwarded-For header is trusted; can be repeated."})
-  private List<String> proxies = List.of();
+  private List<String> trustedProxies = List.of();
 
   @Option(
       names = "--answer-timeout",
@@ -133,7 +133,7 @@ public final class GatewayCommand implements Callable<Integer> {
       converter = DurationFlag.class,
       paramLabel = "DURATION",
       description = "How long to wait for a pod to start its response.")
-  private Duration answer = Duration.ZERO;
+  private Duration responseTimeout = Duration.ZERO;
 
   @Option(
       names = "--idle-timeout",
@@ -141,7 +141,7 @@ public final class GatewayCommand implements Callable<Integer> {
       converter = DurationFlag.class,
       paramLabel = "DURATION",
       description = "How long a connection may be idle before it is closed.")
-  private Duration idle = Duration.ZERO;
+  private Duration idleTimeout = Duration.ZERO;
 
   @Mixin private NetworkFlags networkFlags = new NetworkFlags();
 
@@ -149,46 +149,48 @@ public final class GatewayCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    check();
-    Optional<GatewayServices.Node> own = Optional.ofNullable(node).map(this::parseNode);
+    validateFlags();
+    Optional<GatewayServices.Node> localNode = Optional.ofNullable(node).map(this::parseNode);
     InstantSource clock = InstantSource.system();
     ApiClient api = ApiClient.connect(KubeConfig.load(kubeconfig), "kontiki-gateway");
-    ClusterView view =
-        new ClusterView(
+    GatewayController controller =
+        new GatewayController(
             api,
-            new Translator.Place(httpPort, httpsPort, published, own.isPresent()),
-            own,
+            new GatewayApiTranslator.AddressConfig(
+                httpPort, httpsPort, published, localNode.isPresent()),
+            localNode,
             networkFlags.network(
                 Stream.concat(listeners(httpPort).stream(), listeners(httpsPort).stream())
                     .toList()),
             clock);
-    IngressStatuses statuses = new IngressStatuses(api, view, published, clock);
+    IngressStatusUpdater statuses = new IngressStatusUpdater(api, controller, published, clock);
     PrometheusRegistry metrics = new PrometheusRegistry();
     // The health server runs until the process exits.
     healthFlags.serve(
-        health(view, statuses),
+        health(controller, statuses),
         Map.of(MetricsPage.PATH, exchange -> MetricsPage.answer(exchange, metrics)));
     api.awaitServer();
-    view.start();
-    while (!view.awaitSync(SYNC_REPORT)) {
-      LOG.warn("still waiting for the API server kinds={}", String.join(",", view.waiting()));
+    controller.start();
+    while (!controller.awaitSync(SYNC_LOG_INTERVAL)) {
+      LOG.warn("still waiting for the API server kinds={}", String.join(",", controller.waiting()));
     }
-    while (!makeClass(api, className, view.classes().store().list())) {
-      Thread.sleep(CLASS_RETRY);
+    while (!ensureIngressClass(api, className, controller.classes().store().list())) {
+      Thread.sleep(CLASS_RETRY_DELAY);
     }
     if (!published.isEmpty()) {
       statuses.start();
     }
-    GatewayServer.Sources sources =
-        new GatewayServer.Sources(view::router, view::certificates, this::isProxy);
+    GatewayServer.DynamicConfig sources =
+        new GatewayServer.DynamicConfig(
+            controller::router, controller::certificates, this::isTrustedProxy);
     GatewayServer server =
         GatewayServer.start(
             listeners(httpPort),
             listeners(httpsPort),
             sources,
-            Limits.DEFAULT.withAnswer(answer).withIdle(idle),
+            GatewayLimits.DEFAULT.withResponseTimeout(responseTimeout).withIdleTimeout(idleTimeout),
             metrics);
-    view.serveOwnAddresses(server, sources);
+    controller.serveDedicatedAddresses(server, sources);
     Runtime.getRuntime()
         .addShutdownHook(Thread.ofPlatform().name("gateway-end").unstarted(server::close));
     LOG.info("gateway started addresses={}", server.addresses());
@@ -196,9 +198,9 @@ public final class GatewayCommand implements Callable<Integer> {
     return 0;
   }
 
-  private void check() {
+  private void validateFlags() {
     for (int port : new int[] {httpPort, httpsPort}) {
-      if (port < 0 || port > LAST_PORT) {
+      if (port < 0 || port > MAX_PORT) {
         throw new ParameterException(
             spec.commandLine(), port + " is not a valid port: use 0 to 65535");
       }
@@ -207,7 +209,7 @@ public final class GatewayCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "both ports are disabled: set --http-port or --https-port");
     }
-    for (String proxy : proxies) {
+    for (String proxy : trustedProxies) {
       if (!IpAddresses.isCidr(proxy)) {
         throw new ParameterException(
             spec.commandLine(), "--trusted-proxy " + proxy + " is not a CIDR such as 10.0.0.0/8");
@@ -232,22 +234,22 @@ public final class GatewayCommand implements Callable<Integer> {
         : addresses.stream().map(address -> new InetSocketAddress(address, port)).toList();
   }
 
-  private boolean isProxy(InetAddress client) {
+  private boolean isTrustedProxy(InetAddress client) {
     String address = IpAddresses.text(client);
-    String range = address + (address.indexOf(':') < 0 ? "/32" : "/128");
-    return proxies.stream().anyMatch(proxy -> IpAddresses.isWithin(range, proxy));
+    String cidr = address + (address.indexOf(':') < 0 ? "/32" : "/128");
+    return trustedProxies.stream().anyMatch(proxy -> IpAddresses.isWithin(cidr, proxy));
   }
 
-  private Health health(ClusterView view, IngressStatuses statuses) {
+  private Health health(GatewayController controller, IngressStatusUpdater statuses) {
     return new Health()
-        .live("routes", view::stuck)
+        .live("routes", controller::stuck)
         .live("ingress-status", statuses::stuck)
         .ready(
             "informer-sync",
             () ->
-                view.isCurrent()
+                controller.hasSynced()
                     ? Optional.empty()
-                    : Optional.of("waiting for " + String.join(",", view.waiting())));
+                    : Optional.of("waiting for " + String.join(",", controller.waiting())));
   }
 
   /**
@@ -255,7 +257,7 @@ public final class GatewayCommand implements Callable<Integer> {
    *
    * @return false if the API server is unavailable and the call should be retried
    */
-  static boolean makeClass(ApiClient api, String className, List<IngressClass> classes) {
+  static boolean ensureIngressClass(ApiClient api, String className, List<IngressClass> classes) {
     if (classes.stream().anyMatch(one -> one.getMetadata().getName().equals(className))) {
       return true;
     }

@@ -8,7 +8,7 @@ import java.net.SocketException;
 import java.util.List;
 import kontiki.node.gateway.objects.ClusterNetwork;
 import kontiki.node.gateway.route.AddressGuard;
-import kontiki.node.gateway.route.AddressRange;
+import kontiki.node.gateway.route.CidrBlock;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
@@ -25,17 +25,17 @@ final class NetworkFlags {
       names = "--cluster-cidr",
       defaultValue = "10.244.0.0/16,10.96.0.0/16,fd00:10:244::/56,fd00:10:96::/112",
       split = ",",
-      converter = Cidr.class,
+      converter = CidrConverter.class,
       paramLabel = "CIDR",
       description =
           "The pod and Service CIDRs. An auth-url or an ExternalName can reach them only by a"
               + " Service's name.")
-  private List<AddressRange> ranges = List.of();
+  private List<CidrBlock> cidrs = List.of();
 
-  static final class Cidr implements ITypeConverter<AddressRange> {
+  static final class CidrConverter implements ITypeConverter<CidrBlock> {
     @Override
-    public AddressRange convert(String text) {
-      return AddressRange.parse(text);
+    public CidrBlock convert(String text) {
+      return CidrBlock.parse(text);
     }
   }
 
@@ -47,7 +47,7 @@ final class NetworkFlags {
         domain,
         new AddressGuard(
             NetworkFlags::isNodeAddress,
-            address -> AddressRange.anyContains(ranges, address),
+            address -> CidrBlock.anyContains(cidrs, address),
             target ->
                 listeners.stream()
                     .anyMatch(listener ->

@@ -14,13 +14,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GatewayCommandTest {
   @ParameterizedTest
   @EnumSource(names = {"LOST_REQUEST", "LOST_ANSWER", "SERVER_ERROR"})
-  void creatingTheIngressClassIsRetriedWhileTheApiServerIsUnavailable(MemoryApi.Fault fault) {
+  void retriesIngressClassCreationWhileApiServerIsUnavailable(MemoryApi.Fault fault) {
     MemoryApi server = new MemoryApi(InstantSource.system(), new Random(1));
     ApiClient api = new ApiClient(server);
     server.faults((method, path) -> fault);
-    assertThat(GatewayCommand.makeClass(api, "kontiki", List.of())).isFalse();
+    assertThat(GatewayCommand.ensureIngressClass(api, "kontiki", List.of())).isFalse();
     server.faults(MemoryApi.Faults.NONE);
-    assertThat(GatewayCommand.makeClass(api, "kontiki", List.of())).isTrue();
+    assertThat(GatewayCommand.ensureIngressClass(api, "kontiki", List.of())).isTrue();
     assertThat(api.resource(IngressClass.class).find("kontiki")).isPresent();
   }
 }

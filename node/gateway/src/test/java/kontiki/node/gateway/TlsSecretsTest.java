@@ -39,19 +39,19 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import javax.security.auth.x500.X500Principal;
-import kontiki.node.gateway.gatewayapi.ClaimHistory;
-import kontiki.node.gateway.gatewayapi.Environment;
-import kontiki.node.gateway.gatewayapi.GatewayObjects;
-import kontiki.node.gateway.gatewayapi.Translation;
-import kontiki.node.gateway.gatewayapi.Translator;
-import kontiki.node.gateway.objects.Backends;
-import kontiki.node.gateway.objects.TlsRules;
+import kontiki.node.gateway.gatewayapi.GatewayApiSnapshot;
+import kontiki.node.gateway.gatewayapi.GatewayApiTranslator;
+import kontiki.node.gateway.gatewayapi.HostClaimHistory;
+import kontiki.node.gateway.gatewayapi.TranslationContext;
+import kontiki.node.gateway.gatewayapi.TranslationResult;
+import kontiki.node.gateway.objects.BackendResolver;
+import kontiki.node.gateway.objects.BackendTlsRules;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.RouteTable;
 import kontiki.node.gateway.route.Router;
-import kontiki.node.gateway.wire.Certificates;
+import kontiki.node.gateway.wire.GatewayLimits;
 import kontiki.node.gateway.wire.GatewayServer;
-import kontiki.node.gateway.wire.Limits;
+import kontiki.node.gateway.wire.SniCertificateSelector;
 import kontiki.orchestrator.client.Json;
 import kontiki.pki.ca.Pem;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -71,8 +71,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests TLS from Secrets and Gateways to real handshakes on loopback. */
 class TlsSecretsTest {
   private static final Identity ROOT = Identity.of("root", "secp256r1", null);
-  private static final Identity MIDDLE = Identity.of("middle", "secp256r1", ROOT);
-  private static final Identity SHOP = Identity.of("shop", "secp256r1", MIDDLE);
+  private static final Identity INTERMEDIATE = Identity.of("middle", "secp256r1", ROOT);
+  private static final Identity SHOP = Identity.of("shop", "secp256r1", INTERMEDIATE);
   private static final Identity OTHER = Identity.of("other", "secp256r1", null);
 
   private static final String GATEWAY =
@@ -90,16 +90,16 @@ class TlsSecretsTest {
       """;
 
   private final Map<String, Secret> secrets = new HashMap<>();
-  private final CertificateShelf shelf =
-      new CertificateShelf(Instant.now(), name -> Optional.ofNullable(secrets.get(name)));
+  private final CertificateCache certificateCache =
+      new CertificateCache(Instant.now(), name -> Optional.ofNullable(secrets.get(name)));
   private volatile Router router = RouteTable.EMPTY;
-  private volatile Certificates certificates = shelf.none();
+  private volatile SniCertificateSelector certificates = certificateCache.fallbackOnly();
   private final GatewayServer server =
       GatewayServer.start(
           List.of(),
           List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
-          new GatewayServer.Sources(() -> router, () -> certificates, address -> false),
-          Limits.DEFAULT,
+          new GatewayServer.DynamicConfig(() -> router, () -> certificates, address -> false),
+          GatewayLimits.DEFAULT,
           new PrometheusRegistry());
   private int version;
   private boolean sentCertificate;
@@ -166,8 +166,8 @@ class TlsSecretsTest {
             .addToData("tls.crt", Base64.getEncoder().encodeToString(chain.getBytes(UTF_8)))
             .addToData("tls.key", Base64.getEncoder().encodeToString(key.getBytes(UTF_8)))
             .build());
-    GatewayObjects objects =
-        new GatewayObjects(
+    GatewayApiSnapshot objects =
+        new GatewayApiSnapshot(
             read(
                 GatewayClass.class,
                 "{'metadata': {'name': 'c'}, 'spec': {'controllerName': 'kontiki.io/gateway'}}"),
@@ -177,23 +177,25 @@ class TlsSecretsTest {
             List.of(),
             List.of(),
             List.of());
-    Environment environment =
-        new Environment(
-            new Translator.Place(80, 443, List.of(), false),
-            shelf::state,
+    TranslationContext environment =
+        new TranslationContext(
+            new GatewayApiTranslator.AddressConfig(80, 443, List.of(), false),
+            certificateCache::state,
             Map.of("default/ca", ROOT.pem()),
             Map.of(),
             "");
-    Translation translation =
-        new Translator(objects, environment)
+    TranslationResult translation =
+        new GatewayApiTranslator(objects, environment)
             .translate(
-                new Backends(List.of(), List.of(), TlsRules.NONE), List.of(), ClaimHistory.NONE);
+                new BackendResolver(List.of(), List.of(), BackendTlsRules.NONE),
+                List.of(),
+                HostClaimHistory.NONE);
     router = translation.shared().router(List.of());
     certificates =
-        shelf.of(
+        certificateCache.selectorFor(
             translation.shared(),
             Map.of(new HostPattern(HostPattern.Kind.EXACT, "open.test"), "default/tls"));
-    shelf.dropUnused();
+    certificateCache.dropUnused();
   }
 
   /** Returns a client that trusts only the root CA. */
@@ -216,7 +218,7 @@ class TlsSecretsTest {
   }
 
   /** Returns the status code, or "refused" if the connection closes without one. */
-  private String ask(SSLContext client, String serverName, String host) throws IOException {
+  private String request(SSLContext client, String serverName, String host) throws IOException {
     try (SSLSocket socket =
         (SSLSocket)
             client
@@ -241,7 +243,7 @@ class TlsSecretsTest {
   }
 
   private void assertServed() throws GeneralSecurityException, IOException {
-    assertThat(ask(client(null), "open.test", "open.test")).isEqualTo("404");
+    assertThat(request(client(null), "open.test", "open.test")).isEqualTo("404");
   }
 
   @ParameterizedTest
@@ -254,13 +256,13 @@ class TlsSecretsTest {
         "root middle shop",
         "key shop middle"
       })
-  void servesAChainInAnyOrder(String order) throws Exception {
+  void servesChainInAnyOrder(String order) throws Exception {
     Map<String, String> blocks =
         Map.of(
             "shop",
             SHOP.pem(),
             "middle",
-            MIDDLE.pem(),
+            INTERMEDIATE.pem(),
             "root",
             ROOT.pem(),
             "other",
@@ -282,7 +284,7 @@ class TlsSecretsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"RSA", "secp256r1", "secp384r1", "secp521r1"})
-  void readsKeysInTheFormatsOfOpenssl(String algorithm) throws Exception {
+  void readsOpensslKeyFormats(String algorithm) throws Exception {
     Identity host = Identity.of("shop", algorithm, ROOT);
     serve(host.pem(), host.pem() + host.key());
     assertServed();
@@ -297,21 +299,22 @@ class TlsSecretsTest {
                     new ECPrivateKey(ec.getParams().getOrder().bitLength(), ec.getS(), curve)
                         .getEncoded())
             : block("RSA PRIVATE KEY", info.parsePrivateKey().toASN1Primitive().getEncoded()));
-    assertThat(shelf.state("default/tls").problem()).isEmpty();
+    assertThat(certificateCache.state("default/tls").problem()).isEmpty();
     assertServed();
   }
 
   @Test
-  void anUnusableSecretSaysWhyAndLeavesTheLastValidCertificate() throws Exception {
+  void invalidSecretIsReportedAndKeepsLastValidCertificate() throws Exception {
     serve("-----BEGIN CERTIFICATE-----END CERTIFICATE-----", SHOP.key());
-    assertThat(shelf.state("default/tls").isUsable()).isFalse();
+    assertThat(certificateCache.state("default/tls").isUsable()).isFalse();
     Identity edwards = Identity.of("shop", "Ed25519", ROOT);
     serve(edwards.pem(), edwards.key());
-    assertThat(shelf.state("default/tls").problem().orElseThrow()).contains("use ECDSA, or RSA");
+    assertThat(certificateCache.state("default/tls").problem().orElseThrow())
+        .contains("use ECDSA, or RSA");
 
-    serve(SHOP.pem() + MIDDLE.pem(), SHOP.key());
-    serve(SHOP.pem() + MIDDLE.pem(), OTHER.key());
-    assertThat(shelf.state("default/tls").problem().orElseThrow())
+    serve(SHOP.pem() + INTERMEDIATE.pem(), SHOP.key());
+    serve(SHOP.pem() + INTERMEDIATE.pem(), OTHER.key());
+    assertThat(certificateCache.state("default/tls").problem().orElseThrow())
         .isEqualTo(
             "Secret default/tls: the key does not belong to the certificate; its last valid"
                 + " certificate stays in use");
@@ -319,16 +322,16 @@ class TlsSecretsTest {
   }
 
   @Test
-  void reportsAnUnusableSecretOnceOnItsIngress() {
+  void reportsUnusableSecretOnceOnItsIngress() {
     WarningQueue seen = new WarningQueue();
-    SecretEvents events = new SecretEvents(seen);
+    TlsSecretEventReporter events = new TlsSecretEventReporter(seen);
     List<Ingress> ingresses =
         read(
             Ingress.class,
             "{'metadata': {'namespace': 'default', 'name': 'i'}, 'spec': {'tls': [{'secretName':"
                 + " 'none'}]}}");
-    events.report(ingresses, Set.of("default/none"), shelf::state);
-    events.report(ingresses, Set.of("default/none"), shelf::state);
+    events.report(ingresses, Set.of("default/none"), certificateCache::state);
+    events.report(ingresses, Set.of("default/none"), certificateCache::state);
     assertThat(seen.warnings())
         .containsExactly(
             "i InvalidCertificate Secret default/none does not exist, or its type is not"
@@ -336,26 +339,29 @@ class TlsSecretsTest {
   }
 
   @Test
-  void theInsecureFallbackAdmitsEveryClient() throws Exception {
+  void insecureFallbackAcceptsEveryClient() throws Exception {
     mode = "AllowInsecureFallback";
-    serve(SHOP.pem() + MIDDLE.pem(), SHOP.key());
-    assertThat(ask(client(null), "closed.test", "closed.test")).isEqualTo("302");
-    assertThat(ask(client(OTHER), "closed.test", "closed.test")).isEqualTo("302");
+    serve(SHOP.pem() + INTERMEDIATE.pem(), SHOP.key());
+    assertThat(request(client(null), "closed.test", "closed.test")).isEqualTo("302");
+    assertThat(request(client(OTHER), "closed.test", "closed.test")).isEqualTo("302");
     assertThat(sentCertificate).isTrue();
   }
 
   @Test
-  void admitsOnlyClientsWithACertificateOfTheCa() throws Exception {
-    serve(SHOP.pem() + MIDDLE.pem(), SHOP.key());
+  void acceptsOnlyClientCertificatesFromTheCa() throws Exception {
+    serve(SHOP.pem() + INTERMEDIATE.pem(), SHOP.key());
     SSLContext valid = client(Identity.of("client", "secp256r1", ROOT));
-    assertThat(ask(valid, "closed.test", "closed.test")).isEqualTo("302");
-    assertThat(ask(valid, "closed.test", "closed.test")).as("a resumed session").isEqualTo("302");
+    assertThat(request(valid, "closed.test", "closed.test")).isEqualTo("302");
+    assertThat(request(valid, "closed.test", "closed.test"))
+        .as("a resumed session")
+        .isEqualTo("302");
 
-    assertThat(ask(client(null), "open.test", "closed.test")).isEqualTo("421");
-    assertThat(ask(client(null), "closed.test", "closed.test")).isEqualTo("refused");
+    assertThat(request(client(null), "open.test", "closed.test")).isEqualTo("421");
+    assertThat(request(client(null), "closed.test", "closed.test")).isEqualTo("refused");
     Identity sameName = Identity.of("root", "secp256r1", null);
     assertThat(
-            ask(client(Identity.of("client", "secp256r1", sameName)), "closed.test", "closed.test"))
+            request(
+                client(Identity.of("client", "secp256r1", sameName)), "closed.test", "closed.test"))
         .isEqualTo("refused");
   }
 }

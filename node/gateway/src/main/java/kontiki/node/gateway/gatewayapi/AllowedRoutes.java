@@ -30,57 +30,66 @@ record AllowedRoutes(List<String> kinds, Predicate<String> namespaces) {
   /**
    * Reads {@code allowedRoutes}.
    *
-   * @param own the namespace of the Gateway
+   * @param gatewayNamespace the namespace of the Gateway
    * @param namespaces all namespaces by name
    */
   static AllowedRoutes read(
-      Fields allowed, String own, Map<String, Namespace> namespaces, List<Finding> findings) {
+      SpecFieldReader allowed,
+      String gatewayNamespace,
+      Map<String, Namespace> namespaces,
+      List<StatusCondition> findings) {
     List<String> kinds = kinds(allowed.objects("kinds"), findings);
-    Fields from = allowed.object("namespaces");
+    SpecFieldReader from = allowed.object("namespaces");
     Optional<LabelSelector> selector =
         from.optionalObject("selector").map(one -> selector(one, findings));
     return switch (from.text("from", "Same")) {
-      case "Same" -> new AllowedRoutes(kinds, own::equals);
+      case "Same" -> new AllowedRoutes(kinds, gatewayNamespace::equals);
       case "All" -> new AllowedRoutes(kinds, namespace -> true);
       case "None" -> new AllowedRoutes(kinds, namespace -> false);
       case "Selector" -> new AllowedRoutes(kinds, selected(selector, namespaces));
       default -> {
         findings.add(
-            Finding.rejected(
-                Finding.UNSUPPORTED_VALUE, Finding.describe(from.unsupported("from"))));
+            StatusCondition.rejected(
+                StatusCondition.UNSUPPORTED_VALUE,
+                StatusCondition.describe(from.unsupported("from"))));
         yield NONE;
       }
     };
   }
 
-  private static List<String> kinds(List<Fields> wanted, List<Finding> findings) {
-    SortedSet<String> kinds = new TreeSet<>(wanted.isEmpty() ? KINDS : List.of());
-    for (Fields one : wanted) {
+  private static List<String> kinds(
+      List<SpecFieldReader> requested, List<StatusCondition> findings) {
+    SortedSet<String> kinds = new TreeSet<>(requested.isEmpty() ? KINDS : List.of());
+    for (SpecFieldReader one : requested) {
       String kind = one.text("kind", "");
-      if (one.text("group", References.GROUP).equals(References.GROUP) && KINDS.contains(kind)) {
+      if (one.text("group", ReferenceGrantChecker.GROUP).equals(ReferenceGrantChecker.GROUP)
+          && KINDS.contains(kind)) {
         kinds.add(kind);
       } else {
         findings.add(
-            Finding.unresolved(
+            StatusCondition.unresolved(
                 "InvalidRouteKinds", one.path() + " is not supported: use HTTPRoute or GRPCRoute"));
       }
     }
     if (kinds.isEmpty()) {
       findings.add(
-          Finding.notProgrammed("Invalid", "the listener allows no supported kind of route"));
+          StatusCondition.notProgrammed(
+              "Invalid", "the listener allows no supported kind of route"));
     }
     return List.copyOf(kinds);
   }
 
   /** Parses a selector. Returns null, which selects nothing, if it is invalid. */
-  private static @Nullable LabelSelector selector(Fields selector, List<Finding> findings) {
+  private static @Nullable LabelSelector selector(
+      SpecFieldReader selector, List<StatusCondition> findings) {
     List<LabelSelectorRequirement> requirements = new ArrayList<>();
-    for (Fields one : selector.objects("matchExpressions")) {
+    for (SpecFieldReader one : selector.objects("matchExpressions")) {
       String operator = one.text("operator", "");
       if (!OPERATORS.contains(operator)) {
         findings.add(
-            Finding.rejected(
-                Finding.UNSUPPORTED_VALUE, Finding.describe(one.unsupported("operator"))));
+            StatusCondition.rejected(
+                StatusCondition.UNSUPPORTED_VALUE,
+                StatusCondition.describe(one.unsupported("operator"))));
         return null;
       }
       requirements.add(

@@ -4,9 +4,9 @@ import io.fabric8.kubernetes.api.model.gatewayapi.v1.Gateway;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.gateway.route.ClientCertificates;
-import kontiki.node.gateway.route.Handshake;
+import kontiki.node.gateway.route.ClientCertificatePolicy;
 import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.TlsHandshakeInfo;
 
 /**
  * A listener of a Gateway. It collects conditions during one translation and does not change
@@ -19,7 +19,7 @@ final class GatewayListener {
    * @param secret the certificate's Secret as {@code namespace/name}; empty if none is usable
    * @param requiresClientCertificate also true if no CA is usable
    */
-  record Tls(String secret, boolean requiresClientCertificate, ClientCertificates clients) {}
+  record Tls(String secret, boolean requiresClientCertificate, ClientCertificatePolicy clients) {}
 
   /** What a listener matches. The protocol is as written, and may be unsupported. */
   record Binding(String protocol, int port, HostPattern host) {}
@@ -29,7 +29,7 @@ final class GatewayListener {
   private final Binding binding;
   private final Optional<Tls> tls;
   private final AllowedRoutes allowedRoutes;
-  private final List<Finding> findings = new ArrayList<>();
+  private final List<StatusCondition> findings = new ArrayList<>();
   private boolean isBound = true;
   private int attachedRoutes;
 
@@ -93,12 +93,12 @@ final class GatewayListener {
   }
 
   /** Returns whether the client presented the certificate that the listener requires, if any. */
-  boolean admits(Handshake handshake) {
+  boolean admits(TlsHandshakeInfo handshake) {
     return !requiresClientCertificate()
         || (!clientCas().isEmpty() && clientCas().equals(handshake.clientCas()));
   }
 
-  boolean isOfSameGateway(GatewayListener other) {
+  boolean hasSameGateway(GatewayListener other) {
     return namespace().equals(other.namespace())
         && gateway.getMetadata().getName().equals(other.gateway.getMetadata().getName());
   }
@@ -107,24 +107,24 @@ final class GatewayListener {
     return allowedRoutes;
   }
 
-  List<Finding> findings() {
+  List<StatusCondition> findings() {
     return findings;
   }
 
-  void report(Finding finding) {
+  void report(StatusCondition finding) {
     findings.add(finding);
   }
 
   /** Releases the listener's port and host. A listener that is merely invalid keeps them. */
-  void unbind(Finding why) {
+  void unbind(StatusCondition cause) {
     isBound = false;
-    findings.add(why);
+    findings.add(cause);
   }
 
   /** Unbinds the listener because it conflicts with another listener or an Ingress. */
   void conflict(String reason, String message) {
-    findings.addFirst(Finding.rejected(reason, message));
-    unbind(new Finding(Finding.CONFLICTED, true, reason, message));
+    findings.addFirst(StatusCondition.rejected(reason, message));
+    unbind(new StatusCondition(StatusCondition.CONFLICTED, true, reason, message));
   }
 
   /**
@@ -137,7 +137,7 @@ final class GatewayListener {
 
   /** Returns whether the listener's routes are served. */
   boolean isServing() {
-    return isBound && findings.stream().noneMatch(Finding::blocks);
+    return isBound && findings.stream().noneMatch(StatusCondition::isBlocking);
   }
 
   void countRoute() {

@@ -17,15 +17,18 @@ import kontiki.node.gateway.route.HostPattern;
 final class GatewayReader {
   static final int MAX_LISTENERS_PER_NAMESPACE = 1024;
 
-  private final Environment environment;
-  private final References references;
-  private final CaBundles cas;
+  private final TranslationContext context;
+  private final ReferenceGrantChecker references;
+  private final CaBundleResolver cas;
   private final Map<String, Namespace> namespaces = new HashMap<>();
   private final NamespaceQuota listenerQuota = new NamespaceQuota(MAX_LISTENERS_PER_NAMESPACE);
 
   GatewayReader(
-      Environment environment, References references, CaBundles cas, List<Namespace> namespaces) {
-    this.environment = environment;
+      TranslationContext context,
+      ReferenceGrantChecker references,
+      CaBundleResolver cas,
+      List<Namespace> namespaces) {
+    this.context = context;
     this.references = references;
     this.cas = cas;
     namespaces.forEach(one -> this.namespaces.put(one.getMetadata().getName(), one));
@@ -34,17 +37,17 @@ final class GatewayReader {
   /**
    * Reads one Gateway; never throws.
    *
-   * @param ofClass the problems of its GatewayClass
+   * @param classConditions the problems of its GatewayClass
    */
-  ParsedGateway read(Gateway gateway, List<Finding> ofClass) {
-    List<Finding> findings = new ArrayList<>(ofClass);
+  ParsedGateway read(Gateway gateway, List<StatusCondition> classConditions) {
+    List<StatusCondition> findings = new ArrayList<>(classConditions);
     List<GatewayListener> listeners = new ArrayList<>();
     boolean isPinned = false;
     try {
-      Fields spec = Fields.ofSpec(gateway.getSpec());
-      ListenerTls tls = new ListenerTls(gateway, references, cas, environment.secrets());
+      SpecFieldReader spec = SpecFieldReader.ofSpec(gateway.getSpec());
+      ListenerTlsReader tls = new ListenerTlsReader(gateway, references, cas, context.secrets());
       tls.readFrontend(spec.object("tls").object("frontend"), findings);
-      if (!listenerQuota.take(
+      if (!listenerQuota.tryAcquire(
           gateway.getMetadata().getNamespace(), spec.objects("listeners").size())) {
         throw new IllegalArgumentException(
             "the namespace has more than " + MAX_LISTENERS_PER_NAMESPACE + " listeners");
@@ -52,62 +55,65 @@ final class GatewayReader {
       spec.objects("listeners").forEach(one -> listeners.add(listener(gateway, one, tls)));
       isPinned = readAddresses(spec, findings);
       readOtherSettings(spec, findings);
-      spec.unread("gatewayClassName", "listeners")
-          .ifPresent(problem -> findings.add(Finding.rejected("Invalid", problem)));
+      spec.findUnreadField("gatewayClassName", "listeners")
+          .ifPresent(problem -> findings.add(StatusCondition.rejected("Invalid", problem)));
     } catch (RuntimeException failure) {
-      findings.add(Finding.rejected("Invalid", Finding.describe(failure)));
+      findings.add(StatusCondition.rejected("Invalid", StatusCondition.describe(failure)));
     }
-    if (findings.stream().anyMatch(Finding::blocks)) {
-      listeners.forEach(
-          one -> one.report(Finding.notProgrammed("Invalid", "see the conditions of the Gateway")));
+    if (findings.stream().anyMatch(StatusCondition::isBlocking)) {
+      listeners.forEach(one ->
+          one.report(
+              StatusCondition.notProgrammed("Invalid", "see the conditions of the Gateway")));
     }
     rejectMixedProtocols(listeners);
     return new ParsedGateway(gateway, listeners, isPinned, findings);
   }
 
-  private boolean readAddresses(Fields spec, List<Finding> findings) {
+  private boolean readAddresses(SpecFieldReader spec, List<StatusCondition> findings) {
     boolean isPinned = false;
-    for (Fields address : spec.objects("addresses")) {
+    for (SpecFieldReader address : spec.objects("addresses")) {
       String value = address.text("value", "");
       isPinned |= !value.isEmpty();
       if (!Set.of("IPAddress", "Hostname").contains(address.text("type", "IPAddress"))) {
         findings.add(
-            Finding.rejected("UnsupportedAddress", Finding.describe(address.unsupported("type"))));
-      } else if (!value.isEmpty() && !environment.place().addresses().contains(value)) {
+            StatusCondition.rejected(
+                "UnsupportedAddress", StatusCondition.describe(address.unsupported("type"))));
+      } else if (!value.isEmpty() && !context.addressConfig().addresses().contains(value)) {
         findings.add(
-            Finding.notProgrammed(
+            StatusCondition.notProgrammed(
                 "AddressNotUsable",
                 "%s cannot be assigned: remove it, or use one of %s"
-                    .formatted(address.path(), environment.place().addresses())));
+                    .formatted(address.path(), context.addressConfig().addresses())));
       }
     }
     return isPinned;
   }
 
-  private static void readOtherSettings(Fields spec, List<Finding> findings) {
-    Fields infrastructure = spec.object("infrastructure");
+  private static void readOtherSettings(SpecFieldReader spec, List<StatusCondition> findings) {
+    SpecFieldReader infrastructure = spec.object("infrastructure");
     if (infrastructure.has("parametersRef")) {
       findings.add(
-          Finding.rejected(
+          StatusCondition.rejected(
               "InvalidParameters", infrastructure.path("parametersRef") + " is not supported"));
     }
     ignore(infrastructure, "labels", findings);
     ignore(infrastructure, "annotations", findings);
     ignore(spec.object("tls").object("backend"), "clientCertificateRef", findings);
-    Fields listenerSets = spec.object("allowedListeners").object("namespaces");
+    SpecFieldReader listenerSets = spec.object("allowedListeners").object("namespaces");
     ignore(listenerSets, "selector", findings);
     if (!listenerSets.text("from", "None").equals("None")) {
       ignore(listenerSets, "from", findings);
     }
   }
 
-  private static void ignore(Fields owner, String name, List<Finding> findings) {
+  private static void ignore(SpecFieldReader owner, String name, List<StatusCondition> findings) {
     if (owner.has(name)) {
-      findings.add(Finding.ignored(owner.path(name) + " is not implemented"));
+      findings.add(StatusCondition.ignored(owner.path(name) + " is not implemented"));
     }
   }
 
-  private GatewayListener listener(Gateway gateway, Fields spec, ListenerTls tlsReader) {
+  private GatewayListener listener(
+      Gateway gateway, SpecFieldReader spec, ListenerTlsReader tlsReader) {
     String name = spec.requiredText("name");
     GatewayListener.Binding binding =
         new GatewayListener.Binding(
@@ -119,12 +125,12 @@ final class GatewayReader {
       GatewayListener listener =
           new GatewayListener(gateway, name, binding, Optional.empty(), AllowedRoutes.NONE);
       listener.unbind(
-          Finding.rejected(
+          StatusCondition.rejected(
               "UnsupportedProtocol",
-              Finding.describe(spec.unsupported("protocol")) + ": use HTTP or HTTPS"));
+              StatusCondition.describe(spec.unsupported("protocol")) + ": use HTTP or HTTPS"));
       return listener;
     }
-    List<Finding> findings = new ArrayList<>();
+    List<StatusCondition> findings = new ArrayList<>();
     Optional<GatewayListener.Tls> tls =
         isSecure
             ? Optional.of(tlsReader.read(spec.object("tls"), binding.port(), findings))
@@ -135,9 +141,10 @@ final class GatewayReader {
             gateway.getMetadata().getNamespace(),
             namespaces,
             findings);
-    if (findings.stream().noneMatch(Finding::blocks)) {
-      spec.unread()
-          .ifPresent(problem -> findings.add(Finding.rejected(Finding.UNSUPPORTED_VALUE, problem)));
+    if (findings.stream().noneMatch(StatusCondition::isBlocking)) {
+      spec.findUnreadField()
+          .ifPresent(problem ->
+              findings.add(StatusCondition.rejected(StatusCondition.UNSUPPORTED_VALUE, problem)));
     }
     GatewayListener listener = new GatewayListener(gateway, name, binding, tls, allowed);
     findings.forEach(listener::report);

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
-import kontiki.node.gateway.route.Action;
-import kontiki.node.gateway.route.Condition;
-import kontiki.node.gateway.route.Handshake;
 import kontiki.node.gateway.route.HostPattern;
-import kontiki.node.gateway.route.Route;
+import kontiki.node.gateway.route.RouteAction;
+import kontiki.node.gateway.route.RouteEntry;
+import kontiki.node.gateway.route.RouteMatch;
+import kontiki.node.gateway.route.TlsHandshakeInfo;
 import kontiki.orchestrator.client.Store;
 
 /**
@@ -18,11 +18,11 @@ import kontiki.orchestrator.client.Store;
  *
  * @param excluded hosts within the listener's hostname that belong to more specific listeners
  */
-record ListenerRoute(Route route, GatewayListener listener, List<HostPattern> excluded) {
+record ListenerRoute(RouteEntry route, GatewayListener listener, List<HostPattern> excluded) {
 
   /** Returns the entries of the serving listeners, in the order of their routes. */
   static Map<GatewayListener, List<ListenerRoute>> of(
-      List<ParsedGateway> gateways, List<ParsedRoute> routes, HostClaims claims) {
+      List<ParsedGateway> gateways, List<ParsedRoute> routes, HostClaimResolver claims) {
     Map<String, List<GatewayListener>> byNamespace =
         gateways.stream()
             .flatMap(gateway -> gateway.boundListeners().stream())
@@ -58,39 +58,45 @@ record ListenerRoute(Route route, GatewayListener listener, List<HostPattern> ex
    * namespace is also excluded from the hosts of the other Gateways in the listener's namespace.
    */
   private static List<HostPattern> excluded(
-      GatewayListener listener, boolean isForeign, List<GatewayListener> neighbors) {
-    return neighbors.stream()
+      GatewayListener listener, boolean isForeign, List<GatewayListener> sameNamespaceListeners) {
+    return sameNamespaceListeners.stream()
         .filter(
-            other -> other.isOfSameGateway(listener) ? other.port() == listener.port() : isForeign)
+            other -> other.hasSameGateway(listener) ? other.port() == listener.port() : isForeign)
         .map(GatewayListener::host)
-        .filter(host -> !host.equals(listener.host()) && Attachment.includes(listener.host(), host))
+        .filter(host ->
+            !host.equals(listener.host()) && RouteAttachment.includes(listener.host(), host))
         .distinct()
         .toList();
   }
 
-  private static List<Route> routes(
-      ParsedRoute route, GatewayListener listener, List<HostPattern> hosts, HostClaims claims) {
+  private static List<RouteEntry> routes(
+      ParsedRoute route,
+      GatewayListener listener,
+      List<HostPattern> hosts,
+      HostClaimResolver claims) {
     String origin = route.route().getKind() + " " + Store.key(route.route());
-    List<String> users = hosts.stream().map(host -> claims.user(route, listener, host)).toList();
-    List<Route> routes = new ArrayList<>();
-    for (Rules.Entry entry : route.entries()) {
-      Condition condition =
+    List<String> namespaces =
+        hosts.stream().map(host -> claims.effectiveNamespace(route, listener, host)).toList();
+    List<RouteEntry> routes = new ArrayList<>();
+    for (RouteRuleReader.Entry entry : route.entries()) {
+      RouteMatch condition =
           entry
               .condition()
-              .at(listener.isSecure() ? Condition.Ports.SECURE : Condition.Ports.PLAIN);
-      Action action = withPort(entry.action(), listener.port());
+              .withPorts(listener.isSecure() ? RouteMatch.Ports.SECURE : RouteMatch.Ports.PLAIN);
+      RouteAction action = withPort(entry.action(), listener.port());
       for (int i = 0; i < hosts.size(); i++) {
         routes.add(
-            new Route(origin, users.get(i), hosts.get(i), condition, action, entry.policy()));
+            new RouteEntry(
+                origin, namespaces.get(i), hosts.get(i), condition, action, entry.policy()));
       }
     }
     return routes;
   }
 
   /** A redirect that sets neither scheme nor port keeps the listener's port. */
-  private static Action withPort(Action action, int port) {
-    return action instanceof Action.Redirect to && to.scheme().isEmpty() && to.port().isEmpty()
-        ? new Action.Redirect(
+  private static RouteAction withPort(RouteAction action, int port) {
+    return action instanceof RouteAction.Redirect to && to.scheme().isEmpty() && to.port().isEmpty()
+        ? new RouteAction.Redirect(
             to.status(), to.scheme(), to.host(), OptionalInt.of(port), to.path(), to.headers())
         : action;
   }
@@ -99,7 +105,7 @@ record ListenerRoute(Route route, GatewayListener listener, List<HostPattern> ex
    * Returns whether a request for this host, on a connection with this handshake, may use the
    * entry.
    */
-  boolean admits(String host, Handshake handshake) {
+  boolean admits(String host, TlsHandshakeInfo handshake) {
     return listener.admits(handshake) && excluded.stream().noneMatch(other -> other.matches(host));
   }
 }

@@ -12,13 +12,13 @@ final class NamespaceQuota {
     this.limit = limit;
   }
 
-  boolean has(String namespace, long amount) {
+  boolean hasCapacity(String namespace, long amount) {
     return used.getOrDefault(namespace, 0L) + amount <= limit;
   }
 
   /** Acquires the whole amount or nothing. */
-  boolean take(String namespace, long amount) {
-    boolean fits = has(namespace, amount);
+  boolean tryAcquire(String namespace, long amount) {
+    boolean fits = hasCapacity(namespace, amount);
     if (fits) {
       used.merge(namespace, amount, Long::sum);
     }

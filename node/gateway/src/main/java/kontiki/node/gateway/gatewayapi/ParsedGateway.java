@@ -10,7 +10,10 @@ import java.util.List;
  * @param findings conditions of the Gateway as a whole; extended during the translation
  */
 record ParsedGateway(
-    Gateway gateway, List<GatewayListener> listeners, boolean isPinned, List<Finding> findings) {
+    Gateway gateway,
+    List<GatewayListener> listeners,
+    boolean isPinned,
+    List<StatusCondition> findings) {
   List<GatewayListener> boundListeners() {
     return listeners.stream().filter(GatewayListener::isBound).toList();
   }

@@ -16,11 +16,11 @@ import kontiki.node.gateway.route.HostPattern;
  */
 record ParsedRoute(
     HasMetadata route,
-    Map<ParentReference, Attachment> parents,
+    Map<ParentReference, RouteAttachment> parents,
     Map<GatewayListener, List<HostPattern>> hosts,
-    List<Rules.Entry> entries,
+    List<RouteRuleReader.Entry> entries,
     Set<String> services,
-    List<Finding> findings) {
+    List<StatusCondition> findings) {
 
   String namespace() {
     return route.getMetadata().getNamespace();

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import kontiki.node.gateway.objects.Backends;
+import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +18,14 @@ final class RouteReader {
   static final int MAX_ENTRIES_PER_NAMESPACE = 20_000;
 
   private final Map<String, ParsedGateway> gateways = new HashMap<>();
-  private final Backends backends;
-  private final References references;
+  private final BackendResolver backends;
+  private final ReferenceGrantChecker references;
   private final NamespaceQuota entries = new NamespaceQuota(MAX_ENTRIES_PER_NAMESPACE);
   private final NamespaceQuota expressions =
-      new NamespaceQuota(Matches.MAX_EXPRESSION_SIZE_PER_NAMESPACE);
+      new NamespaceQuota(RouteMatchReader.MAX_EXPRESSION_SIZE_PER_NAMESPACE);
 
-  RouteReader(List<ParsedGateway> gateways, Backends backends, References references) {
+  RouteReader(
+      List<ParsedGateway> gateways, BackendResolver backends, ReferenceGrantChecker references) {
     gateways.forEach(one -> this.gateways.put(Store.key(one.gateway()), one));
     this.backends = backends;
     this.references = references;
@@ -32,35 +33,40 @@ final class RouteReader {
 
   /** Reads one route; never throws. */
   ParsedRoute read(HasMetadata route, @Nullable Object spec) {
-    Map<ParentReference, Attachment> parents = new LinkedHashMap<>();
+    Map<ParentReference, RouteAttachment> parents = new LinkedHashMap<>();
     try {
-      return read(route, Fields.ofSpec(spec), parents);
+      return read(route, SpecFieldReader.ofSpec(spec), parents);
     } catch (RuntimeException failure) {
       return unserved(
           route,
           parents,
-          List.of(Finding.rejected(Finding.UNSUPPORTED_VALUE, Finding.describe(failure))));
+          List.of(
+              StatusCondition.rejected(
+                  StatusCondition.UNSUPPORTED_VALUE, StatusCondition.describe(failure))));
     }
   }
 
   private static ParsedRoute unserved(
-      HasMetadata route, Map<ParentReference, Attachment> parents, List<Finding> findings) {
-    parents.replaceAll((parent, attachment) -> new Attachment(Map.of(), attachment.findings()));
+      HasMetadata route,
+      Map<ParentReference, RouteAttachment> parents,
+      List<StatusCondition> findings) {
+    parents.replaceAll(
+        (parent, attachment) -> new RouteAttachment(Map.of(), attachment.findings()));
     return new ParsedRoute(route, parents, Map.of(), List.of(), Set.of(), findings);
   }
 
   private ParsedRoute read(
-      HasMetadata route, Fields spec, Map<ParentReference, Attachment> parents) {
+      HasMetadata route, SpecFieldReader spec, Map<ParentReference, RouteAttachment> parents) {
     String namespace = route.getMetadata().getNamespace();
     List<String> hostnames = spec.texts("hostnames");
-    for (Fields one : spec.objects("parentRefs")) {
+    for (SpecFieldReader one : spec.objects("parentRefs")) {
       ParentReference parent = parent(one);
       ParsedGateway gateway =
           gateways.get(Store.key(one.text("namespace", namespace), one.text("name", "")));
       if (gateway != null
           && one.text("kind", "Gateway").equals("Gateway")
-          && one.text("group", References.GROUP).equals(References.GROUP)) {
-        parents.put(parent, Attachment.of(route, hostnames, parent, gateway));
+          && one.text("group", ReferenceGrantChecker.GROUP).equals(ReferenceGrantChecker.GROUP)) {
+        parents.put(parent, RouteAttachment.of(route, hostnames, parent, gateway));
       }
     }
     if (parents.isEmpty()) {
@@ -68,11 +74,11 @@ final class RouteReader {
     }
     Map<GatewayListener, List<HostPattern>> hosts = new LinkedHashMap<>();
     parents.values().forEach(attachment -> hosts.putAll(attachment.hosts()));
-    Rules rules = new Rules(route, backends, references, expressions);
+    RouteRuleReader rules = new RouteRuleReader(route, backends, references, expressions);
     rules.read(spec);
-    List<Rules.Entry> read = rules.entries();
+    List<RouteRuleReader.Entry> read = rules.entries();
     long size = hosts.values().stream().mapToLong(List::size).sum() * Math.max(1, read.size());
-    if (!entries.take(namespace, size)) {
+    if (!entries.tryAcquire(namespace, size)) {
       throw new IllegalArgumentException(
           "the routes of the namespace have more than %d combinations of listener, hostname and match; this one has %d and is not served"
               .formatted(MAX_ENTRIES_PER_NAMESPACE, size));
@@ -81,7 +87,7 @@ final class RouteReader {
     return new ParsedRoute(route, parents, hosts, read, rules.services(), rules.findings());
   }
 
-  private static ParentReference parent(Fields reference) {
+  private static ParentReference parent(SpecFieldReader reference) {
     ParentReference parent = new ParentReference();
     reference.text("group").ifPresent(parent::setGroup);
     reference.text("kind").ifPresent(parent::setKind);

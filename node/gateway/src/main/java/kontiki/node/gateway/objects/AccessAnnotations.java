@@ -1,6 +1,6 @@
 package kontiki.node.gateway.objects;
 
-import static kontiki.node.gateway.objects.Annotations.require;
+import static kontiki.node.gateway.objects.NginxAnnotationReader.require;
 
 import java.util.List;
 import java.util.Locale;
@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.node.gateway.password.PasswordHash;
-import kontiki.node.gateway.route.Access;
-import kontiki.node.gateway.route.AddressRange;
-import kontiki.node.gateway.route.Backend;
+import kontiki.node.gateway.route.AccessPolicy;
+import kontiki.node.gateway.route.CidrBlock;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.HttpSyntax;
-import kontiki.node.gateway.route.Template;
+import kontiki.node.gateway.route.RouteBackend;
+import kontiki.node.gateway.route.UrlTemplate;
 import kontiki.orchestrator.api.value.Names;
 
 /**
@@ -24,7 +24,10 @@ import kontiki.orchestrator.api.value.Names;
  * @param hosts the hosts that the Ingress serves
  */
 record AccessAnnotations(
-    String namespace, Set<HostPattern> hosts, Annotations annotations, Problems problems) {
+    String namespace,
+    Set<HostPattern> hosts,
+    NginxAnnotationReader annotations,
+    IngressProblemCollector problems) {
   static final int MAX_RANGES = 1_000;
   static final int MAX_HEADERS = 64;
   static final int MAX_REALM_LENGTH = 256;
@@ -36,43 +39,45 @@ record AccessAnnotations(
       Pattern.compile("\\$\\{?(host|http_host|best_http_host|server_name)}?");
 
   /**
-   * @param isUrlOfClass whether the auth-url comes from the IngressClass
+   * @param isUrlFromClass whether the auth-url comes from the IngressClass
    */
-  Access read(PasswordFiles files, Backends backends, boolean isUrlOfClass) {
-    annotations.strict("satisfy", text -> Annotations.oneOf(text, "all"));
-    Optional<List<AddressRange>> allowlist =
+  AccessPolicy read(PasswordFiles files, BackendResolver backends, boolean isUrlFromClass) {
+    annotations.strict("satisfy", text -> NginxAnnotationReader.oneOf(text, "all"));
+    Optional<List<CidrBlock>> allowlist =
         annotations.strict("allowlist-source-range", AccessAnnotations::allowed);
-    Optional<List<AddressRange>> whitelist =
+    Optional<List<CidrBlock>> whitelist =
         annotations.strict("whitelist-source-range", AccessAnnotations::allowed);
     if (allowlist.isPresent() && whitelist.isPresent() && !allowlist.equals(whitelist)) {
       problems.block("allowlist-source-range and whitelist-source-range differ. Keep one of them");
     }
-    return new Access(
+    return new AccessPolicy(
         allowlist.or(() -> whitelist).orElse(List.of()),
         annotations.strict("denylist-source-range", AccessAnnotations::ranges).orElse(List.of()),
         basic(files),
-        external(backends, isUrlOfClass));
+        external(backends, isUrlFromClass));
   }
 
-  private static List<AddressRange> ranges(String text) {
-    return Annotations.list(text, MAX_RANGES, AddressRange::parse);
+  private static List<CidrBlock> ranges(String text) {
+    return NginxAnnotationReader.list(text, MAX_RANGES, CidrBlock::parse);
   }
 
-  private static List<AddressRange> allowed(String text) {
-    List<AddressRange> ranges = ranges(text);
+  private static List<CidrBlock> allowed(String text) {
+    List<CidrBlock> ranges = ranges(text);
     require(!ranges.isEmpty(), "it names no address; write 0.0.0.0/0,::/0 to allow all");
     return ranges;
   }
 
-  private Optional<Access.BasicAuth> basic(PasswordFiles files) {
+  private Optional<AccessPolicy.BasicAuth> basic(PasswordFiles files) {
     if (annotations.has("auth-type") != annotations.has("auth-secret")) {
       problems.block(
           "basic authentication needs both of the annotations auth-type and auth-secret");
     }
-    annotations.strict("auth-type", text -> Annotations.oneOf(text, "basic"));
+    annotations.strict("auth-type", text -> NginxAnnotationReader.oneOf(text, "basic"));
     boolean isMap =
         annotations
-            .strict("auth-secret-type", text -> Annotations.oneOf(text, "auth-file", "auth-map"))
+            .strict(
+                "auth-secret-type",
+                text -> NginxAnnotationReader.oneOf(text, "auth-file", "auth-map"))
             .equals(Optional.of("auth-map"));
     String realm =
         annotations
@@ -86,16 +91,16 @@ record AccessAnnotations(
     return users.flatMap(loaded -> loaded).map(loaded -> basic(realm, loaded));
   }
 
-  private Access.BasicAuth basic(String realm, PasswordFiles.Users users) {
+  private AccessPolicy.BasicAuth basic(String realm, PasswordFiles.Users users) {
     if (users.unusable() > 0) {
       problems.add(
-          Problem.Reason.USERS_IGNORED,
+          IngressProblem.Reason.USERS_IGNORED,
           ("%d users in the auth-secret cannot sign in: their password hash has an unknown format,"
                + " a bcrypt cost above %d or more than %d rounds. Regenerate it with htpasswd -B")
               .formatted(
                   users.unusable(), PasswordHash.MAX_BCRYPT_COST, PasswordHash.MAX_SHA_ROUNDS));
     }
-    return new Access.BasicAuth(realm, users.hashes());
+    return new AccessPolicy.BasicAuth(realm, users.hashes());
   }
 
   private static String realm(String text) {
@@ -112,33 +117,36 @@ record AccessAnnotations(
     return name;
   }
 
-  private Optional<Access.ExternalAuth> external(Backends backends, boolean isUrlOfClass) {
+  private Optional<AccessPolicy.ExternalAuth> external(
+      BackendResolver backends, boolean isUrlFromClass) {
     // Without auth-url the others stay unread, which blocks the Ingress.
     return annotations
-        .strict("auth-url", text -> server(text, backends, isUrlOfClass))
+        .strict("auth-url", text -> server(text, backends, isUrlFromClass))
         .map(server -> {
           String parameter =
               annotations
                   .strict("auth-signin-redirect-param", AccessAnnotations::parameterName)
                   .orElse("rd");
-          return new Access.ExternalAuth(
+          return new AccessPolicy.ExternalAuth(
               server,
               annotations
                   .strict(
                       "auth-method",
                       text ->
-                          Annotations.oneOf(
+                          NginxAnnotationReader.oneOf(
                               text, "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"))
                   .orElse("GET"),
               annotations
                   .strict(
                       "auth-response-headers",
-                      text -> Annotations.list(text, MAX_HEADERS, AccessAnnotations::headerName))
+                      text ->
+                          NginxAnnotationReader.list(
+                              text, MAX_HEADERS, AccessAnnotations::headerName))
                   .orElse(List.of()),
               annotations.strict("auth-signin", text -> signIn(text, parameter)),
               annotations
-                  .strict("auth-request-redirect", Template::new)
-                  .orElse(new Template("$request_uri")));
+                  .strict("auth-request-redirect", UrlTemplate::new)
+                  .orElse(new UrlTemplate("$request_uri")));
         });
   }
 
@@ -154,8 +162,8 @@ record AccessAnnotations(
     return HttpSyntax.token(text);
   }
 
-  private static Template signIn(String url, String parameter) {
-    return new Template(
+  private static UrlTemplate signIn(String url, String parameter) {
+    return new UrlTemplate(
         url.contains("?" + parameter + "=") || url.contains("&" + parameter + "=")
             ? url
             : url
@@ -164,33 +172,36 @@ record AccessAnnotations(
                 + "=$scheme://$http_host$escaped_request_uri");
   }
 
-  private Access.Server server(String text, Backends backends, boolean isUrlOfClass) {
+  private AccessPolicy.Server server(
+      String text, BackendResolver backends, boolean isUrlFromClass) {
     Matcher url = URL.matcher(HttpSyntax.urlPart(text));
     require(url.matches(), "it must be an http or https URL");
     String host = url.group(2).toLowerCase(Locale.ROOT);
     String rest = Objects.requireNonNullElse(url.group(4), "");
-    Template target = new Template(rest.startsWith("/") ? rest : "/" + rest);
+    UrlTemplate target = new UrlTemplate(rest.startsWith("/") ? rest : "/" + rest);
     if (url.group(3) == null
         && (OWN_HOST.matcher(host).matches()
             || hosts.equals(Set.of(new HostPattern(HostPattern.Kind.EXACT, host))))) {
       require(
           !hosts.contains(HostPattern.EVERY),
           "with $host every rule needs a host, or clients could choose the server");
-      return new Access.Server.SameHost(target);
+      return new AccessPolicy.Server.SameHost(target);
     }
     require(
         !url.group(1).startsWith("$") && !host.contains("$"),
         "its host must be a name, an address, or $host without a port");
     boolean isTls = url.group(1).equalsIgnoreCase("https");
     int port = url.group(3) == null ? (isTls ? 443 : 80) : Integer.parseInt(url.group(3));
-    Backend backend =
-        backends.server(namespace, host.replaceAll("[\\[\\]]", ""), port, isTls, isUrlOfClass);
-    if (Backends.isMisconfigured(backend)) {
+    RouteBackend backend =
+        backends.authServer(
+            namespace, host.replaceAll("[\\[\\]]", ""), port, isTls, isUrlFromClass);
+    if (BackendResolver.isMisconfigured(backend)) {
       problems.add(
-          Problem.Reason.BACKEND_UNAVAILABLE,
-          "All requests to this Ingress get 500 because of its auth-url: " + backend.lack());
+          IngressProblem.Reason.BACKEND_UNAVAILABLE,
+          "All requests to this Ingress get 500 because of its auth-url: "
+              + backend.unavailableReason());
     }
-    return new Access.Server.Fixed(
+    return new AccessPolicy.Server.Fixed(
         backend, url.group(3) == null ? host : host + ":" + port, target);
   }
 }

@@ -11,7 +11,7 @@ public interface AuthSecrets {
     record Loading() implements State {}
 
     /** The Secret was fetched; empty if it does not exist. */
-    record Known(Optional<Secret> secret) implements State {}
+    record Loaded(Optional<Secret> secret) implements State {}
   }
 
   /**

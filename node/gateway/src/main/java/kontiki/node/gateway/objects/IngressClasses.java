@@ -33,12 +33,12 @@ public final class IngressClasses {
   private static final String LEGACY_CLASS = "kubernetes.io/ingress.class";
   private static final Map<String, String> NGINX_DEFAULTS =
       Map.of(
-          Annotations.PREFIX + "ssl-redirect",
+          NginxAnnotationReader.PREFIX + "ssl-redirect",
           "true",
-          Annotations.PREFIX + "proxy-body-size",
+          NginxAnnotationReader.PREFIX + "proxy-body-size",
           "1m");
-  private static final String ALLOWLIST = Annotations.PREFIX + "allowlist-source-range";
-  private static final String WHITELIST = Annotations.PREFIX + "whitelist-source-range";
+  private static final String ALLOWLIST = NginxAnnotationReader.PREFIX + "allowlist-source-range";
+  private static final String WHITELIST = NginxAnnotationReader.PREFIX + "whitelist-source-range";
 
   private final SortedMap<String, IngressClass> classes = new TreeMap<>();
 
@@ -82,7 +82,7 @@ public final class IngressClasses {
   }
 
   /** Returns whether the gateway serves an Ingress. */
-  public boolean has(Ingress ingress) {
+  public boolean serves(Ingress ingress) {
     return ingress.getSpec() != null && servedClass(ingress).isPresent();
   }
 
@@ -102,7 +102,8 @@ public final class IngressClasses {
         .map(IngressClasses::ownAnnotations)
         .orElse(Map.of())
         .forEach((key, value) -> {
-          if (key.startsWith(Annotations.PREFIX) || key.equals(Sharing.ANNOTATION)) {
+          if (key.startsWith(NginxAnnotationReader.PREFIX)
+              || key.equals(AllowedNamespacesAnnotation.ANNOTATION)) {
             merged.put(key, value);
           }
         });
@@ -116,19 +117,19 @@ public final class IngressClasses {
 
   /** Returns whether an Ingress inherits an ingress-nginx annotation from its class. */
   boolean inherits(Ingress ingress, String annotation) {
-    return !ownAnnotations(ingress).containsKey(Annotations.PREFIX + annotation);
+    return !ownAnnotations(ingress).containsKey(NginxAnnotationReader.PREFIX + annotation);
   }
 
   /** Returns advice for an Ingress that no controller seems to serve. */
-  Optional<String> whyUnserved(Ingress ingress) {
-    if (has(ingress)) {
+  Optional<String> unservedReason(Ingress ingress) {
+    if (serves(ingress)) {
       return Optional.empty();
     }
     // Another controller may serve it without an IngressClass, and then writes its address.
     boolean hasAddress =
         ingress.getStatus() != null
             && ingress.getStatus().getLoadBalancer() != null
-            && !Ingresses.list(ingress.getStatus().getLoadBalancer().getIngress()).isEmpty();
+            && !IngressHosts.orEmpty(ingress.getStatus().getLoadBalancer().getIngress()).isEmpty();
     String name = className(ingress).orElse("");
     IngressClass named = classes.get(name);
     boolean isDangling =

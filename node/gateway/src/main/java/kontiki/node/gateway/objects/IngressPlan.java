@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.gateway.route.HostOwners;
-import kontiki.node.gateway.route.Route;
+import kontiki.node.gateway.route.RouteEntry;
 import kontiki.orchestrator.client.Store;
 
 /**
@@ -18,40 +18,41 @@ import kontiki.orchestrator.client.Store;
  * @param routes ordered by Ingress, oldest first
  * @param problems by {@code namespace/name}, for the Ingresses that have any
  */
-public record IngressPlan(List<Route> routes, Map<String, List<Problem>> problems) {
+public record IngressPlan(List<RouteEntry> routes, Map<String, List<IngressProblem>> problems) {
 
   /** The objects that Ingresses refer to. */
   public record Context(
-      IngressClasses classes, HostOwners owners, Backends backends, AuthSecrets secrets) {}
+      IngressClasses classes, HostOwners owners, BackendResolver backends, AuthSecrets secrets) {}
 
   /**
    * @param all the Ingresses of every class
    */
   public static IngressPlan of(Collection<Ingress> all, Context context) {
-    Map<String, List<Problem>> problems = new LinkedHashMap<>();
+    Map<String, List<IngressProblem>> problems = new LinkedHashMap<>();
     for (Ingress ingress : all) {
       context
           .classes
-          .whyUnserved(ingress)
-          .ifPresent(why ->
+          .unservedReason(ingress)
+          .ifPresent(reason ->
               problems.put(
-                  Store.key(ingress), List.of(new Problem(Problem.Reason.CLASS_NOT_SERVED, why))));
+                  Store.key(ingress),
+                  List.of(new IngressProblem(IngressProblem.Reason.CLASS_NOT_SERVED, reason))));
     }
-    Map<String, NamespaceState> namespaces = new HashMap<>();
+    Map<String, IngressNamespaceState> namespaces = new HashMap<>();
     List<IngressTranslator> translators = new ArrayList<>();
-    for (Ingress ingress : Ingresses.own(all, context.classes)) {
-      NamespaceState namespace =
+    for (Ingress ingress : IngressHosts.served(all, context.classes)) {
+      IngressNamespaceState namespace =
           namespaces.computeIfAbsent(
               ingress.getMetadata().getNamespace(),
-              name -> new NamespaceState(name, context.secrets));
+              name -> new IngressNamespaceState(name, context.secrets));
       translators.add(new IngressTranslator(ingress, namespace, context));
     }
     translators.forEach(IngressTranslator::readAnnotations);
-    List<Route> routes = new ArrayList<>();
-    Map<IngressTranslator.Slot, String> taken = new HashMap<>();
+    List<RouteEntry> routes = new ArrayList<>();
+    Map<IngressTranslator.PathKey, String> taken = new HashMap<>();
     for (IngressTranslator translator : translators) {
       routes.addAll(translator.routes(taken));
-      List<Problem> found = translator.problems();
+      List<IngressProblem> found = translator.problems();
       if (!found.isEmpty()) {
         problems.put(translator.key(), found);
       }

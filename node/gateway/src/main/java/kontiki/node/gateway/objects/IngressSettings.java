@@ -1,21 +1,21 @@
 package kontiki.node.gateway.objects;
 
-import static kontiki.node.gateway.objects.Annotations.require;
+import static kontiki.node.gateway.objects.NginxAnnotationReader.require;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.gateway.route.Access;
-import kontiki.node.gateway.route.Action;
-import kontiki.node.gateway.route.Affinity;
-import kontiki.node.gateway.route.Backend;
-import kontiki.node.gateway.route.Changes;
-import kontiki.node.gateway.route.Cors;
+import kontiki.node.gateway.route.AccessPolicy;
+import kontiki.node.gateway.route.CookieAffinity;
+import kontiki.node.gateway.route.CorsPolicy;
+import kontiki.node.gateway.route.HttpModifiers;
 import kontiki.node.gateway.route.HttpSyntax;
-import kontiki.node.gateway.route.Policy;
-import kontiki.node.gateway.route.Rewrite;
-import kontiki.node.gateway.route.Template;
-import kontiki.node.gateway.route.Timeouts;
+import kontiki.node.gateway.route.RequestRewrite;
+import kontiki.node.gateway.route.RouteAction;
+import kontiki.node.gateway.route.RouteBackend;
+import kontiki.node.gateway.route.RoutePolicy;
+import kontiki.node.gateway.route.RouteTimeouts;
+import kontiki.node.gateway.route.UrlTemplate;
 
 /** The route settings from the ingress-nginx annotations of one Ingress. Immutable. */
 final class IngressSettings {
@@ -39,53 +39,59 @@ final class IngressSettings {
   /** An affinity cookie, whose path defaults to that of the rule. */
   private record Cookie(String name, Optional<String> path, String attributes, boolean isSecure) {}
 
-  private final Access access;
+  private final AccessPolicy access;
   private final boolean usesRegex;
   private final boolean redirectsWithTls;
   private final boolean alwaysRedirects;
   private final long maxBodyBytes;
   private final String protocol;
-  private final Optional<Template> rewriteTarget;
-  private final Optional<Template> upstreamHost;
-  private final Optional<Template> forwardedPrefix;
-  private final Optional<Action> appRoot;
-  private final Optional<Action> redirect;
-  private final Optional<Cors> cors;
+  private final Optional<UrlTemplate> rewriteTarget;
+  private final Optional<UrlTemplate> upstreamHost;
+  private final Optional<UrlTemplate> forwardedPrefix;
+  private final Optional<RouteAction> appRoot;
+  private final Optional<RouteAction> redirect;
+  private final Optional<CorsPolicy> cors;
   private final Optional<Cookie> cookie;
-  private final Timeouts timeouts;
+  private final RouteTimeouts timeouts;
 
-  IngressSettings(Annotations annotations, Access access) {
+  IngressSettings(NginxAnnotationReader annotations, AccessPolicy access) {
     this.access = access;
     // If the value is invalid, the paths are blocked as regular expressions, which they probably
     // are.
     usesRegex =
-        annotations.strict("use-regex", Annotations::bool).orElse(annotations.has("use-regex"));
-    redirectsWithTls = annotations.strict("ssl-redirect", Annotations::bool).orElse(false);
-    alwaysRedirects = annotations.strict("force-ssl-redirect", Annotations::bool).orElse(false);
+        annotations
+            .strict("use-regex", NginxAnnotationReader::bool)
+            .orElse(annotations.has("use-regex"));
+    redirectsWithTls =
+        annotations.strict("ssl-redirect", NginxAnnotationReader::bool).orElse(false);
+    alwaysRedirects =
+        annotations.strict("force-ssl-redirect", NginxAnnotationReader::bool).orElse(false);
     maxBodyBytes =
         annotations
-            .lenient("proxy-body-size", Annotations::bytes)
+            .lenient("proxy-body-size", NginxAnnotationReader::bytes)
             .orElse(annotations.has("proxy-body-size") ? NGINX_BODY_BYTES : 0);
     protocol =
         annotations
             .strict(
                 "backend-protocol",
-                text -> Annotations.oneOf(text, "HTTP", "HTTPS", "GRPC", "GRPCS"))
+                text -> NginxAnnotationReader.oneOf(text, "HTTP", "HTTPS", "GRPC", "GRPCS"))
             .orElse("HTTP");
     rewriteTarget =
         annotations
-            .strict("rewrite-target", Template::new)
+            .strict("rewrite-target", UrlTemplate::new)
             .filter(target -> !target.text().isEmpty());
     upstreamHost =
-        annotations.strict("upstream-vhost", Template::new).filter(host -> !host.text().isEmpty());
-    forwardedPrefix = annotations.lenient("x-forwarded-prefix", Template::new);
+        annotations
+            .strict("upstream-vhost", UrlTemplate::new)
+            .filter(host -> !host.text().isEmpty());
+    forwardedPrefix = annotations.lenient("x-forwarded-prefix", UrlTemplate::new);
     appRoot = annotations.lenient("app-root", IngressSettings::appRoot);
-    Optional<Action> permanent = redirect(annotations, "permanent-redirect", 301);
+    Optional<RouteAction> permanent = redirect(annotations, "permanent-redirect", 301);
     redirect = redirect(annotations, "temporal-redirect", 302).or(() -> permanent);
     cors = cors(annotations);
     cookie = cookie(annotations);
     timeouts =
-        new Timeouts(
+        new RouteTimeouts(
             Optional.empty(),
             Optional.empty(),
             timeout(annotations, "connect"),
@@ -93,31 +99,34 @@ final class IngressSettings {
             timeout(annotations, "send"));
   }
 
-  private static Optional<Duration> timeout(Annotations annotations, String kind) {
+  private static Optional<Duration> timeout(NginxAnnotationReader annotations, String kind) {
     return annotations
-        .lenient("proxy-" + kind + "-timeout", Annotations::seconds)
+        .lenient("proxy-" + kind + "-timeout", NginxAnnotationReader::seconds)
         .map(Duration::ofSeconds);
   }
 
-  private static Action appRoot(String path) {
+  private static RouteAction appRoot(String path) {
     require(path.startsWith("/") && !path.equals("/"), "it must be a path other than /");
-    return new Action.RedirectTo(302, new Template("$scheme://$http_host" + path), false);
+    return new RouteAction.TemplateRedirect(
+        302, new UrlTemplate("$scheme://$http_host" + path), false);
   }
 
-  private static Optional<Action> redirect(Annotations annotations, String name, int usualStatus) {
+  private static Optional<RouteAction> redirect(
+      NginxAnnotationReader annotations, String name, int defaultStatus) {
     int status =
         annotations
             .lenient(
                 name + "-code",
                 text ->
                     Integer.parseInt(
-                        Annotations.oneOf(text, "300", "301", "302", "303", "307", "308")))
-            .orElse(usualStatus);
+                        NginxAnnotationReader.oneOf(
+                            text, "300", "301", "302", "303", "307", "308")))
+            .orElse(defaultStatus);
     return annotations.strict(
         name,
         url -> {
           require(isUrl(url) || url.startsWith("/"), "it must be a URL or a path");
-          return new Action.RedirectTo(status, new Template(url), false);
+          return new RouteAction.TemplateRedirect(status, new UrlTemplate(url), false);
         });
   }
 
@@ -125,20 +134,21 @@ final class IngressSettings {
     return text.matches("(https?|\\$scheme)://.+");
   }
 
-  private static Optional<Cors> cors(Annotations annotations) {
-    if (!annotations.lenient("enable-cors", Annotations::bool).orElse(false)) {
+  private static Optional<CorsPolicy> cors(NginxAnnotationReader annotations) {
+    if (!annotations.lenient("enable-cors", NginxAnnotationReader::bool).orElse(false)) {
       annotations.skip("cors-");
       return Optional.empty();
     }
     return Optional.of(
-        new Cors(
-            Cors.Dialect.NGINX,
+        new CorsPolicy(
+            CorsPolicy.Dialect.NGINX,
             annotations
                 .strict(
                     "cors-allow-origin",
-                    text -> Annotations.list(text, MAX_CORS_ENTRIES, IngressSettings::origin))
+                    text ->
+                        NginxAnnotationReader.list(text, MAX_CORS_ENTRIES, IngressSettings::origin))
                 .orElse(List.of("*")),
-            annotations.strict("cors-allow-credentials", Annotations::bool).orElse(true),
+            annotations.strict("cors-allow-credentials", NginxAnnotationReader::bool).orElse(true),
             annotations
                 .strict("cors-allow-methods", IngressSettings::tokens)
                 .orElse(NGINX_CORS_METHODS),
@@ -146,7 +156,9 @@ final class IngressSettings {
                 .strict("cors-allow-headers", IngressSettings::tokens)
                 .orElse(NGINX_CORS_HEADERS),
             annotations.lenient("cors-expose-headers", IngressSettings::tokens).orElse(List.of()),
-            annotations.lenient("cors-max-age", Annotations::seconds).orElse(NGINX_CORS_SECONDS)));
+            annotations
+                .lenient("cors-max-age", NginxAnnotationReader::seconds)
+                .orElse(NGINX_CORS_SECONDS)));
   }
 
   private static String origin(String text) {
@@ -158,23 +170,28 @@ final class IngressSettings {
   }
 
   private static List<String> tokens(String text) {
-    return Annotations.list(text, MAX_CORS_ENTRIES, HttpSyntax::token);
+    return NginxAnnotationReader.list(text, MAX_CORS_ENTRIES, HttpSyntax::token);
   }
 
-  private static Optional<Cookie> cookie(Annotations annotations) {
+  private static Optional<Cookie> cookie(NginxAnnotationReader annotations) {
     // The cookie identifies a pod, so a session always persists as long as its pod exists.
-    annotations.lenient("affinity-mode", text -> Annotations.oneOf(text, "balanced", "persistent"));
-    annotations.lenient("session-cookie-change-on-failure", Annotations::bool);
-    if (annotations.lenient("affinity", text -> Annotations.oneOf(text, "cookie")).isEmpty()) {
+    annotations.lenient(
+        "affinity-mode", text -> NginxAnnotationReader.oneOf(text, "balanced", "persistent"));
+    annotations.lenient("session-cookie-change-on-failure", NginxAnnotationReader::bool);
+    if (annotations
+        .lenient("affinity", text -> NginxAnnotationReader.oneOf(text, "cookie"))
+        .isEmpty()) {
       return Optional.empty();
     }
-    Optional<Long> expires = annotations.lenient("session-cookie-expires", Annotations::seconds);
+    Optional<Long> expires =
+        annotations.lenient("session-cookie-expires", NginxAnnotationReader::seconds);
     Optional<String> sameSite =
         annotations.lenient(
-            "session-cookie-samesite", text -> Annotations.oneOf(text, "None", "Lax", "Strict"));
+            "session-cookie-samesite",
+            text -> NginxAnnotationReader.oneOf(text, "None", "Lax", "Strict"));
     String attributes =
         annotations
-                .lenient("session-cookie-max-age", Annotations::seconds)
+                .lenient("session-cookie-max-age", NginxAnnotationReader::seconds)
                 .or(() -> expires)
                 .map(age -> "; Max-Age=" + age)
                 .orElse("")
@@ -190,7 +207,9 @@ final class IngressSettings {
                 .orElse("INGRESSCOOKIE"),
             annotations.lenient("session-cookie-path", IngressSettings::attribute),
             attributes,
-            annotations.lenient("session-cookie-secure", Annotations::bool).orElse(false)));
+            annotations
+                .lenient("session-cookie-secure", NginxAnnotationReader::bool)
+                .orElse(false)));
   }
 
   private static boolean isAttribute(String text) {
@@ -210,43 +229,44 @@ final class IngressSettings {
   }
 
   /** ingress-nginx does not rewrite a path that equals the target. */
-  private Optional<Template> rewriteOf(String path) {
+  private Optional<UrlTemplate> rewriteOf(String path) {
     return rewriteTarget.filter(target -> !path.isEmpty() && !target.text().equals(path));
   }
 
   /** Returns the action for the path {@code /}. */
-  Optional<Action> appRoot() {
+  Optional<RouteAction> appRoot() {
     return appRoot;
   }
 
-  Policy policy(boolean hostHasTls) {
-    return new Policy(
+  RoutePolicy policy(boolean hostHasTls) {
+    return new RoutePolicy(
         cors, access, alwaysRedirects || (redirectsWithTls && hostHasTls), maxBodyBytes);
   }
 
   /** Returns the action of a redirect annotation. A redirected path needs no backend. */
-  Optional<Action> redirect(String path) {
+  Optional<RouteAction> redirect(String path) {
     return redirect.or(() ->
         rewriteOf(path)
             .filter(target -> isUrl(target.text()))
-            .map(url -> new Action.RedirectTo(302, url, true)));
+            .map(url -> new RouteAction.TemplateRedirect(302, url, true)));
   }
 
   /**
    * @param path as it is written in the rule; empty for a default backend
    */
-  Action forward(String path, boolean isRegex, Backend backend) {
-    Backend secured = protocol.endsWith("S") ? Backends.withTls(backend) : backend;
+  RouteAction forward(String path, boolean isRegex, RouteBackend backend) {
+    RouteBackend secured = protocol.endsWith("S") ? BackendResolver.withTls(backend) : backend;
     String cookiePath = !isRegex && isAttribute(path) ? path : "/";
-    return new Action.Forward(
+    return new RouteAction.Forward(
         List.of(
-            new Action.Share(
-                1, protocol.startsWith("GRPC") ? secured.speaking(true, secured.tls()) : secured)),
-        Changes.NONE,
+            new RouteAction.WeightedBackend(
+                1,
+                protocol.startsWith("GRPC") ? secured.withProtocol(true, secured.tls()) : secured)),
+        HttpModifiers.NONE,
         timeouts,
-        new Rewrite(rewriteOf(path), upstreamHost, forwardedPrefix),
+        new RequestRewrite(rewriteOf(path), upstreamHost, forwardedPrefix),
         cookie.map(one ->
-            new Affinity(
+            new CookieAffinity(
                 one.name, "; Path=" + one.path.orElse(cookiePath) + one.attributes, one.isSecure)));
   }
 }

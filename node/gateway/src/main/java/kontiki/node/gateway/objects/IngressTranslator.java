@@ -13,16 +13,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import kontiki.node.gateway.objects.Problem.Reason;
-import kontiki.node.gateway.route.Access;
-import kontiki.node.gateway.route.Action;
-import kontiki.node.gateway.route.Backend;
-import kontiki.node.gateway.route.Condition;
-import kontiki.node.gateway.route.Expression;
+import kontiki.node.gateway.objects.IngressProblem.Reason;
+import kontiki.node.gateway.route.AccessPolicy;
 import kontiki.node.gateway.route.HostPattern;
-import kontiki.node.gateway.route.PathRule;
-import kontiki.node.gateway.route.Policy;
-import kontiki.node.gateway.route.Route;
+import kontiki.node.gateway.route.PathMatcher;
+import kontiki.node.gateway.route.RouteAction;
+import kontiki.node.gateway.route.RouteBackend;
+import kontiki.node.gateway.route.RouteEntry;
+import kontiki.node.gateway.route.RouteMatch;
+import kontiki.node.gateway.route.RoutePolicy;
+import kontiki.node.gateway.route.RouteRegex;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,16 +37,16 @@ final class IngressTranslator {
   static final int MAX_PATH_LENGTH = 2_048;
 
   private static final int MAX_BLOCKED_PREFIX = 100;
-  private static final Action BLOCKED =
-      new Action.Refuse(503, "this route is blocked; the events of its Ingress say why");
+  private static final RouteAction BLOCKED =
+      new RouteAction.Reject(503, "this route is blocked; the events of its Ingress say why");
   private static final Logger LOG = LoggerFactory.getLogger(IngressTranslator.class);
 
   /** Of the Ingresses that have the same path on the same host, the oldest gets the requests. */
-  record Slot(HostPattern host, PathRule.Kind kind, String path) {
-    static Slot of(HostPattern host, PathRule path) {
-      return new Slot(
+  record PathKey(HostPattern host, PathMatcher.Kind kind, String path) {
+    static PathKey of(HostPattern host, PathMatcher path) {
+      return new PathKey(
           host,
-          path.kind() == PathRule.Kind.START ? PathRule.Kind.PREFIX : path.kind(),
+          path.kind() == PathMatcher.Kind.START ? PathMatcher.Kind.PREFIX : path.kind(),
           path.text());
     }
   }
@@ -60,15 +60,15 @@ final class IngressTranslator {
 
   private final Ingress ingress;
   private final String namespace;
-  private final NamespaceState shared;
+  private final IngressNamespaceState shared;
   private final IngressPlan.Context context;
-  private final Problems problems = new Problems();
+  private final IngressProblemCollector problems = new IngressProblemCollector();
   private final Set<HostPattern> hosts = new LinkedHashSet<>();
   private final List<Entry> entries = new ArrayList<>();
   private @Nullable IngressSettings settings;
   private boolean isCanary;
 
-  IngressTranslator(Ingress ingress, NamespaceState shared, IngressPlan.Context context) {
+  IngressTranslator(Ingress ingress, IngressNamespaceState shared, IngressPlan.Context context) {
     this.ingress = ingress;
     this.namespace = ingress.getMetadata().getNamespace();
     this.shared = shared;
@@ -79,15 +79,16 @@ final class IngressTranslator {
     return Store.key(ingress);
   }
 
-  List<Problem> problems() {
+  List<IngressProblem> problems() {
     return problems.list();
   }
 
   void readAnnotations() {
     try {
       readRules();
-      Annotations annotations = new Annotations(context.classes().annotations(ingress), problems);
-      isCanary = annotations.strict("canary", Annotations::bool).orElse(false);
+      NginxAnnotationReader annotations =
+          new NginxAnnotationReader(context.classes().annotations(ingress), problems);
+      isCanary = annotations.strict("canary", NginxAnnotationReader::bool).orElse(false);
       if (isCanary) {
         problems.add(
             Reason.ANNOTATION_IGNORED,
@@ -97,26 +98,26 @@ final class IngressTranslator {
         readSettings(annotations);
       }
     } catch (RuntimeException e) {
-      failed(e);
+      handleFailure(e);
     }
   }
 
-  private void failed(RuntimeException cause) {
+  private void handleFailure(RuntimeException cause) {
     LOG.error("cannot translate an Ingress name={}", key(), cause);
     problems.block("the gateway failed to translate it, and its log has the cause");
     settings = null;
   }
 
   private void readRules() {
-    List<IngressRule> rules = Ingresses.list(ingress.getSpec().getRules());
+    List<IngressRule> rules = IngressHosts.orEmpty(ingress.getSpec().getRules());
     for (IngressRule rule : rules) {
-      HostPattern host = Ingresses.host(rule.getHost());
+      HostPattern host = IngressHosts.host(rule.getHost());
       if (mayUse(host, context.owners().allows(host, namespace))) {
         hosts.add(host);
         for (HTTPIngressPath path :
             rule.getHttp() == null
                 ? List.<HTTPIngressPath>of()
-                : Ingresses.list(rule.getHttp().getPaths())) {
+                : IngressHosts.orEmpty(rule.getHttp().getPaths())) {
           String text = path.getPath() == null || path.getPath().isEmpty() ? "/" : path.getPath();
           entries.add(
               new Entry(
@@ -127,20 +128,20 @@ final class IngressTranslator {
         }
       }
     }
-    IngressBackend rest = ingress.getSpec().getDefaultBackend();
-    if (rest != null) {
+    IngressBackend defaultBackend = ingress.getSpec().getDefaultBackend();
+    if (defaultBackend != null) {
       if (rules.isEmpty()) {
         hosts.add(HostPattern.EVERY);
       }
-      hosts.forEach(host -> entries.add(new Entry(host, "", "", rest)));
+      hosts.forEach(host -> entries.add(new Entry(host, "", "", defaultBackend)));
     }
-    for (IngressTLS tls : Ingresses.list(ingress.getSpec().getTls())) {
-      List<String> names = Ingresses.list(tls.getHosts());
+    for (IngressTLS tls : IngressHosts.orEmpty(ingress.getSpec().getTls())) {
+      List<String> names = IngressHosts.orEmpty(tls.getHosts());
       shared.tlsHosts.addAll(
           names.isEmpty()
               ? hosts
               : names.stream()
-                  .map(Ingresses::host)
+                  .map(IngressHosts::host)
                   .filter(host -> mayUse(host, context.owners().allowsCertificate(host, namespace)))
                   .toList());
     }
@@ -151,7 +152,7 @@ final class IngressTranslator {
       problems.add(
           Reason.HOST_CONFLICT,
           "The rules and certificate for %s are not used: the host belongs to another namespace. Its owner can share it with the annotation %s"
-              .formatted(host, Sharing.ANNOTATION));
+              .formatted(host, AllowedNamespacesAnnotation.ANNOTATION));
     }
     return isAllowed;
   }
@@ -169,8 +170,8 @@ final class IngressTranslator {
     return isWithin;
   }
 
-  private void readSettings(Annotations annotations) {
-    Access access =
+  private void readSettings(NginxAnnotationReader annotations) {
+    AccessPolicy access =
         new AccessAnnotations(namespace, hosts, annotations, problems)
             .read(
                 shared.passwordFiles,
@@ -187,7 +188,7 @@ final class IngressTranslator {
   /**
    * @param taken the Ingress that owns each path so far
    */
-  List<Route> routes(Map<Slot, String> taken) {
+  List<RouteEntry> routes(Map<PathKey, String> taken) {
     if (isCanary) {
       return List.of();
     }
@@ -196,74 +197,76 @@ final class IngressTranslator {
         return routes(settings, taken);
       }
     } catch (RuntimeException e) {
-      failed(e);
+      handleFailure(e);
     }
     // Its paths are not known, so any path of its hosts could be a restricted one.
     return Stream.concat(
             hosts.stream()
                 .filter(host -> !host.equals(HostPattern.EVERY))
-                .map(host -> blocked(host, PathRule.ALL)),
+                .map(host -> blocked(host, PathMatcher.ALL)),
             entries.stream()
                 .filter(entry -> entry.host.equals(HostPattern.EVERY))
                 .map(entry -> blocked(entry.host, unknownPath(entry))))
         .toList();
   }
 
-  private Route blocked(HostPattern host, PathRule path) {
-    return route(host, path, BLOCKED, Policy.NONE);
+  private RouteEntry blocked(HostPattern host, PathMatcher path) {
+    return route(host, path, BLOCKED, RoutePolicy.NONE);
   }
 
   /**
    * Returns a rule that covers an untranslated path. All namespaces share the rules without a host.
    */
-  private static PathRule unknownPath(Entry entry) {
+  private static PathMatcher unknownPath(Entry entry) {
     if (!entry.host.equals(HostPattern.EVERY)) {
-      return PathRule.ALL;
+      return PathMatcher.ALL;
     }
-    return entry.path.isEmpty() ? PathRule.REST : PathRule.startsWith(blockedStart(entry.path));
+    return entry.path.isEmpty()
+        ? PathMatcher.REST
+        : PathMatcher.startsWith(blockedPrefix(entry.path));
   }
 
-  private List<Route> routes(IngressSettings read, Map<Slot, String> taken) {
+  private List<RouteEntry> routes(IngressSettings read, Map<PathKey, String> taken) {
     // An invalid path blocks the earlier ones too.
-    List<PathRule> paths = entries.stream().map(entry -> path(entry, read)).toList();
-    List<Route> routes = new ArrayList<>();
+    List<PathMatcher> paths = entries.stream().map(entry -> path(entry, read)).toList();
+    List<RouteEntry> routes = new ArrayList<>();
     if (problems.isBlocked()) {
       for (int i = 0; i < paths.size(); i++) {
         Entry entry = entries.get(i);
         routes.add(blocked(entry.host, blockedPath(entry, paths.get(i))));
-        otherMeaning(entry, read).ifPresent(path -> routes.add(blocked(entry.host, path)));
+        alternativePathRule(entry, read).ifPresent(path -> routes.add(blocked(entry.host, path)));
       }
       return routes;
     }
     read.appRoot()
         .ifPresent(action ->
-            hosts.forEach(
-                host -> routes.add(route(host, PathRule.exact("/"), action, policy(read, host)))));
+            hosts.forEach(host ->
+                routes.add(route(host, PathMatcher.exact("/"), action, policy(read, host)))));
     for (int i = 0; i < paths.size(); i++) {
       Entry entry = entries.get(i);
-      PathRule path = paths.get(i);
-      if (!taken.computeIfAbsent(Slot.of(entry.host, path), slot -> key()).equals(key())) {
+      PathMatcher path = paths.get(i);
+      if (!taken.computeIfAbsent(PathKey.of(entry.host, path), slot -> key()).equals(key())) {
         problems.add(
             Reason.PATH_CONFLICT,
             "An older Ingress has the %s on the host %s and gets its requests, so the backend and annotations of this one do not apply there"
                 .formatted(
                     entry.path.isEmpty() ? "default backend" : "path " + entry.path, entry.host));
       }
-      Action action =
+      RouteAction action =
           read.redirect(entry.path)
               .orElseGet(() ->
                   read.forward(entry.path, path.expression().isPresent(), backend(entry.backend)));
-      Policy policy = policy(read, entry.host);
+      RoutePolicy policy = policy(read, entry.host);
       routes.add(route(entry.host, path, action, policy));
-      if (!policy.access().equals(Access.OPEN)) {
-        otherMeaning(entry, read)
+      if (!policy.access().equals(AccessPolicy.OPEN)) {
+        alternativePathRule(entry, read)
             .ifPresent(other -> routes.add(route(entry.host, other, action, policy)));
       }
     }
     return routes;
   }
 
-  private Policy policy(IngressSettings read, HostPattern host) {
+  private RoutePolicy policy(IngressSettings read, HostPattern host) {
     return read.policy(
         shared.tlsHosts.contains(host)
             || host.covering().stream()
@@ -271,13 +274,14 @@ final class IngressTranslator {
                     wider -> !wider.equals(HostPattern.EVERY) && shared.tlsHosts.contains(wider)));
   }
 
-  private Route route(HostPattern host, PathRule path, Action action, Policy policy) {
-    return new Route("Ingress " + key(), namespace, host, Condition.of(path), action, policy);
+  private RouteEntry route(
+      HostPattern host, PathMatcher path, RouteAction action, RoutePolicy policy) {
+    return new RouteEntry("Ingress " + key(), namespace, host, RouteMatch.of(path), action, policy);
   }
 
-  private PathRule path(Entry entry, IngressSettings read) {
+  private PathMatcher path(Entry entry, IngressSettings read) {
     if (entry.path.isEmpty()) {
-      return PathRule.REST;
+      return PathMatcher.REST;
     }
     boolean isIntended = read.needsRegex(entry.path);
     return isIntended || (shared.regexHosts.contains(entry.host) && !entry.isLiteral())
@@ -289,42 +293,42 @@ final class IngressTranslator {
    * If only another Ingress on the host enabled regular expressions, a path may be meant literally
    * or as a pattern. A restriction covers both.
    */
-  private Optional<PathRule> otherMeaning(Entry entry, IngressSettings read) {
+  private Optional<PathMatcher> alternativePathRule(Entry entry, IngressSettings read) {
     if (!shared.regexHosts.contains(entry.host)
         || read.needsRegex(entry.path)
-        || literalStart(entry.path).equals(entry.path)) {
+        || literalPrefix(entry.path).equals(entry.path)) {
       return Optional.empty();
     }
     return Optional.of(entry.isLiteral() ? expression(entry, false) : literal(entry));
   }
 
-  private PathRule literal(Entry entry) {
+  private PathMatcher literal(Entry entry) {
     return switch (entry.type) {
-      case "Exact" -> PathRule.exact(entry.path);
-      case "Prefix" -> PathRule.prefix(entry.path);
+      case "Exact" -> PathMatcher.exact(entry.path);
+      case "Prefix" -> PathMatcher.prefix(entry.path);
       default ->
           context.classes().isNginx(ingress)
-              ? PathRule.startsWith(entry.path)
-              : PathRule.prefix(entry.path);
+              ? PathMatcher.startsWith(entry.path)
+              : PathMatcher.prefix(entry.path);
     };
   }
 
   /**
    * @param isIntended false if only another Ingress on the host enabled regular expressions
    */
-  private PathRule expression(Entry entry, boolean isIntended) {
+  private PathMatcher expression(Entry entry, boolean isIntended) {
     String path = entry.path;
     if (shared.isOverBudget()) {
       problems.block(
           "the regular expressions of this namespace compile to more than %d instructions. Its hosts are blocked until there are fewer or smaller ones"
-              .formatted(NamespaceState.MAX_EXPRESSION_SIZE));
+              .formatted(IngressNamespaceState.MAX_EXPRESSION_SIZE));
       return unknownPath(entry);
     }
     try {
       return shared.compile(path, path);
     } catch (IllegalArgumentException e) {
       if (!isIntended) {
-        return PathRule.startsWith(path);
+        return PathMatcher.startsWith(path);
       }
       problems.block(
           "a path cannot be used; lookarounds and backreferences are not supported: "
@@ -334,11 +338,11 @@ final class IngressTranslator {
   }
 
   /** Other controllers have their own patterns, such as {@code /admin/*}. */
-  private PathRule blockedPath(Entry entry, PathRule path) {
+  private PathMatcher blockedPath(Entry entry, PathMatcher path) {
     boolean isPattern =
         entry.type.equals("ImplementationSpecific")
             && path.expression().isEmpty()
-            && !literalStart(entry.path).equals(entry.path);
+            && !literalPrefix(entry.path).equals(entry.path);
     return isPattern ? widened(entry) : path;
   }
 
@@ -346,25 +350,25 @@ final class IngressTranslator {
    * Returns a rule with the rank of an uncompilable pattern, covering all paths that it could
    * match.
    */
-  private PathRule widened(Entry entry) {
+  private PathMatcher widened(Entry entry) {
     return shared.isOverBudget()
         ? unknownPath(entry)
-        : shared.compile(entry.path, Expression.quoted(blockedStart(entry.path)));
+        : shared.compile(entry.path, RouteRegex.quote(blockedPrefix(entry.path)));
   }
 
-  private static String blockedStart(String pattern) {
-    int[] start = literalStart(pattern).codePoints().limit(MAX_BLOCKED_PREFIX).toArray();
+  private static String blockedPrefix(String pattern) {
+    int[] start = literalPrefix(pattern).codePoints().limit(MAX_BLOCKED_PREFIX).toArray();
     return new String(start, 0, start.length);
   }
 
   /** Returns a prefix of every path that the pattern can match. */
-  private static String literalStart(String pattern) {
+  private static String literalPrefix(String pattern) {
     String outsideGroups = pattern.replaceAll("\\([^()]*\\)", "");
     if (outsideGroups.contains("|")) {
       return "/";
     }
     int end = 0;
-    while (end < pattern.length() && PathRule.METACHARACTERS.indexOf(pattern.charAt(end)) < 0) {
+    while (end < pattern.length() && PathMatcher.METACHARACTERS.indexOf(pattern.charAt(end)) < 0) {
       end++;
     }
     boolean isLastOptional =
@@ -372,29 +376,32 @@ final class IngressTranslator {
     return pattern.substring(0, isLastOptional ? end - 1 : end);
   }
 
-  private Backend backend(IngressBackend named) {
+  private RouteBackend backend(IngressBackend named) {
     var service = named.getService();
     if (service == null || service.getPort() == null) {
       problems.add(
           Reason.BACKEND_UNAVAILABLE,
           "A resource backend gets no requests: only Services are supported");
-      return Backend.lacking(
+      return RouteBackend.unavailable(
           key(), "the backend of this route is not a service; only services are supported");
     }
     String port = service.getPort().getName();
-    Backend backend =
+    RouteBackend backend =
         context
             .backends()
-            .at(
+            .resolve(
                 namespace,
                 service.getName(),
                 port == null || port.isEmpty()
                     ? String.valueOf(service.getPort().getNumber())
                     : port);
-    if (Backends.isMisconfigured(backend)) {
+    if (BackendResolver.isMisconfigured(backend)) {
       problems.add(
           Reason.BACKEND_UNAVAILABLE,
-          "Requests for the Service " + service.getName() + " fail: " + backend.lack());
+          "Requests for the Service "
+              + service.getName()
+              + " fail: "
+              + backend.unavailableReason());
     }
     return backend;
   }

@@ -1,6 +1,6 @@
 package kontiki.node.gateway.objects;
 
-import static kontiki.node.gateway.objects.Annotations.require;
+import static kontiki.node.gateway.objects.NginxAnnotationReader.require;
 
 import io.fabric8.kubernetes.api.model.Secret;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +46,7 @@ final class PasswordFiles {
         names.contains(name) || names.size() < MAX_SECRETS,
         "the Ingresses of a namespace may name at most " + MAX_SECRETS + " such Secrets");
     names.add(name);
-    if (!(secrets.get(Store.key(namespace, name)) instanceof AuthSecrets.State.Known known)) {
+    if (!(secrets.get(Store.key(namespace, name)) instanceof AuthSecrets.State.Loaded known)) {
       return Optional.empty();
     }
     Secret secret =

@@ -36,7 +36,7 @@ final class UnsupportedAnnotations {
 
   private UnsupportedAnnotations() {}
 
-  static void report(Map<String, String> unread, Problems problems) {
+  static void report(Map<String, String> unread, IngressProblemCollector problems) {
     List<String> ignored = new ArrayList<>();
     unread.forEach((key, value) -> {
       if (!CONTROLLER.matcher(key).find()) {
@@ -55,7 +55,7 @@ final class UnsupportedAnnotations {
     });
     if (!ignored.isEmpty()) {
       problems.add(
-          Problem.Reason.ANNOTATION_IGNORED,
+          IngressProblem.Reason.ANNOTATION_IGNORED,
           "These annotations are not supported and have no effect: " + String.join(", ", ignored));
     }
   }

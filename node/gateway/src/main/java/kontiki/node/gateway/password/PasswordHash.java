@@ -68,7 +68,7 @@ public final class PasswordHash {
     return Optional.of(pattern.matcher(text)).filter(Matcher::matches);
   }
 
-  private static Predicate<byte[]> gives(String expected, Function<byte[], String> hash) {
+  private static Predicate<byte[]> hashesTo(String expected, Function<byte[], String> hash) {
     return password ->
         MessageDigest.isEqual(
             hash.apply(password).getBytes(ISO_8859_1), expected.getBytes(ISO_8859_1));
@@ -86,7 +86,7 @@ public final class PasswordHash {
         .map(parts -> {
           String prefix = parts.group(1);
           byte[] salt = parts.group(2).getBytes(ISO_8859_1);
-          return gives(parts.group(3), password -> DigestCrypt.md5(password, prefix, salt));
+          return hashesTo(parts.group(3), password -> DigestCrypt.md5(password, prefix, salt));
         });
   }
 
@@ -100,7 +100,7 @@ public final class PasswordHash {
           return rounds < MIN_SHA_ROUNDS || rounds > MAX_SHA_ROUNDS
               ? Optional.empty()
               : Optional.of(
-                  gives(
+                  hashesTo(
                       parts.group(4), password -> DigestCrypt.sha2(password, is512, salt, rounds)));
         });
   }
@@ -120,13 +120,13 @@ public final class PasswordHash {
 
   private static Optional<Predicate<byte[]>> des(String text) {
     return match(DES, text)
-        .map(parts -> gives(text, password -> DesCrypt.hash(password, text.substring(0, 2))));
+        .map(parts -> hashesTo(text, password -> DesCrypt.hash(password, text.substring(0, 2))));
   }
 
   private static Optional<Predicate<byte[]>> plain(String text) {
     return text.startsWith(PLAIN)
         ? Optional.of(
-            gives(text.substring(PLAIN.length()), password -> new String(password, ISO_8859_1)))
+            hashesTo(text.substring(PLAIN.length()), password -> new String(password, ISO_8859_1)))
         : Optional.empty();
   }
 }

@@ -21,7 +21,7 @@ public record AddressGuard(
     Predicate<InetSocketAddress> isGatewayListener) {
 
   /** "This network", IPv4 within IPv6, and the metadata services that are not link-local. */
-  private static final List<AddressRange> RESERVED =
+  private static final List<CidrBlock> RESERVED =
       Stream.of(
               "0.0.0.0/8",
               "::/96",
@@ -30,7 +30,7 @@ public record AddressGuard(
               "168.63.129.16",
               "fd00:ec2::254",
               "fd20:ce::254")
-          .map(AddressRange::parse)
+          .map(CidrBlock::parse)
           .toList();
 
   /**
@@ -41,7 +41,7 @@ public record AddressGuard(
     return !address.isLoopbackAddress()
         && !address.isLinkLocalAddress()
         && !address.isMulticastAddress()
-        && !AddressRange.anyContains(RESERVED, address);
+        && !CidrBlock.anyContains(RESERVED, address);
   }
 
   /** Returns whether an ExternalName that does not name a Service may resolve to an address. */

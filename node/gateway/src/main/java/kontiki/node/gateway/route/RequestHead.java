@@ -10,16 +10,16 @@ import java.util.function.Function;
  * @param secure whether it arrived over TLS
  * @param host in lower case, without port; empty if the client sent none
  * @param query as sent, without the question mark
- * @param fields looks up a header by name; multiple values are joined by commas
+ * @param headers looks up a header by name; multiple values are joined by commas
  */
 public record RequestHead(
     boolean secure,
     String method,
     String host,
-    RequestPath readings,
+    RequestPath requestPath,
     String query,
-    Function<String, Optional<String>> fields,
-    Peer peer) {
+    Function<String, Optional<String>> headers,
+    OriginalClient peer) {
 
   /**
    * Parses the parts of a request line.
@@ -32,22 +32,22 @@ public record RequestHead(
       String method,
       String authority,
       String target,
-      Function<String, Optional<String>> fields) {
+      Function<String, Optional<String>> headers) {
     String local = originForm(target);
-    int mark = local.indexOf('?');
+    int queryStart = local.indexOf('?');
     return new RequestHead(
         secure,
         method,
         host(authority),
-        RequestPath.of(mark < 0 ? local : local.substring(0, mark)),
-        mark < 0 ? "" : local.substring(mark + 1),
-        fields,
-        Peer.unknown(secure));
+        RequestPath.of(queryStart < 0 ? local : local.substring(0, queryStart)),
+        queryStart < 0 ? "" : local.substring(queryStart + 1),
+        headers,
+        OriginalClient.unknown(secure));
   }
 
   /** Returns a copy with this client. */
-  public RequestHead from(Peer client) {
-    return new RequestHead(secure, method, host, readings, query, fields, client);
+  public RequestHead withPeer(OriginalClient client) {
+    return new RequestHead(secure, method, host, requestPath, query, headers, client);
   }
 
   /** Returns the path and query of a target that may be an absolute URL. */
@@ -63,23 +63,23 @@ public record RequestHead(
   private static String host(String authority) {
     int end = authority.startsWith("[") ? authority.indexOf(']') + 1 : authority.indexOf(':');
     String host = end <= 0 ? authority : authority.substring(0, end);
-    String rooted = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
-    return rooted.toLowerCase(Locale.ROOT);
+    String withoutTrailingDot = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+    return withoutTrailingDot.toLowerCase(Locale.ROOT);
   }
 
   /** Returns the percent-decoded path. Encoded slashes stay encoded. */
   public String path() {
-    return readings.text();
+    return requestPath.text();
   }
 
   /** Returns the path and query as they were sent. */
   public String target() {
-    return query.isEmpty() ? readings.raw() : readings.raw() + "?" + query;
+    return query.isEmpty() ? requestPath.raw() : requestPath.raw() + "?" + query;
   }
 
   /** Returns the host and port as they were sent. */
   public String authority() {
-    return fields.apply("host").orElse(host);
+    return headers.apply("host").orElse(host);
   }
 
   /**
@@ -87,8 +87,8 @@ public record RequestHead(
    * sending a request; a backend that resolved them would serve a different path from the one that
    * was routed.
    */
-  public boolean climbs() {
-    return readings.hasDotSegment();
+  public boolean hasDotSegment() {
+    return requestPath.hasDotSegment();
   }
 
   /** Returns the first value of a query parameter, as sent. */

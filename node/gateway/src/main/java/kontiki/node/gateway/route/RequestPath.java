@@ -19,10 +19,12 @@ public record RequestPath(String raw, String text, String normalized) {
 
   static RequestPath of(String raw) {
     return new RequestPath(
-        raw, Percent.toText(Percent.decode(raw, false)), merged(Percent.decode(raw, true)));
+        raw,
+        PercentEncoding.toText(PercentEncoding.decode(raw, false)),
+        mergeSlashes(PercentEncoding.decode(raw, true)));
   }
 
-  private static String merged(String path) {
+  private static String mergeSlashes(String path) {
     return path.contains("//") ? SLASHES.matcher(path).replaceAll("/") : path;
   }
 
@@ -31,19 +33,19 @@ public record RequestPath(String raw, String text, String normalized) {
    * merge them, treat backslashes as slashes, drop path parameters before or after decoding, and
    * truncate the path at a fragment or a NUL.
    */
-  List<RequestPath> lenientReadings() {
+  List<RequestPath> lenientVariants() {
     String slashes = normalized.replace('\\', '/');
     return Stream.of(
             normalized,
             slashes,
             withoutParameters(normalized),
             withoutParameters(slashes),
-            Percent.decode(withoutParameters(raw), true).replace('\\', '/'))
+            PercentEncoding.decode(withoutParameters(raw), true).replace('\\', '/'))
         .distinct()
         .flatMap(path -> Stream.of(path, END.matcher(path).replaceFirst("")))
-        .map(RequestPath::merged)
+        .map(RequestPath::mergeSlashes)
         .distinct()
-        .map(path -> new RequestPath(raw, Percent.toText(path), path))
+        .map(path -> new RequestPath(raw, PercentEncoding.toText(path), path))
         .toList();
   }
 
@@ -54,8 +56,8 @@ public record RequestPath(String raw, String text, String normalized) {
   /** Returns whether any variant has the segment {@code .} or {@code ..}. */
   boolean hasDotSegment() {
     return (normalized.startsWith(".") || normalized.contains("/.") || normalized.contains("\\."))
-        && lenientReadings().stream()
-            .flatMap(reading -> Arrays.stream(reading.normalized.split("/", -1)))
+        && lenientVariants().stream()
+            .flatMap(variant -> Arrays.stream(variant.normalized.split("/", -1)))
             .anyMatch(segment -> segment.equals(".") || segment.equals(".."));
   }
 }

@@ -11,105 +11,106 @@ import java.util.function.Predicate;
  */
 final class RouteSearch {
   /** The regular expression budget of one request: instructions times characters. */
-  static final long MAX_WORK = 6_000_000;
+  static final long MAX_COST = 6_000_000;
 
   /** Capturing groups takes two more matches, and the second is slower. */
   private static final int CAPTURE_PASSES = 3;
 
-  private static final Action AMBIGUOUS =
-      new Action.Refuse(400, "the path is another spelling of a restricted path");
-  private static final Action TOO_EXPENSIVE =
-      new Action.Refuse(414, "the request is too long for the regular expressions of this host");
+  private static final RouteAction AMBIGUOUS =
+      new RouteAction.Reject(400, "the path is another spelling of a restricted path");
+  private static final RouteAction TOO_EXPENSIVE =
+      new RouteAction.Reject(
+          414, "the request is too long for the regular expressions of this host");
 
   private final RequestHead request;
-  private final Predicate<Route> eligible;
+  private final Predicate<RouteEntry> eligible;
 
   /** Restricted routes that match only a lenient variant of the path. */
-  private final List<Route> passed = new ArrayList<>();
+  private final List<RouteEntry> nearMatches = new ArrayList<>();
 
-  private List<RequestPath> lenientReadings = List.of();
-  private long work;
+  private List<RequestPath> lenientVariants = List.of();
+  private long cost;
 
-  RouteSearch(RequestHead request, Predicate<Route> eligible) {
+  RouteSearch(RequestHead request, Predicate<RouteEntry> eligible) {
     this.request = request;
     this.eligible = eligible;
   }
 
   /** Returns the first of these routes that matches, or a route that rejects the request. */
-  Optional<Route> first(List<Route> routes) {
-    Route found = null;
-    for (Route route : routes) {
+  Optional<RouteEntry> first(List<RouteEntry> routes) {
+    RouteEntry found = null;
+    for (RouteEntry route : routes) {
       if ((found != null && !overrides(route, found))
           || !eligible.test(route)
           || !route.host().matches(request.host())) {
         continue;
       }
-      Condition condition = route.condition();
-      List<RequestPath> readings = otherReadings(route);
-      work += condition.work(request) * (1 + readings.size());
-      if (work > MAX_WORK) {
-        return refusal(route, TOO_EXPENSIVE);
+      RouteMatch condition = route.condition();
+      List<RequestPath> variants = otherVariants(route);
+      cost += condition.cost(request) * (1 + variants.size());
+      if (cost > MAX_COST) {
+        return rejection(route, TOO_EXPENSIVE);
       }
-      if (condition.path().matches(request.readings())) {
+      if (condition.path().matches(request.requestPath())) {
         if (condition.matchesExceptPath(request)) {
           found = route;
           if (!condition.path().isStartPattern()) {
             break;
           }
         }
-      } else if (readings.stream().anyMatch(condition.path()::matchesLeniently)
+      } else if (variants.stream().anyMatch(condition.path()::matchesLeniently)
           && condition.matchesExceptPath(request)) {
-        passed.add(route);
+        nearMatches.add(route);
       }
     }
     return found == null ? Optional.empty() : checked(found);
   }
 
   /** A pattern is ranked by its length, but must not outrank a narrower restricted route. */
-  private static boolean overrides(Route later, Route pattern) {
+  private static boolean overrides(RouteEntry later, RouteEntry pattern) {
     return later.isRestricted()
         && later.condition().path().literalLength() > pattern.condition().path().literalLength()
-        && !restrictsAlike(later, pattern);
+        && !hasSameRestriction(later, pattern);
   }
 
-  private Optional<Route> checked(Route found) {
+  private Optional<RouteEntry> checked(RouteEntry found) {
     if (found.condition().path().hasGroups()) {
-      work += CAPTURE_PASSES * found.condition().work(request);
+      cost += CAPTURE_PASSES * found.condition().cost(request);
     }
-    if (work > MAX_WORK) {
-      return refusal(found, TOO_EXPENSIVE);
+    if (cost > MAX_COST) {
+      return rejection(found, TOO_EXPENSIVE);
     }
-    return passed.stream().allMatch(other -> restrictsAlike(other, found))
+    return nearMatches.stream().allMatch(other -> hasSameRestriction(other, found))
         ? Optional.of(found)
-        : refusal(found, AMBIGUOUS);
+        : rejection(found, AMBIGUOUS);
   }
 
   /** Returns the lenient variants that a route must also be matched against. */
-  private List<RequestPath> otherReadings(Route route) {
+  private List<RequestPath> otherVariants(RouteEntry route) {
     if (!route.isRestricted()) {
       return List.of();
     }
     return route.condition().path().isStartPattern()
-        ? lenientReadings().stream()
-            .filter(reading -> !reading.normalized().equals(request.readings().normalized()))
+        ? lenientVariants().stream()
+            .filter(variant -> !variant.normalized().equals(request.requestPath().normalized()))
             .toList()
-        : lenientReadings();
+        : lenientVariants();
   }
 
-  private static boolean restrictsAlike(Route restricted, Route found) {
-    return found.action() instanceof Action.Refuse
-        || (!(restricted.action() instanceof Action.Refuse)
+  private static boolean hasSameRestriction(RouteEntry restricted, RouteEntry found) {
+    return found.action() instanceof RouteAction.Reject
+        || (!(restricted.action() instanceof RouteAction.Reject)
             && restricted.policy().access().equals(found.policy().access()));
   }
 
-  private List<RequestPath> lenientReadings() {
-    if (lenientReadings.isEmpty()) {
-      lenientReadings = request.readings().lenientReadings();
+  private List<RequestPath> lenientVariants() {
+    if (lenientVariants.isEmpty()) {
+      lenientVariants = request.requestPath().lenientVariants();
     }
-    return lenientReadings;
+    return lenientVariants;
   }
 
-  private static Optional<Route> refusal(Route route, Action action) {
-    return Optional.of(new Route(route.origin(), route.host(), route.condition(), action));
+  private static Optional<RouteEntry> rejection(RouteEntry route, RouteAction action) {
+    return Optional.of(new RouteEntry(route.origin(), route.host(), route.condition(), action));
   }
 }

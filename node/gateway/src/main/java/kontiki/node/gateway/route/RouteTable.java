@@ -21,33 +21,33 @@ public final class RouteTable implements Router {
 
   private static final int MAX_HOST_LENGTH = 253;
 
-  private static final Comparator<Route> ORDER =
-      Comparator.comparing((Route route) -> route.condition().path().kind().rank)
+  private static final Comparator<RouteEntry> ORDER =
+      Comparator.comparing((RouteEntry route) -> route.condition().path().kind().rank)
           .thenComparing(route -> -route.condition().path().text().length())
           .thenComparing(route -> route.condition().method().isEmpty())
           .thenComparing(route -> -route.condition().headers().size())
           .thenComparing(route -> -route.condition().parameters().size());
 
-  private final Map<String, List<Route>> named = new HashMap<>();
-  private final Map<String, List<Route>> below = new HashMap<>();
-  private final List<Route> everywhere = new ArrayList<>();
+  private final Map<String, List<RouteEntry>> byExactHost = new HashMap<>();
+  private final Map<String, List<RouteEntry>> byWildcardSuffix = new HashMap<>();
+  private final List<RouteEntry> catchAll = new ArrayList<>();
 
   private final HostOwners owners;
 
-  private RouteTable(Collection<Route> routes, HostOwners owners) {
+  private RouteTable(Collection<RouteEntry> routes, HostOwners owners) {
     this.owners = owners;
-    for (Route route : routes) {
+    for (RouteEntry route : routes) {
       String name = route.host().name();
       switch (route.host().kind()) {
-        case EXACT -> named.computeIfAbsent(name, absent -> new ArrayList<>()).add(route);
+        case EXACT -> byExactHost.computeIfAbsent(name, absent -> new ArrayList<>()).add(route);
         case ONE_LABEL, LABELS ->
-            below.computeIfAbsent(name, absent -> new ArrayList<>()).add(route);
-        case EVERY -> everywhere.add(route);
+            byWildcardSuffix.computeIfAbsent(name, absent -> new ArrayList<>()).add(route);
+        case EVERY -> catchAll.add(route);
       }
     }
-    named.values().forEach(some -> some.sort(ORDER));
-    below.values().forEach(some -> some.sort(ORDER));
-    everywhere.sort(ORDER);
+    byExactHost.values().forEach(candidates -> candidates.sort(ORDER));
+    byWildcardSuffix.values().forEach(candidates -> candidates.sort(ORDER));
+    catchAll.sort(ORDER);
   }
 
   /**
@@ -55,64 +55,67 @@ public final class RouteTable implements Router {
    *
    * @param routes in tie-breaking order
    */
-  public static RouteTable of(Collection<Route> routes) {
+  public static RouteTable of(Collection<RouteEntry> routes) {
     return of(routes, HostOwners.NONE);
   }
 
   /** Builds a table in which no route gets requests for a host that its namespace may not use. */
-  public static RouteTable of(Collection<Route> routes, HostOwners owners) {
+  public static RouteTable of(Collection<RouteEntry> routes, HostOwners owners) {
     return new RouteTable(routes, owners);
   }
 
   @Override
-  public Decision decide(RequestHead request, String target, int lot) {
-    return decide(request, target, lot, route -> true);
+  public RoutingDecision decide(RequestHead request, String target, int random) {
+    return decide(request, target, random, route -> true);
   }
 
   /** Decides as if the table had only the eligible routes. */
-  public Decision decide(RequestHead request, String target, int lot, Predicate<Route> eligible) {
+  public RoutingDecision decide(
+      RequestHead request, String target, int random, Predicate<RouteEntry> eligible) {
     if (request.host().length() > MAX_HOST_LENGTH) {
-      return new Decision.Refuse(400, "the host name is too long");
+      return new RoutingDecision.Reject(400, "the host name is too long");
     }
-    if (request.climbs()) {
-      return new Decision.Refuse(400, "the path has the segment . or ..");
+    if (request.hasDotSegment()) {
+      return new RoutingDecision.Reject(400, "the path has the segment . or ..");
     }
-    Optional<Route> found = find(request, eligible);
+    Optional<RouteEntry> found = find(request, eligible);
     if (found.isEmpty()) {
-      return new Decision.Refuse(
+      return new RoutingDecision.Reject(
           404,
-          knows(request.host())
+          hasRoutesFor(request.host())
               ? "no route for this path on host '" + request.host() + "'"
               : "no route for host '" + request.host() + "'");
     }
-    return Decisions.of(found.get(), request, target, lot);
+    return RouteEvaluator.evaluate(found.get(), request, target, random);
   }
 
   /** Returns the route for a request. */
-  public Optional<Route> find(RequestHead request) {
+  public Optional<RouteEntry> find(RequestHead request) {
     return find(request, route -> true);
   }
 
-  private Optional<Route> find(RequestHead request, Predicate<Route> eligible) {
+  private Optional<RouteEntry> find(RequestHead request, Predicate<RouteEntry> eligible) {
     Predicate<String> namespaces = owners.allowed(request.host());
-    Predicate<Route> allowed = route -> namespaces.test(route.namespace()) && eligible.test(route);
+    Predicate<RouteEntry> allowed =
+        route -> namespaces.test(route.namespace()) && eligible.test(route);
     RouteSearch search = new RouteSearch(request, allowed);
-    Optional<Route> found = search.first(named.getOrDefault(request.host(), List.of()));
+    Optional<RouteEntry> found = search.first(byExactHost.getOrDefault(request.host(), List.of()));
     String rest = request.host();
     for (int dot = rest.indexOf('.'); found.isEmpty() && dot >= 0; dot = rest.indexOf('.')) {
       rest = rest.substring(dot + 1);
-      found = search.first(below.getOrDefault(rest, List.of()));
+      found = search.first(byWildcardSuffix.getOrDefault(rest, List.of()));
     }
-    return found.isPresent() ? found : search.first(everywhere);
+    return found.isPresent() ? found : search.first(catchAll);
   }
 
-  private boolean knows(String host) {
-    if (!everywhere.isEmpty() || named.containsKey(host)) {
+  private boolean hasRoutesFor(String host) {
+    if (!catchAll.isEmpty() || byExactHost.containsKey(host)) {
       return true;
     }
     for (int dot = host.indexOf('.'); dot >= 0; dot = host.indexOf('.', dot + 1)) {
-      List<Route> some = below.getOrDefault(host.substring(dot + 1), List.of());
-      if (some.stream().anyMatch(route -> route.host().matches(host))) {
+      List<RouteEntry> candidates =
+          byWildcardSuffix.getOrDefault(host.substring(dot + 1), List.of());
+      if (candidates.stream().anyMatch(route -> route.host().matches(host))) {
         return true;
       }
     }

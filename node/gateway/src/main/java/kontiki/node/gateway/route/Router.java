@@ -7,12 +7,12 @@ public interface Router {
    * Routes one request.
    *
    * @param target path and query as the client sent them
-   * @param lot a uniformly distributed number that chooses between weighted backends
+   * @param random a uniformly distributed number that chooses between weighted backends
    */
-  Decision decide(RequestHead request, String target, int lot);
+  RoutingDecision decide(RequestHead request, String target, int random);
 
   /** Returns the router for a connection with this handshake. */
-  default Router after(Handshake handshake) {
+  default Router forHandshake(TlsHandshakeInfo handshake) {
     return this;
   }
 }

@@ -12,126 +12,127 @@ import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
-import kontiki.node.gateway.route.Backend;
+import kontiki.node.gateway.route.RouteBackend;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One request to an authentication server. Exactly one of its two callbacks is called, unless it is
  * cancelled. The body of the response is dropped. Confined to its event loop.
  */
-final class AuthRequest implements Upstreams.Taker, Back.Listener {
+final class AuthRequest implements BackendConnectionPool.ConnectCallback, BackendHandler.Listener {
   /** After this many body chunks, closing the connection is cheaper than reusing it. */
   private static final int MAX_PARTS = 8;
 
-  private final Upstreams upstreams;
-  private final Backend server;
+  private final BackendConnectionPool pool;
+  private final RouteBackend server;
   private final HttpRequest head;
-  private final Consumer<HttpResponse> responded;
-  private final Consumer<String> failed;
-  private @Nullable Timer timeout;
+  private final Consumer<HttpResponse> onResponse;
+  private final Consumer<String> onFailure;
+  private @Nullable TimeoutTimer timeout;
   private @Nullable Channel channel;
   private @Nullable HttpResponse response;
-  private int tries;
+  private int attempts;
   private int parts;
-  private boolean isOver;
+  private boolean isDone;
 
   AuthRequest(
-      Upstreams upstreams,
-      Backend server,
+      BackendConnectionPool pool,
+      RouteBackend server,
       HttpRequest head,
-      Consumer<HttpResponse> responded,
-      Consumer<String> failed) {
-    this.upstreams = upstreams;
+      Consumer<HttpResponse> onResponse,
+      Consumer<String> onFailure) {
+    this.pool = pool;
     this.server = server;
     this.head = head;
-    this.responded = responded;
-    this.failed = failed;
+    this.onResponse = onResponse;
+    this.onFailure = onFailure;
   }
 
   void start(EventExecutor loop, Duration limit) {
-    timeout = new Timer(loop, Optional.of(limit), () -> refused("it timed out"));
+    timeout = new TimeoutTimer(loop, Optional.of(limit), () -> onConnectFailed("it timed out"));
     timeout.restart();
     attempt();
   }
 
   private void attempt() {
-    tries++;
-    upstreams.open(
+    attempts++;
+    pool.acquire(
         server,
-        new Upstreams.Needs(server.http2(), true, Optional.empty(), Optional.empty()),
+        new BackendConnectionPool.ConnectOptions(
+            server.http2(), true, Optional.empty(), Optional.empty()),
         this);
   }
 
   @Override
-  public void taken(Channel connection) {
-    if (isOver) {
+  public void onConnected(Channel connection) {
+    if (isDone) {
       var unused = connection.close();
       return;
     }
     channel = connection;
-    Back.send(connection, head, this);
+    BackendHandler.send(connection, head, this);
     var unused = connection.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
     connection.read();
   }
 
   @Override
-  public void refused(String why) {
-    boolean isWaitedFor = !isOver && response == null;
+  public void onConnectFailed(String reason) {
+    boolean isPending = !isDone && response == null;
     cancel();
-    if (isWaitedFor) {
-      failed.accept(why);
+    if (isPending) {
+      onFailure.accept(reason);
     }
   }
 
   void cancel() {
-    end(false);
+    complete(false);
   }
 
-  private void end(boolean keepsConnection) {
-    isOver = true;
+  private void complete(boolean keepsConnection) {
+    isDone = true;
     if (timeout != null) {
       timeout.stop();
     }
     Channel connection = channel;
     channel = null;
     if (connection != null) {
-      upstreams.release(connection, keepsConnection);
+      pool.release(connection, keepsConnection);
     }
   }
 
   @Override
-  public void fromBackend(Object message) {
+  public void onBackendMessage(Object message) {
     ReferenceCountUtil.release(message);
     if (!(message instanceof HttpObject part)
         || part.decoderResult().isFailure()
         || ++parts > MAX_PARTS) {
-      refused("its response is malformed");
+      onConnectFailed("its response is malformed");
       return;
     }
     if (message instanceof HttpResponse first
         && first.status().codeClass() != HttpStatusClass.INFORMATIONAL) {
       response = first;
-      responded.accept(first);
+      onResponse.accept(first);
     }
     if (response != null && message instanceof LastHttpContent) {
-      end(HttpUtil.isKeepAlive(response));
+      complete(HttpUtil.isKeepAlive(response));
     } else if (channel != null) {
       channel.read();
     }
   }
 
   @Override
-  public void backendTakesMore() {
+  public void onBackendWritable() {
     // The request has no body.
   }
 
   @Override
-  public void backendGone() {
+  public void onBackendClosed() {
     channel = null;
-    if (response == null && tries < Exchange.TRIES) {
+    if (response == null && attempts < ProxyExchange.MAX_ATTEMPTS) {
       attempt();
     } else {
-      refused("it closed the connection");
+      onConnectFailed("it closed the connection");
     }
   }
 }

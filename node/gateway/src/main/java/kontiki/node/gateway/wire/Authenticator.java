@@ -8,13 +8,13 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.gateway.route.Access;
-import kontiki.node.gateway.route.Backend;
-import kontiki.node.gateway.route.Changes;
-import kontiki.node.gateway.route.Changes.HeaderChange;
-import kontiki.node.gateway.route.Decision;
-import kontiki.node.gateway.route.Peer;
+import kontiki.node.gateway.route.AccessPolicy;
+import kontiki.node.gateway.route.HttpModifiers;
+import kontiki.node.gateway.route.HttpModifiers.HeaderChange;
+import kontiki.node.gateway.route.OriginalClient;
 import kontiki.node.gateway.route.RequestHead;
+import kontiki.node.gateway.route.RouteBackend;
+import kontiki.node.gateway.route.RoutingDecision;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,53 +26,57 @@ import org.slf4j.LoggerFactory;
 final class Authenticator {
   private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
 
-  private final Front front;
-  private final Plant plant;
+  private final FrontendHandler frontend;
+  private final GatewayContext gateway;
   private final HttpRequest request;
-  private final RequestHead view;
-  private final Decision.Authenticate asked;
+  private final RequestHead requestHead;
+  private final RoutingDecision.Authenticate authDecision;
   private @Nullable AuthRequest pending;
   private boolean isCancelled;
 
   Authenticator(
-      Front front,
-      Plant plant,
+      FrontendHandler frontend,
+      GatewayContext gateway,
       HttpRequest request,
-      RequestHead view,
-      Decision.Authenticate asked) {
-    this.front = front;
-    this.plant = plant;
+      RequestHead requestHead,
+      RoutingDecision.Authenticate authDecision) {
+    this.frontend = frontend;
+    this.gateway = gateway;
     this.request = request;
-    this.view = view;
-    this.asked = asked;
+    this.requestHead = requestHead;
+    this.authDecision = authDecision;
   }
 
   void start() {
-    Optional<Access.BasicAuth> basic = asked.access().basic();
+    Optional<AccessPolicy.BasicAuth> basic = authDecision.access().basic();
     if (basic.isEmpty()) {
-      askServer();
+      authenticateExternally();
       return;
     }
     var unused =
-        plant
+        gateway
             .passwords()
-            .check(asked.namespace(), basic.get(), view.fields().apply("authorization").orElse(""))
+            .check(
+                authDecision.namespace(),
+                basic.get(),
+                requestHead.headers().apply("authorization").orElse(""))
             .whenCompleteAsync(
-                (isRight, failure) -> {
+                (isValid, failure) -> {
                   if (failure != null) {
-                    LOG.debug("cannot check a password namespace={}", asked.namespace(), failure);
-                    refuse(503, "the password cannot be checked now", List.of());
-                  } else if (isRight) {
-                    askServer();
+                    LOG.debug(
+                        "cannot check a password namespace={}", authDecision.namespace(), failure);
+                    reject(503, "the password cannot be checked now", List.of());
+                  } else if (isValid) {
+                    authenticateExternally();
                   } else {
                     String challenge = "Basic realm=\"" + basic.get().realm() + "\"";
-                    refuse(
+                    reject(
                         401,
                         "authentication is required",
                         List.of(HeaderChange.set("www-authenticate", challenge)));
                   }
                 },
-                front.context().executor());
+                frontend.context().executor());
   }
 
   /** Cancels the authentication because the client has disconnected. */
@@ -83,44 +87,58 @@ final class Authenticator {
     }
   }
 
-  private void finish(Decision decision) {
+  private void finish(RoutingDecision decision) {
     // A closing connection delivers its buffered messages, so the body may already be discarded.
-    if (!isCancelled && front.context().channel().isActive()) {
-      front.apply(request, view, decision);
+    if (!isCancelled && frontend.context().channel().isActive()) {
+      frontend.apply(request, requestHead, decision);
     }
   }
 
-  private void refuse(int status, String reason, List<HeaderChange> headers) {
-    finish(new Decision.Refuse(status, reason, asked.headers()).with(Changes.ofResponse(headers)));
+  private void reject(int status, String reason, List<HeaderChange> headers) {
+    finish(
+        new RoutingDecision.Reject(status, reason, authDecision.headers())
+            .with(HttpModifiers.ofResponse(headers)));
   }
 
   private void fail(String cause) {
-    LOG.info("external authentication failed namespace={} cause=\"{}\"", asked.namespace(), cause);
-    refuse(500, "the authentication server failed", List.of());
+    LOG.info(
+        "external authentication failed namespace={} cause=\"{}\"",
+        authDecision.namespace(),
+        cause);
+    reject(500, "the authentication server failed", List.of());
   }
 
-  private void askServer() {
-    if (isCancelled || asked.access().external().isEmpty()) {
-      finish(asked.next());
+  private void authenticateExternally() {
+    if (isCancelled || authDecision.access().external().isEmpty()) {
+      finish(authDecision.next());
       return;
     }
-    Access.ExternalAuth auth = asked.access().external().get();
-    HttpRequest bare =
-        Heads.withoutBody(
-            request, HttpMethod.valueOf(auth.method()), auth.server().target().expand(view));
+    AccessPolicy.ExternalAuth auth = authDecision.access().external().get();
+    HttpRequest bodilessRequest =
+        ProxyHeaders.withoutBody(
+            request, HttpMethod.valueOf(auth.method()), auth.server().target().expand(requestHead));
     switch (auth.server()) {
-      case Access.Server.Fixed server ->
+      case AccessPolicy.Server.Fixed server ->
           send(
               auth,
-              bare,
+              bodilessRequest,
               server.backend(),
-              new Changes(List.of(), List.of(), Optional.of(server.authority()), Optional.empty()));
-      case Access.Server.SameHost server -> {
+              new HttpModifiers(
+                  List.of(), List.of(), Optional.of(server.authority()), Optional.empty()));
+      case AccessPolicy.Server.SameHost server -> {
         RequestHead inner =
-            RequestHead.of(view.secure(), auth.method(), view.host(), bare.uri(), view.fields())
-                .from(new Peer(view.peer().address(), true, view.peer().port()));
-        if (front.router().decide(inner, bare.uri(), plant.lot()) instanceof Decision.Forward to) {
-          send(auth, bare, to.backend(), to.changes());
+            RequestHead.of(
+                    requestHead.secure(),
+                    auth.method(),
+                    requestHead.host(),
+                    bodilessRequest.uri(),
+                    requestHead.headers())
+                .withPeer(
+                    new OriginalClient(
+                        requestHead.peer().address(), true, requestHead.peer().port()));
+        if (frontend.router().decide(inner, bodilessRequest.uri(), gateway.nextRandom())
+            instanceof RoutingDecision.Forward to) {
+          send(auth, bodilessRequest, to.backend(), to.changes());
         } else {
           fail("auth-url does not lead to a route that has a backend and needs no authentication");
         }
@@ -128,48 +146,59 @@ final class Authenticator {
     }
   }
 
-  private void send(Access.ExternalAuth auth, HttpRequest bare, Backend server, Changes changes) {
+  private void send(
+      AccessPolicy.ExternalAuth auth,
+      HttpRequest bodilessRequest,
+      RouteBackend server,
+      HttpModifiers changes) {
     if (server.endpoints().isEmpty()) {
-      fail(server.lack());
+      fail(server.unavailableReason());
       return;
     }
-    HttpRequest head = Heads.forBackend(bare, front.client(), view.peer(), changes);
-    Forwarding.countHop(request.headers(), head.headers());
+    HttpRequest head =
+        ProxyHeaders.forBackend(bodilessRequest, frontend.client(), requestHead.peer(), changes);
+    ForwardedHeaders.countHop(request.headers(), head.headers());
     head.headers()
-        .set("x-original-url", view.peer().scheme() + "://" + view.authority() + view.target())
-        .set("x-original-method", view.method())
-        .set("x-auth-request-redirect", auth.requestRedirect().expand(view));
+        .set(
+            "x-original-url",
+            requestHead.peer().scheme() + "://" + requestHead.authority() + requestHead.target())
+        .set("x-original-method", requestHead.method())
+        .set("x-auth-request-redirect", auth.requestRedirect().expand(requestHead));
     pending =
         new AuthRequest(
-            plant.upstreams(front.context().channel().eventLoop()),
+            gateway.connectionPool(frontend.context().channel().eventLoop()),
             server,
             head,
-            response -> received(auth, response),
+            response -> onAuthResponse(auth, response),
             this::fail);
-    pending.start(front.context().executor(), plant.limits().answer());
+    pending.start(frontend.context().executor(), gateway.limits().responseTimeout());
   }
 
-  private void received(Access.ExternalAuth auth, HttpResponse response) {
+  private void onAuthResponse(AccessPolicy.ExternalAuth auth, HttpResponse response) {
     HttpHeaders headers = response.headers();
     List<HeaderChange> toClient = new ArrayList<>(copies(headers, "set-cookie"));
     int status = response.status().code();
     if (response.status().codeClass() == HttpStatusClass.SUCCESS) {
       // A client must not supply these headers itself, even if the server sends none.
-      Forwarding.removeInAnySpelling(
-          request.headers(), auth.responseHeaders().stream().map(Forwarding::canonical).toList());
+      ForwardedHeaders.removeAllSpellings(
+          request.headers(),
+          auth.responseHeaders().stream().map(ForwardedHeaders::canonical).toList());
       List<HeaderChange> toBackend =
           auth.responseHeaders().stream().flatMap(name -> copies(headers, name).stream()).toList();
       finish(
-          asked.next().with(new Changes(toBackend, toClient, Optional.empty(), Optional.empty())));
+          authDecision
+              .next()
+              .with(new HttpModifiers(toBackend, toClient, Optional.empty(), Optional.empty())));
     } else if (status == 401 && auth.signIn().isPresent()) {
       finish(
-          new Decision.Redirect(302, auth.signIn().get().expand(view), asked.headers())
-              .with(Changes.ofResponse(toClient)));
+          new RoutingDecision.Redirect(
+                  302, auth.signIn().get().expand(requestHead), authDecision.headers())
+              .with(HttpModifiers.ofResponse(toClient)));
     } else if (status == 401) {
       toClient.addAll(copies(headers, "www-authenticate"));
-      refuse(status, "authentication is required", toClient);
+      reject(status, "authentication is required", toClient);
     } else if (status == 403) {
-      refuse(status, "access is denied", toClient);
+      reject(status, "access is denied", toClient);
     } else {
       fail("it responded with the status " + status);
     }

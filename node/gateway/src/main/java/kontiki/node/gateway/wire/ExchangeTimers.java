@@ -5,19 +5,19 @@ import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.Optional;
 import java.util.stream.Stream;
-import kontiki.node.gateway.route.Timeouts;
+import kontiki.node.gateway.route.RouteTimeouts;
 
 /** The timeouts of one exchange with a backend. Confined to the event loop of its client. */
 final class ExchangeTimers {
-  final Timer request;
-  final Timer attempt;
+  final TimeoutTimer request;
+  final TimeoutTimer attempt;
 
   /** The gateway's default timeout, which runs until the response head arrives. */
-  final Timer response;
+  final TimeoutTimer response;
 
-  final Timer read;
-  final Timer send;
-  private final Timer idleReset;
+  final TimeoutTimer read;
+  final TimeoutTimer send;
+  private final TimeoutTimer idleReset;
   private final Channel client;
 
   /**
@@ -25,22 +25,30 @@ final class ExchangeTimers {
    *     time
    */
   ExchangeTimers(
-      Channel client, Timeouts timeouts, Limits limits, boolean isGrpc, Runnable expired) {
+      Channel client,
+      RouteTimeouts timeouts,
+      GatewayLimits limits,
+      boolean isGrpc,
+      Runnable onTimeout) {
     this.client = client;
     var loop = client.eventLoop();
-    request = new Timer(loop, timeouts.request(), expired);
-    attempt = new Timer(loop, timeouts.backendRequest(), expired);
+    request = new TimeoutTimer(loop, timeouts.request(), onTimeout);
+    attempt = new TimeoutTimer(loop, timeouts.backendRequest(), onTimeout);
     response =
-        new Timer(
+        new TimeoutTimer(
             loop,
-            timeouts.usesDefault() && !isGrpc ? Optional.of(limits.answer()) : Optional.empty(),
-            expired);
-    read = new Timer(loop, timeouts.read(), expired);
-    send = new Timer(loop, timeouts.send(), expired);
+            timeouts.usesDefault() && !isGrpc
+                ? Optional.of(limits.responseTimeout())
+                : Optional.empty(),
+            onTimeout);
+    read = new TimeoutTimer(loop, timeouts.read(), onTimeout);
+    send = new TimeoutTimer(loop, timeouts.send(), onTimeout);
     idleReset =
-        new Timer(
+        new TimeoutTimer(
             loop,
-            timeouts.usesDefault() ? Optional.empty() : Optional.of(limits.idle().dividedBy(2)),
+            timeouts.usesDefault()
+                ? Optional.empty()
+                : Optional.of(limits.idleTimeout().dividedBy(2)),
             this::resetIdleTimeout);
   }
 
@@ -53,7 +61,7 @@ final class ExchangeTimers {
   private void resetIdleTimeout() {
     Channel connection = client instanceof Http2StreamChannel ? client.parent() : client;
     IdleStateHandler idle = connection.pipeline().get(IdleStateHandler.class);
-    if (idle != null && Stream.of(request, attempt, read).anyMatch(Timer::isRunning)) {
+    if (idle != null && Stream.of(request, attempt, read).anyMatch(TimeoutTimer::isRunning)) {
       idle.resetReadTimeout();
     }
     idleReset.restart();

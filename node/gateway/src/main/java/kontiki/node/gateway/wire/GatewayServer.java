@@ -36,22 +36,22 @@ public final class GatewayServer implements AutoCloseable {
    * The configuration that is looked up for each request and handshake, so that it can change at
    * any time.
    *
-   * @param proxies the addresses whose forwarding headers are trusted
+   * @param trustedProxies the addresses whose forwarding headers are trusted
    */
-  public record Sources(
+  public record DynamicConfig(
       Supplier<Router> routers,
-      Supplier<Certificates> certificates,
-      Predicate<InetAddress> proxies) {}
+      Supplier<SniCertificateSelector> certificates,
+      Predicate<InetAddress> trustedProxies) {}
 
-  private final Plant plant;
+  private final GatewayContext gateway;
   private final Set<Channel> plain = ConcurrentHashMap.newKeySet();
   private final Set<Channel> secure = ConcurrentHashMap.newKeySet();
   private final List<Channel> listeners = new CopyOnWriteArrayList<>();
 
-  private GatewayServer(Limits limits, PrometheusRegistry registry) {
-    Meters meters = new Meters(registry);
-    plant = new Plant(limits, meters);
-    meters.showConnections(plain::size, secure::size);
+  private GatewayServer(GatewayLimits limits, PrometheusRegistry registry) {
+    GatewayMetrics metrics = new GatewayMetrics(registry);
+    gateway = new GatewayContext(limits, metrics);
+    metrics.registerConnectionGauge(plain::size, secure::size);
   }
 
   /**
@@ -63,8 +63,8 @@ public final class GatewayServer implements AutoCloseable {
   public static GatewayServer start(
       List<InetSocketAddress> plain,
       List<InetSocketAddress> secure,
-      Sources sources,
-      Limits limits,
+      DynamicConfig sources,
+      GatewayLimits limits,
       PrometheusRegistry registry)
       throws IOException {
     GatewayServer server = new GatewayServer(limits, registry);
@@ -75,9 +75,9 @@ public final class GatewayServer implements AutoCloseable {
       for (InetSocketAddress address : secure) {
         server.listen(address, true, sources);
       }
-    } catch (IOException refused) {
+    } catch (IOException e) {
       server.close();
-      throw refused;
+      throw e;
     }
     return server;
   }
@@ -87,9 +87,10 @@ public final class GatewayServer implements AutoCloseable {
    *
    * @return the address with its actual port
    */
-  public InetSocketAddress listen(InetSocketAddress address, boolean isSecure, Sources sources)
-      throws IOException {
-    Door door = new Door(plant, sources, isSecure, isSecure ? secure : plain);
+  public InetSocketAddress listen(
+      InetSocketAddress address, boolean isSecure, DynamicConfig sources) throws IOException {
+    ListenerInitializer initializer =
+        new ListenerInitializer(gateway, sources, isSecure, isSecure ? secure : plain);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(EventLoops.group())
@@ -98,7 +99,7 @@ public final class GatewayServer implements AutoCloseable {
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childHandler(door)
+            .childHandler(initializer)
             .bind(address)
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
@@ -136,26 +137,26 @@ public final class GatewayServer implements AutoCloseable {
   public void close() {
     listeners.forEach(listener -> listener.close().syncUninterruptibly());
     List<Channel> open = Stream.of(plain, secure).flatMap(Set::stream).toList();
-    open.forEach(GatewayServer::leave);
-    long deadline = System.nanoTime() + plant.limits().drain().toNanos();
+    open.forEach(GatewayServer::drain);
+    long deadline = System.nanoTime() + gateway.limits().drainTimeout().toNanos();
     for (Channel channel : open) {
-      long left = deadline - System.nanoTime();
-      if (!channel.closeFuture().awaitUninterruptibly(left, TimeUnit.NANOSECONDS)) {
+      long remainingNanos = deadline - System.nanoTime();
+      if (!channel.closeFuture().awaitUninterruptibly(remainingNanos, TimeUnit.NANOSECONDS)) {
         channel.eventLoop().execute(() -> channel.unsafe().closeForcibly());
       }
     }
-    plant.close();
+    gateway.close();
   }
 
-  private static void leave(Channel channel) {
+  private static void drain(Channel channel) {
     channel
         .eventLoop()
         .execute(() -> {
           if (channel.pipeline().get(Http2FrameCodec.class) != null) {
             // The codec sends GOAWAY and waits for its streams.
             var unused = channel.close();
-          } else if (channel.pipeline().get(Front.class) != null) {
-            channel.pipeline().fireUserEventTriggered(Front.Leave.NOW);
+          } else if (channel.pipeline().get(FrontendHandler.class) != null) {
+            channel.pipeline().fireUserEventTriggered(FrontendHandler.Drain.NOW);
           } else {
             var unused = channel.close();
           }

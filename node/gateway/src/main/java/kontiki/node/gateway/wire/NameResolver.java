@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import kontiki.node.gateway.route.Backend;
+import kontiki.node.gateway.route.RouteBackend;
 
 /**
  * Resolves the names of backends outside of the cluster, with the node's resolver. The gateway
@@ -28,12 +28,12 @@ final class NameResolver implements AutoCloseable {
     }
   }
 
-  private final TenantWorkers workers = new TenantWorkers("gateway-dns");
+  private final PerNamespaceExecutor workers = new PerNamespaceExecutor("gateway-dns");
   private final Map<Key, Entry> cache = new ConcurrentHashMap<>();
 
   /** Resolves a name. The future has at least one address, or fails. */
   CompletableFuture<List<InetSocketAddress>> resolve(
-      InetSocketAddress name, Backend.Lookup lookup) {
+      InetSocketAddress name, RouteBackend.Lookup lookup) {
     if (cache.size() >= MAX_CACHED) {
       cache.clear();
     }
@@ -49,7 +49,8 @@ final class NameResolver implements AutoCloseable {
         .addresses();
   }
 
-  private static List<InetSocketAddress> lookUp(InetSocketAddress name, Backend.Lookup lookup) {
+  private static List<InetSocketAddress> lookUp(
+      InetSocketAddress name, RouteBackend.Lookup lookup) {
     try {
       List<InetSocketAddress> allowed =
           Arrays.stream(InetAddress.getAllByName(name.getHostString()))

@@ -8,20 +8,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.node.gateway.password.PasswordHash;
-import kontiki.node.gateway.route.Access;
+import kontiki.node.gateway.route.AccessPolicy;
 
 /** Checks basic authentication credentials, and caches successful checks. Thread-safe. */
 final class PasswordChecker implements AutoCloseable {
   private static final int MAX_CACHED = 10_000;
   private static final Pattern BASIC = Pattern.compile("(?i)basic +([a-z0-9+/]{2,1024})={0,2}");
 
-  private final TenantWorkers workers = new TenantWorkers("gateway-passwords");
+  private final PerNamespaceExecutor workers = new PerNamespaceExecutor("gateway-passwords");
   private final Set<String> verified = ConcurrentHashMap.newKeySet();
 
   /**
    * @param authorization the value of the request's header
    */
-  CompletableFuture<Boolean> check(String namespace, Access.BasicAuth auth, String authorization) {
+  CompletableFuture<Boolean> check(
+      String namespace, AccessPolicy.BasicAuth auth, String authorization) {
     String credentials = credentials(authorization);
     int colon = credentials.indexOf(':');
     PasswordHash hash = colon < 0 ? null : auth.users().get(credentials.substring(0, colon));

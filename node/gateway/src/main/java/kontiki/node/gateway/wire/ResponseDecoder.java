@@ -257,9 +257,9 @@ final class ResponseDecoder extends ByteToMessageDecoder {
         .toList();
   }
 
-  private static void check(boolean condition, String otherwise) throws ProtocolException {
+  private static void check(boolean condition, String message) throws ProtocolException {
     if (!condition) {
-      throw new ProtocolException(otherwise);
+      throw new ProtocolException(message);
     }
   }
 }

@@ -3,9 +3,9 @@ package kontiki.node.gateway.advisories;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import kontiki.node.gateway.objects.Cluster;
-import kontiki.node.gateway.route.Access;
-import kontiki.node.gateway.route.Decision;
+import kontiki.node.gateway.objects.IngressFixture;
+import kontiki.node.gateway.route.AccessPolicy;
+import kontiki.node.gateway.route.RoutingDecision;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * file; here the only injection target is an HTTP header.
  */
 class IngressInjectionTest {
-  private final Cluster cluster = new Cluster();
+  private final IngressFixture cluster = new IngressFixture();
 
   /**
    * CVE-2021-25746, CVE-2023-5044, CVE-2024-7646, CVE-2025-1098, CVE-2025-24514, CVE-2025-15566,
@@ -48,9 +48,9 @@ class IngressInjectionTest {
         "session-cookie-path=/a",
         "session-cookie-domain=a"
       })
-  void noAnnotationCarriesALineBreakIntoARoute(String annotation) {
+  void annotationsCannotInjectLineBreaks(String annotation) {
     for (String lineBreak : List.of("\r", "\n", "\0")) {
-      Cluster both = new Cluster().secret("a/users", "auth", "ann:{PLAIN}x");
+      IngressFixture both = new IngressFixture().secret("a/users", "auth", "ann:{PLAIN}x");
       both.ingress("b/web", "other/*");
       both.ingress(
           "a/web",
@@ -87,7 +87,7 @@ class IngressInjectionTest {
   /** CVE-2021-25745, CVE-2021-25748, CVE-2022-4886 and CVE-2026-24512. */
   @ParameterizedTest
   @ValueSource(strings = {"use-regex=true", "use-regex=false"})
-  void aPathIsOnlyMatchedAgainstRequests(String annotation) {
+  void pathIsOnlyMatchedAgainstRequests(String annotation) {
     cluster.ingress("b/web", "other/*");
     cluster.ingress("a/web", "own/a{ }\\nlocation /files { alias /; } #", annotation);
     assertThat(cluster.get("http://own/files/a")).isIn("404", "503");
@@ -96,7 +96,7 @@ class IngressInjectionTest {
 
   /** CVE-2020-8553 (namespace and name were joined with a hyphen) and CVE-2025-24513. */
   @Test
-  void passwordsComeOnlyFromTheIngressesOwnNamespace() {
+  void readsPasswordsOnlyFromIngressNamespace() {
     cluster.secret("a-b/c", "auth", "ann:{PLAIN}x").secret("a/b-c", "auth", "bob:{PLAIN}y");
     cluster.ingress("a-b/web", "one/*", "auth-type=basic", "auth-secret=c");
     cluster.ingress("a/web", "two/*", "auth-type=basic", "auth-secret=b-c");
@@ -108,7 +108,8 @@ class IngressInjectionTest {
     assertThat(cluster.get("http://four/")).isEqualTo("503");
   }
 
-  private Access access(String host) {
-    return ((Decision.Authenticate) cluster.decide("http://" + host + "/", "192.0.2.1")).access();
+  private AccessPolicy access(String host) {
+    return ((RoutingDecision.Authenticate) cluster.decide("http://" + host + "/", "192.0.2.1"))
+        .access();
   }
 }

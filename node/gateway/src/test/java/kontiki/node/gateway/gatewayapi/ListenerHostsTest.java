@@ -1,8 +1,8 @@
 package kontiki.node.gateway.gatewayapi;
 
-import static kontiki.node.gateway.gatewayapi.TestCluster.HTTP;
-import static kontiki.node.gateway.gatewayapi.TestCluster.TO_WEB;
-import static kontiki.node.gateway.gatewayapi.TestCluster.https;
+import static kontiki.node.gateway.gatewayapi.GatewayApiFixture.HTTP;
+import static kontiki.node.gateway.gatewayapi.GatewayApiFixture.TO_WEB;
+import static kontiki.node.gateway.gatewayapi.GatewayApiFixture.https;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.gatewayapi.v1.Gateway;
@@ -22,11 +22,11 @@ class ListenerHostsTest {
       "'rules': [{'matches': [{'path': {'value': '/admin'}}], " + TO_WEB + "}]";
   private static final String CA = "{'group': '', 'kind': 'ConfigMap', 'name': 'ca'}";
 
-  private final TestCluster cluster = new TestCluster();
+  private final GatewayApiFixture cluster = new GatewayApiFixture();
 
   @ParameterizedTest
   @ValueSource(strings = {"shop.test", "*.test"})
-  void aListenerKeepsItsHostAgainstYoungerObjectsOfOtherNamespaces(String hostname) {
+  void listenerKeepsHostAgainstNewerObjectsOfOtherNamespaces(String hostname) {
     cluster.gateway("shop/g", https("https", hostname));
     cluster.route(
         "shop/r",
@@ -50,7 +50,7 @@ class ListenerHostsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"shop.test", "*.test", ""})
-  void anIngressKeepsItsHostAgainstAYoungerGateway(String hostname) {
+  void ingressKeepsHostAgainstNewerGateway(String hostname) {
     cluster.ingress("shop/i", "shop.test", "/");
     cluster.caCertificates.put("default/ca", "PEM");
     cluster.gateway("default/g", https("https", hostname), validation(CA));
@@ -61,7 +61,7 @@ class ListenerHostsTest {
   }
 
   @Test
-  void addingAHostToAnOlderObjectDoesNotTakeIt() {
+  void addingHostToOlderObjectDoesNotTakeItOver() {
     Ingress old = cluster.ingress("default/i", "old.test", "/");
     Gateway gateway = cluster.gateway("shop/g", https("https", "shop.test"));
     cluster.route("shop/r", "shop/g", ALL_PATHS);
@@ -71,26 +71,26 @@ class ListenerHostsTest {
         .isEqualTo("shop/web:80");
 
     gateway.setStatus(status);
-    cluster.history = ClaimHistory.NONE;
+    cluster.history = HostClaimHistory.NONE;
     assertThat(cluster.translate().getSecure("shop.test", "shop.test", "/"))
         .as("after a restart")
         .isEqualTo("shop/web:80");
   }
 
   @Test
-  void anOlderGatewayThatLostAHostDoesNotGetItAtARestart() {
+  void olderGatewayDoesNotRegainLostHostAfterRestart() {
     Gateway old = cluster.gateway("default/g", https("https", "old.test"));
     cluster.ingress("shop/i", "shop.test", "/");
     cluster.translate();
     old.getSpec().getListeners().getFirst().setHostname("shop.test");
     old.setStatus(cluster.translate().status("default/g", GatewayStatus.class));
-    cluster.history = ClaimHistory.NONE;
+    cluster.history = HostClaimHistory.NONE;
     assertThat(cluster.translate().getSecure("shop.test", "shop.test", "/"))
         .isEqualTo("shop/web:80");
   }
 
   @Test
-  void aRouteOnAListenerWithoutHostnameKeepsItsHost() {
+  void routeOnListenerWithoutHostnameKeepsItsHost() {
     cluster.gateway("shop/g", HTTP);
     cluster.route("shop/r", "shop/g", "'hostnames': ['shop.test'], " + ALL_PATHS);
     cluster.ingress("default/i", "shop.test", "/admin");
@@ -114,7 +114,7 @@ class ListenerHostsTest {
   }
 
   @Test
-  void aGatewayCanShareItsHostsAndStaysTheirOwner() {
+  void gatewayCanShareHostsAndRemainsOwner() {
     Gateway owner = cluster.gateway("default/g", https("https", "a.test"));
     owner.getMetadata().setAnnotations(Map.of("kontiki.io/allowed-namespaces", "shop"));
     cluster.ingress("shop/i", "a.test", "/");
@@ -124,14 +124,14 @@ class ListenerHostsTest {
     assertThat(result.handshake("a.test")).isEqualTo("default/tls");
 
     guest.setStatus(result.status("shop/g", GatewayStatus.class));
-    cluster.history = ClaimHistory.NONE;
+    cluster.history = HostClaimHistory.NONE;
     assertThat(cluster.translate().listener("default/g", 0))
         .as("after a restart")
         .contains("Accepted=True");
   }
 
   @Test
-  void aWideListenerDoesNotLendTheHostsOfNarrowerOnes() {
+  void wideListenerDoesNotDelegateHostsOfNarrowerOnes() {
     cluster.gateway(
         "default/open",
         """
@@ -154,7 +154,7 @@ class ListenerHostsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"secret.test", "*.test", ""})
-  void noOtherHandshakeReachesAListenerThatValidatesClients(String hostname) {
+  void clientValidationCannotBeBypassedWithAnotherHandshake(String hostname) {
     cluster.caCertificates.put("default/ca", "PEM");
     cluster.caCertificates.put("shop/ca", "OTHER");
     cluster.gateway("default/g", https("https", hostname), validation(CA));
@@ -173,7 +173,7 @@ class ListenerHostsTest {
   }
 
   @Test
-  void anOlderListenerForTheSameHostDoesNotOpenTheRoutesOfOneThatValidates() {
+  void olderListenerForSameHostDoesNotBypassClientValidation() {
     cluster.caCertificates.put("default/ca", "PEM");
     cluster.gateway("default/open", https("https", "a.test"));
     cluster.gateway("default/closed", https("https", "a.test"), validation(CA));
@@ -188,7 +188,7 @@ class ListenerHostsTest {
         "{'group': '', 'kind': 'Secret', 'name': 'ca'}",
         "{'group': '', 'kind': 'ConfigMap', 'name': 'ca', 'namespace': 'shop'}"
       })
-  void anUnusableCaClosesTheHost(String reference) {
+  void unusableCaFailsClosed(String reference) {
     cluster.caCertificates.putAll(Map.of("default/ca", "PEM", "shop/ca", "PEM"));
     cluster.gateway("default/g", https("https", "a.test"), validation(reference));
     cluster.route("default/r", "default/g", ALL_PATHS);
@@ -200,7 +200,7 @@ class ListenerHostsTest {
   }
 
   @Test
-  void thePortsOwnValidationReplacesTheDefault() {
+  void perPortValidationOverridesDefault() {
     cluster.caCertificates.putAll(Map.of("default/ca", "DEFAULT", "shop/ca", "GRANTED"));
     cluster.add(
         ReferenceGrant.class,

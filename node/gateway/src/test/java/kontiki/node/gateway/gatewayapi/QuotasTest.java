@@ -1,8 +1,8 @@
 package kontiki.node.gateway.gatewayapi;
 
-import static kontiki.node.gateway.gatewayapi.TestCluster.HTTP;
-import static kontiki.node.gateway.gatewayapi.TestCluster.TO_WEB;
-import static kontiki.node.gateway.gatewayapi.TestCluster.https;
+import static kontiki.node.gateway.gatewayapi.GatewayApiFixture.HTTP;
+import static kontiki.node.gateway.gatewayapi.GatewayApiFixture.TO_WEB;
+import static kontiki.node.gateway.gatewayapi.GatewayApiFixture.https;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
  * are served.
  */
 class QuotasTest {
-  private final TestCluster cluster = new TestCluster();
+  private final GatewayApiFixture cluster = new GatewayApiFixture();
 
   private static String times(int count, String format) {
     return IntStream.range(0, count).mapToObj(format::formatted).collect(Collectors.joining(", "));
   }
 
-  private TestCluster.Result withBystander() {
+  private GatewayApiFixture.Result withBystander() {
     cluster.gateway(
         "shop/g", "{'name': 'http', 'port': 80, 'protocol': 'HTTP', 'hostname': 'shop.test'}");
     cluster.route(
@@ -36,7 +36,7 @@ class QuotasTest {
   }
 
   @Test
-  void routeEntries() {
+  void limitsRouteEntries() {
     cluster.gateway(
         "default/g",
         times(64, "{'name': 'l%d', 'port': 80, 'protocol': 'HTTP', 'hostname': 'h%<d.test'}"));
@@ -54,7 +54,7 @@ class QuotasTest {
   }
 
   @Test
-  void regularExpressions() {
+  void limitsRegularExpressions() {
     cluster.gateway("default/g", HTTP);
     cluster.route(
         "default/r",
@@ -74,7 +74,7 @@ class QuotasTest {
   }
 
   @Test
-  void listeners() {
+  void limitsListeners() {
     for (int i = 0; i <= GatewayReader.MAX_LISTENERS_PER_NAMESPACE / 64; i++) {
       cluster.gateway(
           "default/g" + i,
@@ -87,20 +87,21 @@ class QuotasTest {
   }
 
   @Test
-  void ownAddresses() {
+  void limitsDedicatedAddresses() {
     cluster.assignsAddresses = true;
-    for (int i = 0; i <= Placement.MAX_ADDRESSES_PER_NAMESPACE; i++) {
+    for (int i = 0; i <= GatewayAddressPlanner.MAX_ADDRESSES_PER_NAMESPACE; i++) {
       cluster.gateway("default/g" + i, "{'name': 'http', 'port': 8080, 'protocol': 'HTTP'}");
     }
     var result = withBystander();
-    assertThat(result.translation().ownAddresses()).hasSize(Placement.MAX_ADDRESSES_PER_NAMESPACE);
+    assertThat(result.translation().dedicatedAddresses())
+        .hasSize(GatewayAddressPlanner.MAX_ADDRESSES_PER_NAMESPACE);
     assertThat(result.listener("default/g32", 0)).contains("Accepted=False/PortUnavailable");
   }
 
   @Test
-  void caCertificates() {
+  void limitsCaCertificates() {
     for (int i = 0; i < 9; i++) {
-      cluster.caCertificates.put("default/ca" + i, "x".repeat(CaConfigMaps.MAX_BYTES));
+      cluster.caCertificates.put("default/ca" + i, "x".repeat(CaConfigMapPoller.MAX_BYTES));
       cluster.gateway(
           "default/g" + i,
           https("https", i + ".test"),

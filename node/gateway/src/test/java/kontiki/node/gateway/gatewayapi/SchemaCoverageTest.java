@@ -185,7 +185,7 @@ class SchemaCoverageTest {
 
   /** Returns the complete translation of the examples, with this spec for one of them. */
   private static String translate(Class<? extends HasMetadata> kind, JsonNode spec) {
-    TestCluster cluster = new TestCluster();
+    GatewayApiFixture cluster = new GatewayApiFixture();
     cluster.assignsAddresses = true;
     cluster.caCertificates.put("default/ca", "PEM");
     for (Class<? extends HasMetadata> one :
@@ -194,12 +194,12 @@ class SchemaCoverageTest {
       cluster.add(
           one, one == Gateway.class ? "default/g" : "shop/r", json.substring(1, json.length() - 1));
     }
-    Translation translation = cluster.translate().translation();
+    TranslationResult translation = cluster.translate().translation();
     return Stream.concat(
-            translation.statuses().stream().map(status -> Json.text(status.wanted())),
-            translation.ownAddresses().stream()
+            translation.statuses().stream().map(status -> Json.text(status.desired())),
+            translation.dedicatedAddresses().stream()
                 .flatMap(address -> address.ports().stream())
-                .map(port -> port.site().routes() + " " + port.site().allTlsSettings()))
+                .map(port -> port.listeners().routes() + " " + port.listeners().allTlsSettings()))
         .collect(Collectors.joining("\n"));
   }
 }

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
  * covers.
  */
 class WildcardCertificatesTest {
-  private final TestCluster cluster = new TestCluster();
+  private final GatewayApiFixture cluster = new GatewayApiFixture();
 
   private static void setTls(Ingress ingress, String secret, String... hosts) {
     ingress.getSpec().setTls(List.of(new IngressTLS(List.of(hosts), secret)));
   }
 
   @Test
-  void aLaterWildcardDoesNotReplaceTheCertificateOfAnOwnedHost() {
+  void laterWildcardDoesNotReplaceCertificateOfOwnedHost() {
     Ingress old = cluster.ingress("default/old", "old.test", "/");
     setTls(cluster.ingress("shop/i", "shop.example", "/"), "good");
     cluster.ingress("shop/plain", "plain.example", "/").getSpec().setTls(List.of());
@@ -31,7 +31,7 @@ class WildcardCertificatesTest {
   }
 
   @Test
-  void anEarlierWildcardLendsItsCertificateAndClaimsNoRequests() {
+  void earlierWildcardProvidesCertificateButClaimsNoRequests() {
     Ingress old = cluster.ingress("third/old", "old.test", "/");
     setTls(cluster.ingress("default/platform", "platform.test", "/"), "all", "*.apps.example");
     cluster.ingress("shop/i", "a.apps.example", "/").getSpec().setTls(List.of());

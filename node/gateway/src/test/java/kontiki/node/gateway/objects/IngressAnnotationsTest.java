@@ -6,10 +6,10 @@ import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressTLS;
 import java.util.List;
-import kontiki.node.gateway.route.Access;
-import kontiki.node.gateway.route.Changes;
-import kontiki.node.gateway.route.Decision;
-import kontiki.node.gateway.route.PodTls;
+import kontiki.node.gateway.route.AccessPolicy;
+import kontiki.node.gateway.route.BackendTls;
+import kontiki.node.gateway.route.HttpModifiers;
+import kontiki.node.gateway.route.RoutingDecision;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the annotations of ingress-nginx and of other controllers. */
 class IngressAnnotationsTest {
-  private final Cluster cluster = new Cluster();
+  private final IngressFixture cluster = new IngressFixture();
 
-  private Decision.Forward forward(String url) {
-    return (Decision.Forward) cluster.decide(url, "192.0.2.1");
+  private RoutingDecision.Forward forward(String url) {
+    return (RoutingDecision.Forward) cluster.decide(url, "192.0.2.1");
   }
 
   @ParameterizedTest
@@ -44,13 +44,13 @@ class IngressAnnotationsTest {
   }
 
   @Test
-  void aRewriteCannotLeaveItsTarget() {
+  void rewriteCannotEscapeItsTarget() {
     cluster.ingress("a/web", "h/static(.*)", "rewrite-target=/files/$1");
     assertThat(cluster.get("http://h/static../secret")).isEqualTo("400");
   }
 
   @Test
-  void implementationSpecificPathsOfAHostBecomeExpressionsAndTheLongestIsFirst() {
+  void implementationSpecificPathsBecomeRegexesAndLongestWins() {
     cluster.ingress("a/one", "h/foo/bar");
     cluster.ingress("a/two", "h/foo/bar/");
     cluster.ingress("a/plus", "h/c++");
@@ -88,7 +88,7 @@ class IngressAnnotationsTest {
   }
 
   @Test
-  void theClassDecidesTheDefaultOfTheSslRedirect() {
+  void classSetsSslRedirectDefault() {
     cluster.add(IngressClass.class, "/nginx", "'spec': {'controller': 'kontiki.io/gateway'}");
     withTls("plain");
     withTls("asked", "ssl-redirect=true");
@@ -109,7 +109,7 @@ class IngressAnnotationsTest {
   }
 
   @Test
-  void aClassOfIngressNginxIsServedOnlyOnRequestAndGivesDefaults() {
+  void nginxClassIsOptInAndProvidesDefaults() {
     cluster.ingress("a/web", "h/app", "kubernetes.io/ingress.class=old");
     assertThat(cluster.events("a/web"))
         .contains("ClassNotServed", "no IngressClass old", "kontiki");
@@ -142,7 +142,7 @@ class IngressAnnotationsTest {
   }
 
   @Test
-  void setsUpTheRequestToTheBackend() {
+  void configuresBackendRequest() {
     cluster.ingress(
         "a/web",
         "h/(v1)/.*",
@@ -160,18 +160,18 @@ class IngressAnnotationsTest {
         "session-cookie-samesite=lax",
         "enable-cors=true",
         "cors-allow-methods=GET");
-    Decision.Forward to = forward("http://h/v1/x");
+    RoutingDecision.Forward to = forward("http://h/v1/x");
     assertThat(to.backend().http2()).isTrue();
-    assertThat(to.backend().tls()).contains(PodTls.unproven("web.a.svc"));
+    assertThat(to.backend().tls()).contains(BackendTls.unverified("web.a.svc"));
     assertThat(to.maxBodyBytes()).isEqualTo(8 << 20);
     assertThat(List.of(to.timeouts().connect(), to.timeouts().read(), to.timeouts().send()))
         .map(timeout -> timeout.orElseThrow().toSeconds())
         .containsExactly(3L, 3600L, 5L);
     assertThat(to.changes().host()).contains("inner.example");
     assertThat(to.changes().request())
-        .containsExactly(Changes.HeaderChange.set("x-forwarded-prefix", "/v1"));
+        .containsExactly(HttpModifiers.HeaderChange.set("x-forwarded-prefix", "/v1"));
     assertThat(to.changes().response())
-        .contains(Changes.HeaderChange.set("access-control-allow-origin", "*"));
+        .contains(HttpModifiers.HeaderChange.set("access-control-allow-origin", "*"));
     assertThat(to.affinity().orElseThrow().attributes())
         .isEqualTo("; Path=/; Max-Age=60; SameSite=Lax");
     assertThat(cluster.events("a/web")).isEmpty();
@@ -225,7 +225,7 @@ class IngressAnnotationsTest {
         "k8s.apisix.apache.org/blocklist-source-range=a",
         "projectcontour.io/auth-policy=x"
       })
-  void blocksWhatRestrictsAndIsNotUnderstood(String annotation) {
+  void blocksUnsupportedAccessAnnotations(String annotation) {
     cluster.ingress("a/web", "h/*");
     cluster.ingress("a/admin", "h/admin*", annotation);
     assertThat(cluster.get("http://h/admin/x")).isEqualTo("503");
@@ -260,7 +260,7 @@ class IngressAnnotationsTest {
   }
 
   @Test
-  void anAddressLeftByAnotherControllerDoesNotHideAMissingClass() {
+  void staleAddressDoesNotHideMissingClass() {
     cluster.add(
         Ingress.class,
         "a/web",
@@ -270,7 +270,7 @@ class IngressAnnotationsTest {
   }
 
   @Test
-  void aCanaryGetsNoRequests() {
+  void canaryGetsNoRequests() {
     cluster.ingress("a/canary", "h/*", "canary=true", "canary-weight=5");
     cluster.ingress("a/web", "h/*");
     assertThat(cluster.get("http://h/")).isEqualTo("a/web /");
@@ -284,7 +284,7 @@ class IngressAnnotationsTest {
     "/admin/[\\\\x{100}-\\\\x{2000}],use-regex=true",
     "/admin/**,konghq.com/plugins=key"
   })
-  void aPatternThatCannotBeCompiledBlocksWhatItCouldMatch(String path, String annotation) {
+  void invalidPatternBlocksPathsItCouldMatch(String path, String annotation) {
     cluster.ingress("a/web", "h/*");
     cluster.ingress("a/admin", "h" + path, annotation);
     assertThat(cluster.get("http://h/admin/x")).isEqualTo("503");
@@ -314,7 +314,7 @@ class IngressAnnotationsTest {
         "/admin/x/open/..;/y",
         "//admin/x/OPEN"
       })
-  void noSpellingOfAPathGetsAroundARestriction(String path) {
+  void pathEncodingCannotBypassRestriction(String path) {
     cluster.ingress("a/web", "h/*");
     cluster.ingress("a/open", "h/admin/x/open*");
     cluster.ingress("a/admin", "h/admin/x*", "allowlist-source-range=10.0.0.0/8");
@@ -324,7 +324,7 @@ class IngressAnnotationsTest {
   }
 
   @Test
-  void basicAuthenticationNeedsASecretOfItsOwnNamespace() {
+  void basicAuthNeedsSecretInSameNamespace() {
     cluster.secret(
         "a/file", "auth", "# team\nann:{PLAIN}x:comment\r\nbob:$2y$31$" + "a".repeat(53) + "\n");
     cluster.secret("a/map", "ann", "{PLAIN}x\n").secret("b/file", "auth", "ann:{PLAIN}x");
@@ -339,8 +339,9 @@ class IngressAnnotationsTest {
           "auth-secret-type=auth-" + (secret.equals("map") ? "map" : "file"));
     }
     for (String host : List.of("file", "a-file", "map")) {
-      Access access =
-          ((Decision.Authenticate) cluster.decide("http://" + host + "/", "192.0.2.1")).access();
+      AccessPolicy access =
+          ((RoutingDecision.Authenticate) cluster.decide("http://" + host + "/", "192.0.2.1"))
+              .access();
       assertThat(access.basic().orElseThrow().users()).containsOnlyKeys("ann");
       assertThat(access.basic().orElseThrow().users().get("ann").matches(new byte[] {'x'}))
           .isTrue();
@@ -352,9 +353,9 @@ class IngressAnnotationsTest {
                 && cluster.events("a/" + host).contains("auth-secret"));
   }
 
-  private Access.Server server(String host, String url) {
+  private AccessPolicy.Server server(String host, String url) {
     cluster.ingress("a/" + host, host + "/*", "auth-url=" + url);
-    return ((Decision.Authenticate) cluster.decide("http://" + host + "/", "192.0.2.1"))
+    return ((RoutingDecision.Authenticate) cluster.decide("http://" + host + "/", "192.0.2.1"))
         .access()
         .external()
         .orElseThrow()
@@ -362,7 +363,7 @@ class IngressAnnotationsTest {
   }
 
   @Test
-  void anAuthUrlNamesAServiceOrAnExternalServer() {
+  void authUrlResolvesToServiceOrExternalServer() {
     cluster
         .service("sso/auth", "10.244.1.1", "kontiki.io/allowed-namespaces=a")
         .service("a/auth", "10.244.2.2")
@@ -374,7 +375,7 @@ class IngressAnnotationsTest {
                 server("three", "http://auth/x"),
                 server("four", "https://example.com/x"),
                 server("five", "http://none.sso.svc/x")))
-        .map(server -> ((Access.Server.Fixed) server).backend().endpoints().toString())
+        .map(server -> ((AccessPolicy.Server.Fixed) server).backend().endpoints().toString())
         .containsExactly(
             "[/10.244.1.1:8080]",
             "[/10.244.1.1:8080]",
@@ -383,7 +384,7 @@ class IngressAnnotationsTest {
             "[]");
     assertThat(cluster.events("a/five")).startsWith("BackendUnavailable");
     assertThat(server("six", "https://$host/oauth2/auth"))
-        .isInstanceOf(Access.Server.SameHost.class);
+        .isInstanceOf(AccessPolicy.Server.SameHost.class);
     cluster.ingress("a/any", "/*", "auth-url=https://$host/oauth2/auth");
     assertThat(cluster.get("http://chosen.example/")).isEqualTo("503");
   }
@@ -395,7 +396,7 @@ class IngressAnnotationsTest {
     "/odata/$metadata,/odata/$metadata",
     "/v[12]/admin*,/v1/admin"
   })
-  void anotherIngressWithExpressionsOpensNoRestrictedPath(String rule, String path) {
+  void otherRegexIngressDoesNotExposeRestrictedPath(String rule, String path) {
     cluster.ingress("a/web", "h/*");
     cluster.ingress("a/closed", "h" + rule, "allowlist-source-range=10.0.0.0/8");
     cluster.ingress("a/api", "h/api/(.*)", "rewrite-target=/$1");
@@ -404,7 +405,7 @@ class IngressAnnotationsTest {
   }
 
   @Test
-  void anotherIngressWithExpressionsWidensNoOpenPrefix() {
+  void otherRegexIngressDoesNotWidenOpenPrefix() {
     cluster.ingress("a/closed", "h/*", "allowlist-source-range=10.0.0.0/8");
     cluster.ingress("a/open", "h/pub*");
     cluster.ingress("a/api", "h/api/(.*)", "rewrite-target=/$1");
@@ -412,7 +413,7 @@ class IngressAnnotationsTest {
   }
 
   @Test
-  void aLongButWideExpressionDoesNotOutrankARestrictedPath() {
+  void longWideRegexDoesNotOutrankRestrictedPath() {
     cluster.ingress("a/web", "h/(.*)(/|$)", "use-regex=true");
     cluster.ingress("a/open", "h/admin/open/.*", "use-regex=true");
     cluster.ingress("a/admin", "h/admin*", "allowlist-source-range=10.0.0.0/8");
@@ -422,7 +423,7 @@ class IngressAnnotationsTest {
   }
 
   @Test
-  void theAuthServerCannotSetTheLoopCounter() {
+  void authServerCannotSetHopCounter() {
     cluster.ingress(
         "a/web", "h/*", "auth-url=https://a.example/", "auth-response-headers=X_Kontiki-Hops");
     assertThat(cluster.events("a/web")).startsWith("Blocked");

@@ -9,18 +9,18 @@ import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressTLS;
 import java.util.Collections;
 import java.util.List;
-import kontiki.node.gateway.route.Access;
-import kontiki.node.gateway.route.Decision;
+import kontiki.node.gateway.route.AccessPolicy;
+import kontiki.node.gateway.route.RoutingDecision;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the Ingresses of one namespace cannot affect other namespaces or reach the node. */
 class IngressIsolationTest {
-  private final Cluster cluster = new Cluster();
+  private final IngressFixture cluster = new IngressFixture();
 
   @Test
-  void aHostBelongsToTheNamespaceOfItsOldestIngress() {
+  void oldestIngressOwnsHost() {
     cluster.ingress("a/shop", "shop.example/shop*");
     cluster
         .ingress("b/longer", "shop.example/shop/pay*")
@@ -33,14 +33,14 @@ class IngressIsolationTest {
     assertThat(cluster.get("http://shop.example/else")).isEqualTo("404");
     assertThat(cluster.get("http://late.example/")).isEqualTo("b/wild /");
     assertThat(cluster.get("http://unowned/")).isEqualTo("b/any /");
-    assertThat(Ingresses.certificates(cluster.of(Ingress.class), cluster.owners())).isEmpty();
+    assertThat(IngressHosts.certificates(cluster.of(Ingress.class), cluster.owners())).isEmpty();
     assertThat(cluster.events("b/longer")).startsWith("HostConflict").contains("shop.example");
     assertThat(cluster.events("a/late")).startsWith("HostConflict");
     assertThat(cluster.events("a/shop") + cluster.events("b/wild")).isEmpty();
   }
 
   @Test
-  void theOwnerOrTheClassCanShareAHost() {
+  void ownerOrClassCanShareHost() {
     cluster.ingress("a/web", "h/*", "kontiki.io/allowed-namespaces=x, b");
     cluster.ingress("b/api", "h/api*");
     cluster.ingress("c/docs", "h/docs*", "kontiki.io/allowed-namespaces=*");
@@ -57,7 +57,7 @@ class IngressIsolationTest {
   }
 
   @Test
-  void aDefaultBackendGetsOnlyTheRestOfItsOwnHosts() {
+  void defaultBackendServesOnlyItsOwnHosts() {
     for (String key : List.of("a/one", "b/two")) {
       Ingress ingress = cluster.ingress(key, key.substring(2) + "/api*");
       ingress
@@ -72,14 +72,14 @@ class IngressIsolationTest {
         .add(
             Ingress.class,
             "c/rest",
-            "'spec': {'defaultBackend': %s}".formatted(Cluster.backend("rest")));
+            "'spec': {'defaultBackend': %s}".formatted(IngressFixture.backend("rest")));
     assertThat(List.of("one", "two", "three", "unowned"))
         .map(host -> cluster.get("http://" + host + "/x"))
         .containsExactly("a/one /x", "b/two /x", "404", "c/rest /x");
   }
 
   @Test
-  void aShadowedPathIsReported() {
+  void reportsShadowedPath() {
     cluster.ingress("a/open", "h/*");
     cluster.ingress("a/closed", "h/*", "allowlist-source-range=10.0.0.0/8");
     assertThat(cluster.events("a/closed")).startsWith("PathConflict");
@@ -97,7 +97,7 @@ class IngressIsolationTest {
         "fe80::1",
         "0000010.0.0.1.1"
       })
-  void anEndpointMustBeAnOrdinaryAddress(String address) {
+  void rejectsReservedEndpointAddresses(String address) {
     cluster.service("a/web", address).ingress("a/web", "h/*");
     cluster.ingress("b/good", "good/*");
     assertThat(cluster.get("http://h/")).isEqualTo("503");
@@ -111,13 +111,13 @@ class IngressIsolationTest {
         "a/" + name,
         "'spec': {'type': 'ExternalName', 'externalName': '%s'}".formatted(externalName));
     cluster.ingress("a/" + name, name + "/*");
-    return cluster.decide("http://" + name + "/", "192.0.2.1") instanceof Decision.Forward to
+    return cluster.decide("http://" + name + "/", "192.0.2.1") instanceof RoutingDecision.Forward to
         ? to.backend().endpoints().toString()
         : cluster.events("a/" + name);
   }
 
   @Test
-  void anExternalNameReachesAnotherNamespaceOnlyWithItsConsent() {
+  void crossNamespaceExternalNameNeedsConsent() {
     cluster.service("a/own", "10.244.0.1").service("b/private", "10.244.0.2");
     cluster.service("b/shared", "10.244.0.3", "kontiki.io/allowed-namespaces=a");
     assertThat(alias("one", "own.a.svc.cluster.local.")).isEqualTo("[/10.244.0.1:8080]");
@@ -130,7 +130,7 @@ class IngressIsolationTest {
   }
 
   @Test
-  void anIngressBeyondALimitOrWithADefectBlocksOnlyItsOwnHosts() {
+  void oversizedOrInvalidIngressBlocksOnlyItsOwnHosts() {
     var many = cluster.ingress("a/many", "many/x*").getSpec().getRules().getFirst().getHttp();
     many.setPaths(Collections.nCopies(IngressTranslator.MAX_PATHS + 1, many.getPaths().getFirst()));
     var heavy =
@@ -157,14 +157,14 @@ class IngressIsolationTest {
   }
 
   @Test
-  void theRegularExpressionsOfOneRequestHaveABudget() {
+  void limitsRegexCostPerRequest() {
     cluster.ingress("a/other", "other/[ab]{900}", "use-regex=true");
     assertThat(cluster.get("http://other/" + "a".repeat(900))).startsWith("a/other");
     assertThat(cluster.get("http://other/" + "a".repeat(30_000))).isEqualTo("414");
   }
 
   @Test
-  void capturingGroupsIsLimitedAndCounted() {
+  void limitsAndCountsCapturingGroups() {
     cluster.ingress("a/groups", "groups/" + "(.*)".repeat(190), "rewrite-target=/$1");
     cluster.ingress("a/match", "match/" + ".*".repeat(100), "use-regex=true");
     cluster.ingress("a/capture", "capture/(.*)" + ".*".repeat(100), "rewrite-target=/$1");
@@ -174,7 +174,7 @@ class IngressIsolationTest {
   }
 
   @Test
-  void aHundredOrdinaryPatternsServeALongPath() {
+  void hundredOrdinaryPatternsServeLongPath() {
     for (int i = 100; i < 200; i++) {
       cluster.ingress(
           "a/s" + i,
@@ -186,7 +186,7 @@ class IngressIsolationTest {
   }
 
   @Test
-  void anIngressBeyondALimitBlocksOnlyItsOwnPathsWithoutAHost() {
+  void oversizedIngressWithoutHostBlocksOnlyItsOwnPaths() {
     String path = "/" + "x".repeat(IngressTranslator.MAX_PATH_LENGTH);
     cluster.ingress("b/web", "/*");
     cluster.ingress("a/long", path);
@@ -204,20 +204,21 @@ class IngressIsolationTest {
   }
 
   @Test
-  void anAuthUrlReachesAnotherNamespaceOnlyWithItsConsentOrFromTheClass() {
+  void crossNamespaceAuthUrlNeedsConsentUnlessSetByClass() {
     cluster.service("sso/auth", "10.244.1.1", "kontiki.io/allowed-namespaces=b");
     cluster
         .of(IngressClass.class)
         .getFirst()
         .getMetadata()
         .getAnnotations()
-        .put(Annotations.PREFIX + "auth-url", "http://auth.sso.svc/check");
+        .put(NginxAnnotationReader.PREFIX + "auth-url", "http://auth.sso.svc/check");
     cluster.ingress("a/web", "a/*", "auth-url=http://auth.sso.svc/$request_uri");
     cluster.ingress("b/web", "b/*", "auth-url=http://auth.sso.svc/$request_uri");
     cluster.ingress("c/web", "c/*");
     assertThat(List.of("a", "b", "c"))
-        .map(host -> (Decision.Authenticate) cluster.decide("http://" + host + "/", "192.0.2.1"))
-        .map(first -> (Access.Server.Fixed) first.access().external().orElseThrow().server())
+        .map(host ->
+            (RoutingDecision.Authenticate) cluster.decide("http://" + host + "/", "192.0.2.1"))
+        .map(first -> (AccessPolicy.Server.Fixed) first.access().external().orElseThrow().server())
         .map(server -> server.backend().endpoints().size())
         .containsExactly(0, 1, 1);
     assertThat(cluster.events("a/web"))

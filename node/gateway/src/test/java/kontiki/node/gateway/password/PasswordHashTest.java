@@ -37,7 +37,7 @@ class PasswordHashTest {
   }
 
   @Test
-  void takesPasswordsOfAnyUsualLength() {
+  void acceptsPasswordsOfAnyUsualLength() {
     assertThat(matches("Z94txC3IL4BW2", "a")).isTrue();
     assertThat(
             matches(
@@ -57,7 +57,7 @@ class PasswordHashTest {
         "$2y$13$abcdefghijklmnopqrstuuNKTrdYIyJepeBe0WMJS4ZyMwX4aEJLK",
         "$5$rounds=999999999$xy$QNjVJlZ3EldwZpGhLTAMO9le1ckY4OCSPUNaHZuFfh2"
       })
-  void refusesUnknownAndExpensiveHashes(String hash) {
+  void rejectsUnknownAndExpensiveHashes(String hash) {
     assertThat(PasswordHash.parse(hash)).isEmpty();
   }
 }

@@ -12,8 +12,7 @@ class AddressGuardTest {
   private final AddressGuard guard =
       new AddressGuard(
           InetAddress.ofLiteral("192.0.2.1")::equals,
-          address ->
-              AddressRange.anyContains(List.of(AddressRange.parse("10.244.0.0/16")), address),
+          address -> CidrBlock.anyContains(List.of(CidrBlock.parse("10.244.0.0/16")), address),
           target -> target.getPort() == 443);
 
   @ParameterizedTest
@@ -24,8 +23,7 @@ class AddressGuardTest {
         "::,443,false",
     "169.254.169.254,80,false", "fe80::1,80,false", "fd00:ec2::254,80,false", "224.0.0.1,80,false"
   })
-  void anExternalNameReachesNeitherTheNodeNorTheCluster(
-      String address, int port, boolean isAllowed) {
+  void externalNameCannotReachNodeOrCluster(String address, int port, boolean isAllowed) {
     InetSocketAddress target = new InetSocketAddress(InetAddress.ofLiteral(address), port);
     assertThat(guard.allowsAuthServer(target)).isEqualTo(isAllowed);
     assertThat(guard.allowsExternal(target)).isEqualTo(isAllowed && !address.equals("192.0.2.1"));

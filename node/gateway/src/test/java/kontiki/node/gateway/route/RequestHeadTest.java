@@ -14,7 +14,7 @@ class RequestHeadTest {
   }
 
   @Test
-  void readsWhatClientsWrite() {
+  void parsesRequestLine() {
     assertThat(of("[::1]:80", "/").host()).isEqualTo("[::1]");
     assertThat(of("A.example.", "/").host()).isEqualTo("a.example");
     assertThat(of("a", "http://other.example/x?y").path()).isEqualTo("/x");
@@ -27,7 +27,7 @@ class RequestHeadTest {
 
   /** Any text can be parsed, and a path without a dot segment never escapes its first segment. */
   @Test
-  void neverLetsAPathClimbUnseen() {
+  void detectsEveryPathTraversal() {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     String[] pieces = {
@@ -39,7 +39,7 @@ class RequestHeadTest {
         text.append(pieces[random.nextInt(pieces.length)]);
       }
       RequestHead head = of("a", text.toString());
-      if (!head.climbs()) {
+      if (!head.hasDotSegment()) {
         String sent = text.toString().split("\\?", -1)[0].replaceAll("%(?![0-9a-fA-F]{2})", "%25");
         String resolved = URLDecoder.decode(sent.replace("+", "%2B"), StandardCharsets.UTF_8);
         assertThat(resolved.replace('\\', '/').split("/", -1))

@@ -24,22 +24,22 @@ class RouteTableTest {
     return RouteTable.of(Arrays.stream(routes).map(RouteTableTest::route).toList());
   }
 
-  private static Route route(String text) {
+  private static RouteEntry route(String text) {
     String[] words = text.split(" ");
-    PathRule path =
+    PathMatcher path =
         words[1].endsWith("$")
-            ? PathRule.exact(words[1].substring(0, words[1].length() - 1))
-            : PathRule.prefix(words[1]);
-    return new Route(
+            ? PathMatcher.exact(words[1].substring(0, words[1].length() - 1))
+            : PathMatcher.prefix(words[1]);
+    return new RouteEntry(
         text,
         HostPattern.of(words[0], HostPattern.Kind.ONE_LABEL),
-        Condition.of(path),
-        Action.Forward.to(backend(text)));
+        RouteMatch.of(path),
+        RouteAction.Forward.to(backend(text)));
   }
 
-  private static Backend backend(String name) {
+  private static RouteBackend backend(String name) {
     InetSocketAddress pod = new InetSocketAddress(InetAddress.getLoopbackAddress(), 80);
-    return new Backend(name, false, Optional.empty(), List.of(pod), 503, "");
+    return new RouteBackend(name, false, Optional.empty(), List.of(pod), 503, "");
   }
 
   private static RequestHead get(String host, String path) {
@@ -47,12 +47,12 @@ class RouteTableTest {
   }
 
   private static String found(RouteTable table, String host, String path) {
-    return table.find(get(host, path)).map(Route::origin).orElse("none");
+    return table.find(get(host, path)).map(RouteEntry::origin).orElse("none");
   }
 
   /** The table of examples in the Ingress documentation. */
   @Test
-  void comparesPathsAsIngressSays() {
+  void matchesPathsAsIngressSpecifies() {
     String[][] examples = {
       {"/", "/any/path", "yes"},
       {"/foo$", "/foo", "yes"},
@@ -78,7 +78,7 @@ class RouteTableTest {
   }
 
   @Test
-  void prefersTheMostParticularRoute() {
+  void prefersMostSpecificRoute() {
     RouteTable table =
         table("* /", "*.b.example /", "a.b.example /x", "a.b.example /x/y", "a.b.example /x/y$");
     assertThat(found(table, "a.b.example", "/x/y")).isEqualTo("a.b.example /x/y$");
@@ -92,145 +92,150 @@ class RouteTableTest {
   }
 
   @Test
-  void takesTheFirstOfEqualRoutes() {
-    Route first = route("a.example /x");
-    Route second = new Route("later", first.host(), first.condition(), first.action());
+  void firstOfEqualRoutesWins() {
+    RouteEntry first = route("a.example /x");
+    RouteEntry second = new RouteEntry("later", first.host(), first.condition(), first.action());
     assertThat(found(RouteTable.of(List.of(first, second)), "a.example", "/x"))
         .isEqualTo("a.example /x");
     assertThat(found(RouteTable.of(List.of(second, first)), "a.example", "/x")).isEqualTo("later");
   }
 
   @Test
-  void looksAtMethodHeadersAndParameters() {
-    Condition plain = Condition.of(PathRule.prefix("/"));
-    Condition header =
-        new Condition(
-            Condition.Ports.BOTH,
+  void matchesMethodHeadersAndQueryParameters() {
+    RouteMatch plain = RouteMatch.of(PathMatcher.prefix("/"));
+    RouteMatch header =
+        new RouteMatch(
+            RouteMatch.Ports.BOTH,
             plain.path(),
             Optional.empty(),
-            List.of(new Condition.Field("version", "two")),
+            List.of(new RouteMatch.ValueMatch("version", "two")),
             List.of());
-    Condition all =
-        new Condition(
-            Condition.Ports.SECURE,
+    RouteMatch all =
+        new RouteMatch(
+            RouteMatch.Ports.SECURE,
             plain.path(),
             Optional.of("POST"),
             header.headers(),
-            List.of(new Condition.Field("q", "1")));
+            List.of(new RouteMatch.ValueMatch("q", "1")));
     RouteTable table =
         RouteTable.of(
             List.of(
-                new Route("plain", HostPattern.EVERY, plain, Action.Forward.to(backend("a"))),
-                new Route("header", HostPattern.EVERY, header, Action.Forward.to(backend("a"))),
-                new Route("all", HostPattern.EVERY, all, Action.Forward.to(backend("a")))));
+                new RouteEntry(
+                    "plain", HostPattern.EVERY, plain, RouteAction.Forward.to(backend("a"))),
+                new RouteEntry(
+                    "header", HostPattern.EVERY, header, RouteAction.Forward.to(backend("a"))),
+                new RouteEntry(
+                    "all", HostPattern.EVERY, all, RouteAction.Forward.to(backend("a")))));
     Map<String, String> headers = new HashMap<>(Map.of("version", "two"));
     assertThat(
             table.find(
                 RequestHead.of(
                     true, "POST", "", "/?p=1&q=1", name -> Optional.ofNullable(headers.get(name)))))
-        .map(Route::origin)
+        .map(RouteEntry::origin)
         .contains("all");
     assertThat(
             table.find(
                 RequestHead.of(
                     false, "POST", "", "/?q=1", name -> Optional.ofNullable(headers.get(name)))))
-        .map(Route::origin)
+        .map(RouteEntry::origin)
         .contains("header");
     headers.put("version", "three");
     assertThat(
             table.find(
                 RequestHead.of(
                     true, "POST", "", "/?q=1", name -> Optional.ofNullable(headers.get(name)))))
-        .map(Route::origin)
+        .map(RouteEntry::origin)
         .contains("plain");
   }
 
   @Test
-  void saysWhyARequestHasNoBackend() {
+  void explainsMissingBackend() {
     RouteTable table =
         RouteTable.of(
             List.of(
                 route("a.example /x"),
-                new Route(
+                new RouteEntry(
                     "empty",
                     HostPattern.of("b.example", HostPattern.Kind.ONE_LABEL),
-                    Condition.of(PathRule.REST),
-                    Action.Forward.to(Backend.lacking("default/b:80", "no ready pod")))));
+                    RouteMatch.of(PathMatcher.REST),
+                    RouteAction.Forward.to(
+                        RouteBackend.unavailable("default/b:80", "no ready pod")))));
     assertThat(table.decide(get("c.example", "/"), "/", 0))
-        .isEqualTo(new Decision.Refuse(404, "no route for host 'c.example'"));
+        .isEqualTo(new RoutingDecision.Reject(404, "no route for host 'c.example'"));
     assertThat(table.decide(get("a.example", "/y"), "/y", 0))
-        .isEqualTo(new Decision.Refuse(404, "no route for this path on host 'a.example'"));
+        .isEqualTo(new RoutingDecision.Reject(404, "no route for this path on host 'a.example'"));
     assertThat(table.decide(get("b.example", "/"), "/", 0))
-        .isEqualTo(new Decision.Refuse(503, "no ready pod"));
+        .isEqualTo(new RoutingDecision.Reject(503, "no ready pod"));
   }
 
   /**
    * A backend that resolved such a path itself would serve a path that the route does not allow.
    */
   @Test
-  void refusesPathsThatClimb() {
+  void rejectsDotSegments() {
     RouteTable table = table("a.example /public");
     for (String path :
         List.of("/public/../admin", "/public/%2e%2E/admin", "/public/..%2fadmin", "/public/./a")) {
       assertThat(table.decide(get("a.example", path), path, 0))
           .as(path)
           .isInstanceOfSatisfying(
-              Decision.Refuse.class, refusal -> assertThat(refusal.status()).isEqualTo(400));
+              RoutingDecision.Reject.class, refusal -> assertThat(refusal.status()).isEqualTo(400));
     }
     assertThat(table.decide(get("a.example", "/public/..a/b..c"), "/public/..a/b..c", 0))
-        .isInstanceOf(Decision.Forward.class);
+        .isInstanceOf(RoutingDecision.Forward.class);
   }
 
   @Test
-  void spreadsRequestsByWeight() {
-    Action.Forward forward =
-        new Action.Forward(
+  void distributesRequestsByWeight() {
+    RouteAction.Forward forward =
+        new RouteAction.Forward(
             List.of(
-                new Action.Share(3, backend("three")),
-                new Action.Share(0, backend("none")),
-                new Action.Share(1, backend("one"))),
-            Changes.NONE);
+                new RouteAction.WeightedBackend(3, backend("three")),
+                new RouteAction.WeightedBackend(0, backend("none")),
+                new RouteAction.WeightedBackend(1, backend("one"))),
+            HttpModifiers.NONE);
     Map<String, Integer> drawn = new HashMap<>();
     for (int lot = 0; lot < 400; lot++) {
-      drawn.merge(forward.draw(lot).orElseThrow().backend().name(), 1, Integer::sum);
+      drawn.merge(forward.pickBackend(lot).orElseThrow().backend().name(), 1, Integer::sum);
     }
     assertThat(drawn).isEqualTo(Map.of("three", 300, "one", 100));
-    assertThat(new Action.Forward(List.of(), Changes.NONE).draw(1)).isEmpty();
+    assertThat(new RouteAction.Forward(List.of(), HttpModifiers.NONE).pickBackend(1)).isEmpty();
   }
 
   @Test
-  void redirectsWithWhatStays() {
-    Action.Redirect secure =
-        new Action.Redirect(
+  void redirectKeepsUnchangedUrlParts() {
+    RouteAction.Redirect secure =
+        new RouteAction.Redirect(
             301, Optional.of("https"), Optional.empty(), OptionalInt.empty(), Optional.empty());
     assertThat(secure.location(get("a.example:8080", "/x%20y?q"), "/x%20y?q"))
         .isEqualTo("https://a.example/x%20y?q");
-    Action.Redirect moved =
-        new Action.Redirect(
+    RouteAction.Redirect moved =
+        new RouteAction.Redirect(
             302,
             Optional.empty(),
             Optional.of("b.example"),
             OptionalInt.of(8080),
-            Optional.of(new PathChange.Prefix("/x", "/z/")));
+            Optional.of(new PathRewrite.Prefix("/x", "/z/")));
     assertThat(moved.location(get("a.example", "/x/y"), "/x/y"))
         .isEqualTo("http://b.example:8080/z/y");
   }
 
   @Test
-  void refusesExpressionsThatCompileToTooMuch() {
-    assertThatThrownBy(() -> PathRule.pattern("(abc){900}")).hasMessageContaining("too large");
+  void rejectsOversizedRegexes() {
+    assertThatThrownBy(() -> PathMatcher.pattern("(abc){900}")).hasMessageContaining("too large");
   }
 
   @Test
-  void aRouteGetsNoRequestForAHostOfAnotherNamespace() {
-    Route own = route("a.example /x");
+  void routeGetsNoRequestsForHostOfAnotherNamespace() {
+    RouteEntry own = route("a.example /x");
     HostOwners owners =
         HostOwners.of(List.of(new HostOwners.Claim(own.host(), "a", Set.of(), "1")));
     for (String text : List.of("a.example /y", "*.example /", "* /")) {
-      Route wide = route(text);
+      RouteEntry wide = route(text);
       for (String namespace : List.of("a", "b")) {
-        Route other =
-            new Route(text, namespace, wide.host(), wide.condition(), wide.action(), Policy.NONE);
+        RouteEntry other =
+            new RouteEntry(
+                text, namespace, wide.host(), wide.condition(), wide.action(), RoutePolicy.NONE);
         assertThat(found(RouteTable.of(List.of(own, other), owners), "a.example", "/y"))
             .isEqualTo(namespace.equals("a") ? text : "none");
       }
@@ -238,11 +243,11 @@ class RouteTableTest {
   }
 
   @Test
-  void replacesTheBeginningOfPaths() {
-    assertThat(new PathChange.Prefix("/a", "/").apply("/a")).isEqualTo("/");
-    assertThat(new PathChange.Prefix("/a", "/").apply("/a/b")).isEqualTo("/b");
-    assertThat(new PathChange.Prefix("/a/b", "/c").apply("/%61/b/x")).isEqualTo("/c/x");
-    assertThat(new PathChange.Prefix("", "/b").apply("/x")).isEqualTo("/b/x");
-    assertThat(new PathChange.Whole("/b").apply("/x")).isEqualTo("/b");
+  void replacesPathPrefix() {
+    assertThat(new PathRewrite.Prefix("/a", "/").apply("/a")).isEqualTo("/");
+    assertThat(new PathRewrite.Prefix("/a", "/").apply("/a/b")).isEqualTo("/b");
+    assertThat(new PathRewrite.Prefix("/a/b", "/c").apply("/%61/b/x")).isEqualTo("/c/x");
+    assertThat(new PathRewrite.Prefix("", "/b").apply("/x")).isEqualTo("/b/x");
+    assertThat(new PathRewrite.FullPath("/b").apply("/x")).isEqualTo("/b");
   }
 }

@@ -32,7 +32,7 @@ class BackendToleranceTest {
   private static String through(String response, String request) throws IOException {
     try (RawBackend backend = new RawBackend(head -> response)) {
       gateway.serve(backend.address());
-      return gateway.say(request);
+      return gateway.sendRaw(request);
     }
   }
 
@@ -56,7 +56,7 @@ class BackendToleranceTest {
         "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" + OK,
         OK + "\r\nmore"
       })
-  void passesOn(String response) throws IOException {
+  void forwardsTolerableResponses(String response) throws IOException {
     assertThat(through(response, GET))
         .startsWith("HTTP/1.1 200 ")
         .contains("hello")
@@ -86,7 +86,7 @@ class BackendToleranceTest {
   void surplusBytesDoNotReachTheNextRequest(String first) throws IOException {
     try (RawBackend backend = new RawBackend(head -> head.startsWith("GET /first") ? first : OK)) {
       gateway.serve(backend.address());
-      assertThat(gateway.say("GET /first HTTP/1.1\nHost: a\n\n" + GET))
+      assertThat(gateway.sendRaw("GET /first HTTP/1.1\nHost: a\n\n" + GET))
           .startsWith(first.substring(0, 12))
           .endsWith("hello")
           .doesNotContain("body");
@@ -100,18 +100,18 @@ class BackendToleranceTest {
         "HTTP/1.1 200 OK\r\nContent-Length: 4\r\nContent-Length: 5\r\n\r\nhello",
         "SSH-2.0-OpenSSH\r\n"
       })
-  void refuses(String response) throws IOException {
+  void rejectsMalformedResponses(String response) throws IOException {
     assertThat(through(response, GET)).startsWith("HTTP/1.1 502 ");
   }
 
   @Test
-  void passesOnAResponseThatComesBeforeTheEndOfTheRequest() throws Exception {
+  void forwardsEarlyResponse() throws Exception {
     try (RawBackend backend =
         new RawBackend(head -> "HTTP/1.1 401 No\r\nContent-Length: 0\r\n\r\n<close>")) {
       gateway.serve(backend.address());
       for (int i = 0; i < 20; i++) {
         assertThat(
-                gateway.say(
+                gateway.sendRaw(
                     "POST / HTTP/1.1\nHost: a\nContent-Length: 9000000\n\n" + "x".repeat(100_000)))
             .startsWith("HTTP/1.1 401 ");
       }
@@ -130,7 +130,7 @@ class BackendToleranceTest {
         "Transfer-Encoding : chunked\r\n",
         "X: y\nTransfer-Encoding: chunked\r\n"
       })
-  void refusesRequestsWhoseLengthIsAmbiguous(String headers) throws IOException {
+  void rejectsRequestsWithAmbiguousLength(String headers) throws IOException {
     try (RawBackend backend = RawBackend.ok();
         Socket socket = gateway.connect()) {
       gateway.serve(backend.address());
@@ -139,7 +139,8 @@ class BackendToleranceTest {
           .write(
               ("POST / HTTP/1.1\r\nHost: a\r\n" + headers + "\r\n0\r\n\r\n")
                   .getBytes(StandardCharsets.UTF_8));
-      assertThat(TestGateway.until(socket.getInputStream(), "\r\n")).startsWith("HTTP/1.1 400 ");
+      assertThat(TestGateway.readUntil(socket.getInputStream(), "\r\n"))
+          .startsWith("HTTP/1.1 400 ");
       assertThat(backend.heads).isEmpty();
     }
   }
@@ -148,7 +149,7 @@ class BackendToleranceTest {
   void rawUtf8InTheTargetIsEncodedOnce() throws IOException {
     try (RawBackend backend = RawBackend.ok()) {
       gateway.serve(backend.address());
-      gateway.say(GET.replace("GET /", "GET /é%20?q=café"));
+      gateway.sendRaw(GET.replace("GET /", "GET /é%20?q=café"));
       assertThat(backend.heads.getFirst()).startsWith("GET /%C3%A9%20?q=caf%C3%A9 HTTP/1.1");
     }
   }

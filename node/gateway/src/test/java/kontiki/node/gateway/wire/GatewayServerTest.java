@@ -28,7 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import kontiki.node.gateway.route.Backend;
+import kontiki.node.gateway.route.RouteBackend;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.ResponseBody;
@@ -50,7 +50,7 @@ class GatewayServerTest {
   }
 
   @AfterEach
-  void end() {
+  void stop() {
     client.close();
     gateway.close();
   }
@@ -60,10 +60,10 @@ class GatewayServerTest {
   }
 
   @Test
-  void oneListenerServesBothFamilies() throws Exception {
+  void oneListenerServesBothIpFamilies() throws Exception {
     assumeTrue(Files.exists(Path.of("/proc/net/if_inet6")), "needs IPv6");
-    try (Pod pod =
-            Pod.of(exchange ->
+    try (TestBackendServer pod =
+            TestBackendServer.of(exchange ->
                 exchange.respond(
                     200,
                     Headers.of(),
@@ -71,7 +71,7 @@ class GatewayServerTest {
                         .header("x-forwarded-for")
                         .orElse("-")
                         .getBytes(StandardCharsets.UTF_8)));
-        TestGateway both = new TestGateway(Limits.DEFAULT, new InetSocketAddress("::", 0))) {
+        TestGateway both = new TestGateway(GatewayLimits.DEFAULT, new InetSocketAddress("::", 0))) {
       both.serve(pod.address());
       for (String address : List.of("127.0.0.1", "::1")) {
         URI uri = URI.create("http://" + IpAddresses.withPort(address, both.plainPort()));
@@ -82,9 +82,9 @@ class GatewayServerTest {
   }
 
   @Test
-  void passesRequestsAndAnswers() throws Exception {
-    try (Pod pod =
-        Pod.of(exchange ->
+  void proxiesRequestsAndResponses() throws Exception {
+    try (TestBackendServer pod =
+        TestBackendServer.of(exchange ->
             exchange.respond(
                 201,
                 Headers.of("x-answer", "yes", "keep-alive", "timeout=5"),
@@ -100,8 +100,8 @@ class GatewayServerTest {
                         new String(exchange.body().readAllBytes(), StandardCharsets.UTF_8))
                     .getBytes(StandardCharsets.UTF_8)))) {
       gateway.serve(pod.address());
-      String answer =
-          gateway.say(
+      String response =
+          gateway.sendRaw(
               """
               POST /a%20b?c=d HTTP/1.1
               Host: a.example
@@ -112,7 +112,7 @@ class GatewayServerTest {
 
               hello\
               """);
-      assertThat(answer.toLowerCase(Locale.ROOT))
+      assertThat(response.toLowerCase(Locale.ROOT))
           .startsWith("http/1.1 201 ")
           .contains("x-answer: yes\r\n", "connection: close\r\n")
           .doesNotContain("keep-alive")
@@ -121,16 +121,16 @@ class GatewayServerTest {
   }
 
   @Test
-  void answersRequestsOfOneConnectionInTheirOrder() throws Exception {
+  void respondsToPipelinedRequestsInOrder() throws Exception {
     AtomicInteger connections = new AtomicInteger();
-    try (Pod pod =
-        Pod.of(exchange -> {
+    try (TestBackendServer pod =
+        TestBackendServer.of(exchange -> {
           connections.set(exchange.remoteAddress().getPort());
           exchange.respond(200, exchange.path() + "\n");
         })) {
       gateway.serve(pod.address());
       String two =
-          gateway.say(
+          gateway.sendRaw(
               """
               POST /1 HTTP/1.1
               Host: a
@@ -156,30 +156,31 @@ class GatewayServerTest {
   }
 
   @Test
-  void saysWhatIsWrong() throws Exception {
+  void errorResponsesExplainTheCause() throws Exception {
     assertThat(get("/").statusCode()).isEqualTo(404);
     assertThat(get("/").body()).isEqualTo("no route for host '127.0.0.1'\n");
-    gateway.serve(Backend.lacking("default/web:80", "the service of this route has no ready pod"));
+    gateway.serve(
+        RouteBackend.unavailable("default/web:80", "the service of this route has no ready pod"));
     assertThat(get("/").statusCode()).isEqualTo(503);
     assertThat(get("/").body()).isEqualTo("the service of this route has no ready pod\n");
-    gateway.serve(unused());
+    gateway.serve(unusedAddress());
     assertThat(get("/").statusCode()).isEqualTo(502);
     assertThat(get("/").body()).isEqualTo("cannot connect to any pod of the service\n");
-    assertThat(gateway.say("GET / nonsense\n\n")).startsWith("HTTP/1.1 400 ");
-    assertThat(gateway.say("GET / HTTP/1.1\nHost: a\nHost: b\n\n")).startsWith("HTTP/1.1 400 ");
-    assertThat(gateway.say("GET / HTTP/1.1\nHost: a\nX: " + "x".repeat(40_000) + "\n\n"))
+    assertThat(gateway.sendRaw("GET / nonsense\n\n")).startsWith("HTTP/1.1 400 ");
+    assertThat(gateway.sendRaw("GET / HTTP/1.1\nHost: a\nHost: b\n\n")).startsWith("HTTP/1.1 400 ");
+    assertThat(gateway.sendRaw("GET / HTTP/1.1\nHost: a\nX: " + "x".repeat(40_000) + "\n\n"))
         .startsWith("HTTP/1.1 431 ");
   }
 
   @Test
-  void countsRequestsByServiceAndAnswer() throws Exception {
+  void countsRequestsByServiceAndStatus() throws Exception {
     // The request is counted before the connection closes.
     String request = "GET / HTTP/1.1\nHost: a\nConnection: close\n\n";
-    try (Pod pod = Pod.of(exchange -> exchange.respond(201, "here"))) {
-      assertThat(gateway.say(request)).contains(" 404 ");
+    try (TestBackendServer pod = TestBackendServer.of(exchange -> exchange.respond(201, "here"))) {
+      assertThat(gateway.sendRaw(request)).contains(" 404 ");
       gateway.serve(pod.address());
-      assertThat(gateway.say(request)).contains(" 201 ");
-      assertThat(gateway.say(request)).contains(" 201 ");
+      assertThat(gateway.sendRaw(request)).contains(" 201 ");
+      assertThat(gateway.sendRaw(request)).contains(" 201 ");
     }
     assertThat(gateway.metrics())
         .contains(
@@ -190,16 +191,16 @@ class GatewayServerTest {
   }
 
   /** Returns a local address on which nothing listens. */
-  private static InetSocketAddress unused() throws IOException {
+  private static InetSocketAddress unusedAddress() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
     }
   }
 
   @Test
-  void passesOverAPodThatTakesNoConnection() throws Exception {
-    try (Pod pod = Pod.of(exchange -> exchange.respond(200, "here"))) {
-      gateway.serve(unused(), pod.address(), unused());
+  void skipsPodThatRefusesConnections() throws Exception {
+    try (TestBackendServer pod = TestBackendServer.of(exchange -> exchange.respond(200, "here"))) {
+      gateway.serve(unusedAddress(), pod.address(), unusedAddress());
       for (int i = 0; i < 10; i++) {
         assertThat(get("/").body()).isEqualTo("here");
       }
@@ -208,16 +209,16 @@ class GatewayServerTest {
 
   /** An idempotent request succeeds even if a pod closes its connection instead of responding. */
   @Test
-  void repeatsARequestWhosePodHasGone() throws Exception {
+  void retriesRequestWhenPodDisconnects() throws Exception {
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
-        Pod pod = Pod.of(exchange -> exchange.respond(200, "here"));
+        TestBackendServer pod = TestBackendServer.of(exchange -> exchange.respond(200, "here"));
         ServerSocket rude = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       AtomicInteger asked = new AtomicInteger();
       Future<?> ending =
           executor.submit(() -> {
             while (true) {
               try (Socket socket = rude.accept()) {
-                TestGateway.until(socket.getInputStream(), "\r\n\r\n");
+                TestGateway.readUntil(socket.getInputStream(), "\r\n\r\n");
                 asked.incrementAndGet();
               }
             }
@@ -243,13 +244,13 @@ class GatewayServerTest {
   void dropsNoRequestWhileRoutesChange() throws Exception {
     CountDownLatch arrived = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
-    try (Pod old =
-            Pod.of(exchange -> {
+    try (TestBackendServer old =
+            TestBackendServer.of(exchange -> {
               arrived.countDown();
               go.await();
               exchange.respond(200, "old");
             });
-        Pod next = Pod.of(exchange -> exchange.respond(200, "new"));
+        TestBackendServer next = TestBackendServer.of(exchange -> exchange.respond(200, "new"));
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       gateway.serve(old.address());
       Future<HttpResponse<String>> slow = executor.submit(() -> get("/"));
@@ -262,10 +263,10 @@ class GatewayServerTest {
   }
 
   @Test
-  void passesEachPartAsItComes() throws Exception {
+  void streamsChunksAsTheyArrive() throws Exception {
     CountDownLatch read = new CountDownLatch(1);
-    try (Pod pod =
-        Pod.of(exchange -> {
+    try (TestBackendServer pod =
+        TestBackendServer.of(exchange -> {
           ResponseBody body = exchange.stream(200, Headers.empty());
           body.write("first\n".getBytes(StandardCharsets.UTF_8));
           body.flush();
@@ -287,15 +288,15 @@ class GatewayServerTest {
    * of it.
    */
   @Test
-  void holdsBackWhoIsNotRead() throws Exception {
+  void appliesBackpressure() throws Exception {
     int size = 64 << 20;
     CountDownLatch go = new CountDownLatch(1);
     List<Integer> sizes = new ArrayList<>();
-    try (Pod pod =
-        Pod.of(exchange -> {
+    try (TestBackendServer pod =
+        TestBackendServer.of(exchange -> {
           go.await();
-          ResponseBody answer = exchange.stream(200, Headers.empty());
-          sizes.add(Math.toIntExact(exchange.body().transferTo(answer)));
+          ResponseBody response = exchange.stream(200, Headers.empty());
+          sizes.add(Math.toIntExact(exchange.body().transferTo(response)));
         })) {
       gateway.serve(pod.address());
       try (Socket socket = gateway.connect();
@@ -319,7 +320,7 @@ class GatewayServerTest {
         awaitStall(sent);
         assertThat(sent.get()).as("bytes taken while nobody reads them").isLessThan(size / 2);
         go.countDown();
-        String head = TestGateway.until(socket.getInputStream(), "\r\n\r\n");
+        String head = TestGateway.readUntil(socket.getInputStream(), "\r\n\r\n");
         assertThat(head).startsWith("HTTP/1.1 200 ");
         // The body is chunked, so the chunk sizes are counted too.
         assertThat(socket.getInputStream().transferTo(OutputStream.nullOutputStream()))
@@ -341,27 +342,29 @@ class GatewayServerTest {
   }
 
   @Test
-  void tellsAClientThatSendsTooMuch() throws Exception {
-    try (Pod pod = Pod.of(exchange -> exchange.respond(413, "too much"))) {
+  void forwardsBackend413DuringUpload() throws Exception {
+    try (TestBackendServer pod =
+        TestBackendServer.of(exchange -> exchange.respond(413, "too much"))) {
       gateway.serve(pod.address());
       assertThat(
-              gateway.say(
+              gateway.sendRaw(
                   "POST / HTTP/1.1\nHost: a\nExpect: 100-continue\nContent-Length: 1000000\n\nabc"))
           .contains("HTTP/1.1 413 ", "too much");
     }
   }
 
   @Test
-  void givesUpOnAPodThatDoesNotAnswer() throws Exception {
+  void timesOutUnresponsivePod() throws Exception {
     CountDownLatch left = new CountDownLatch(1);
-    try (TestGateway hasty = new TestGateway(Limits.DEFAULT.withAnswer(Duration.ofMillis(50)));
-        Pod pod =
-            Pod.of(exchange -> {
+    try (TestGateway hasty =
+            new TestGateway(GatewayLimits.DEFAULT.withResponseTimeout(Duration.ofMillis(50)));
+        TestBackendServer pod =
+            TestBackendServer.of(exchange -> {
               exchange.onClose(left::countDown);
               left.await();
             })) {
       hasty.serve(pod.address());
-      assertThat(hasty.say("GET / HTTP/1.1\nHost: a\nConnection: close\n\n"))
+      assertThat(hasty.sendRaw("GET / HTTP/1.1\nHost: a\nConnection: close\n\n"))
           .startsWith("HTTP/1.1 504 ")
           .endsWith("the service did not respond in time\n");
       left.await();
@@ -369,11 +372,11 @@ class GatewayServerTest {
   }
 
   @Test
-  void tellsThePodThatItsClientHasGone() throws Exception {
+  void propagatesClientDisconnectToPod() throws Exception {
     CountDownLatch arrived = new CountDownLatch(1);
     CountDownLatch left = new CountDownLatch(1);
-    try (Pod pod =
-        Pod.of(exchange -> {
+    try (TestBackendServer pod =
+        TestBackendServer.of(exchange -> {
           exchange.onClose(left::countDown);
           arrived.countDown();
           left.await();
@@ -390,17 +393,17 @@ class GatewayServerTest {
   }
 
   @Test
-  void speaksWithOldClients() throws Exception {
-    try (Pod pod =
-        Pod.of(exchange -> {
+  void supportsHttp10Clients() throws Exception {
+    try (TestBackendServer pod =
+        TestBackendServer.of(exchange -> {
           ResponseBody body = exchange.stream(200, Headers.empty());
           body.write("whole".getBytes(StandardCharsets.UTF_8));
         })) {
       gateway.serve(pod.address());
-      assertThat(gateway.say("GET / HTTP/1.0\n\n"))
+      assertThat(gateway.sendRaw("GET / HTTP/1.0\n\n"))
           .doesNotContain("chunked")
           .endsWith("\r\n\r\nwhole");
-      assertThat(gateway.say("HEAD / HTTP/1.1\nHost: a\nConnection: close\n\n"))
+      assertThat(gateway.sendRaw("HEAD / HTTP/1.1\nHost: a\nConnection: close\n\n"))
           .endsWith("\r\n\r\n");
     }
   }

@@ -16,16 +16,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import kontiki.node.gateway.objects.Cluster;
-import kontiki.node.gateway.route.Access;
-import kontiki.node.gateway.route.Action;
-import kontiki.node.gateway.route.Backend;
-import kontiki.node.gateway.route.Changes;
-import kontiki.node.gateway.route.Policy;
-import kontiki.node.gateway.route.Route;
+import kontiki.node.gateway.objects.IngressFixture;
+import kontiki.node.gateway.route.AccessPolicy;
+import kontiki.node.gateway.route.HttpModifiers;
+import kontiki.node.gateway.route.RouteAction;
+import kontiki.node.gateway.route.RouteBackend;
+import kontiki.node.gateway.route.RouteEntry;
+import kontiki.node.gateway.route.RoutePolicy;
 import kontiki.node.gateway.route.RouteTable;
-import kontiki.node.gateway.route.Template;
-import kontiki.node.gateway.route.Timeouts;
+import kontiki.node.gateway.route.RouteTimeouts;
+import kontiki.node.gateway.route.UrlTemplate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,12 +34,12 @@ import org.junit.jupiter.api.Timeout;
 /** Tests authentication, affinity, limits and external names, over real sockets. */
 @Timeout(60)
 class IngressTrafficTest {
-  private final Cluster cluster = new Cluster();
+  private final IngressFixture cluster = new IngressFixture();
   private TestGateway gateway;
 
   @BeforeEach
   void start() throws IOException {
-    gateway = new TestGateway(Limits.DEFAULT.withAnswer(Duration.ofSeconds(20)));
+    gateway = new TestGateway(GatewayLimits.DEFAULT.withResponseTimeout(Duration.ofSeconds(20)));
   }
 
   @AfterEach
@@ -53,15 +53,16 @@ class IngressTrafficTest {
         RouteTable.of(
             cluster.plan().routes().stream()
                 .map(route -> {
-                  Action.Forward to = (Action.Forward) route.action();
-                  Action local =
-                      new Action.Forward(
-                          List.of(new Action.Share(1, Pod.service(pods))),
+                  RouteAction.Forward to = (RouteAction.Forward) route.action();
+                  RouteAction local =
+                      new RouteAction.Forward(
+                          List.of(
+                              new RouteAction.WeightedBackend(1, TestBackendServer.service(pods))),
                           to.changes(),
                           to.timeouts(),
                           to.rewrite(),
                           to.affinity());
-                  return new Route(
+                  return new RouteEntry(
                       route.origin(),
                       route.namespace(),
                       route.host(),
@@ -73,7 +74,7 @@ class IngressTrafficTest {
   }
 
   private String get(String path, String... headers) throws IOException {
-    return gateway.say(
+    return gateway.sendRaw(
         "GET "
             + path
             + " HTTP/1.1\nHost: h\nConnection: close\n"
@@ -91,8 +92,8 @@ class IngressTrafficTest {
     cluster.secret("a/users", "auth", "ann:$apr1$saltsalt$m.RA6XHqcGgsWvAX2Ry15/");
     cluster.ingress(
         "a/web", "h/*", "auth-type=basic", "auth-secret=users", "auth-realm=The \"shop\"");
-    try (Pod pod =
-        Pod.of(exchange ->
+    try (TestBackendServer pod =
+        TestBackendServer.of(exchange ->
             exchange.respond(
                 200,
                 "got " + new String(exchange.body().readAllBytes(), StandardCharsets.UTF_8)))) {
@@ -100,7 +101,7 @@ class IngressTrafficTest {
       assertThat(get("/")).startsWith("HTTP/1.1 401 ").contains("Basic realm=\"The \\\"shop\\\"\"");
       String post = "POST / HTTP/1.1\nHost: h\nContent-Length: 3\n%s\n\n%s";
       assertThat(
-              gateway.say(
+              gateway.sendRaw(
                   post.formatted(basic("ann:wrong"), "one")
                       + post.formatted(
                           basic("ann:correct horse é") + "\nConnection: close", "two")))
@@ -160,24 +161,25 @@ class IngressTrafficTest {
   }
 
   @Test
-  void aFailingAuthenticationServerLetsNobodyIn() throws IOException {
+  void failingAuthServerDeniesAllRequests() throws IOException {
     try (RawBackend app = RawBackend.ok()) {
       for (String response :
           List.of(RawBackend.CLOSE, "nonsense\r\n", "HTTP/1.1 100 Continue\r\n\r\n<close>")) {
         try (RawBackend server = new RawBackend(head -> response)) {
-          Template target = new Template("/check");
-          Access.ExternalAuth auth =
-              new Access.ExternalAuth(
-                  new Access.Server.Fixed(Pod.service(server.address()), "sso", target),
+          UrlTemplate target = new UrlTemplate("/check");
+          AccessPolicy.ExternalAuth auth =
+              new AccessPolicy.ExternalAuth(
+                  new AccessPolicy.Server.Fixed(
+                      TestBackendServer.service(server.address()), "sso", target),
                   "POST",
                   List.of(),
                   Optional.empty(),
                   target);
           gateway.serve(
-              Action.Forward.to(Pod.service(app.address())),
-              new Policy(
+              RouteAction.Forward.to(TestBackendServer.service(app.address())),
+              new RoutePolicy(
                   Optional.empty(),
-                  new Access(List.of(), List.of(), Optional.empty(), Optional.of(auth)),
+                  new AccessPolicy(List.of(), List.of(), Optional.empty(), Optional.of(auth)),
                   false,
                   0));
           assertThat(get("/")).startsWith("HTTP/1.1 500 ");
@@ -189,7 +191,7 @@ class IngressTrafficTest {
   }
 
   @Test
-  void aCookieKeepsAClientAtItsPodWhileThatExists() throws IOException {
+  void cookiePinsClientToPodWhileItExists() throws IOException {
     cluster.ingress("a/web", "h/shop*", "affinity=cookie");
     try (RawBackend one = RawBackend.ok();
         RawBackend two = RawBackend.ok()) {
@@ -210,53 +212,55 @@ class IngressTrafficTest {
   }
 
   @Test
-  void aBodyBeyondTheLimitGets413() throws IOException {
+  void oversizedBodyGets413() throws IOException {
     cluster.ingress("a/web", "h/*", "proxy-body-size=4");
     String post = "POST / HTTP/1.1\nHost: h\nConnection: close\n";
-    try (Pod pod =
-        Pod.of(exchange -> exchange.respond(200, "got " + exchange.body().readAllBytes().length))) {
+    try (TestBackendServer pod =
+        TestBackendServer.of(
+            exchange -> exchange.respond(200, "got " + exchange.body().readAllBytes().length))) {
       serve(pod.address());
-      assertThat(gateway.say(post + "Content-Length: 4\n\nabcd")).endsWith("got 4");
-      assertThat(gateway.say(post + "Content-Length: 5\nExpect: 100-continue\n\n"))
+      assertThat(gateway.sendRaw(post + "Content-Length: 4\n\nabcd")).endsWith("got 4");
+      assertThat(gateway.sendRaw(post + "Content-Length: 5\nExpect: 100-continue\n\n"))
           .startsWith("HTTP/1.1 413 ");
-      assertThat(gateway.say(post + "Transfer-Encoding: chunked\n\n3\nabc\n2\nde\n0\n\n"))
+      assertThat(gateway.sendRaw(post + "Transfer-Encoding: chunked\n\n3\nabc\n2\nde\n0\n\n"))
           .startsWith("HTTP/1.1 413 ");
     }
   }
 
-  private static Action forward(
+  private static RouteAction forward(
       InetSocketAddress pod, Optional<Duration> read, Optional<Duration> send) {
-    return new Action.Forward(
-        List.of(new Action.Share(1, Pod.service(pod))),
-        Changes.NONE,
-        new Timeouts(Optional.empty(), Optional.empty(), Optional.empty(), read, send));
+    return new RouteAction.Forward(
+        List.of(new RouteAction.WeightedBackend(1, TestBackendServer.service(pod))),
+        HttpModifiers.NONE,
+        new RouteTimeouts(Optional.empty(), Optional.empty(), Optional.empty(), read, send));
   }
 
   @Test
-  void theReadTimeoutAppliesBeforeAndInsideAResponseAndOutlastsTheIdleTimeout() throws IOException {
-    try (TestGateway hasty = new TestGateway(Limits.DEFAULT.withIdle(Duration.ofMillis(400)));
+  void readTimeoutAppliesBeforeAndDuringResponseAndOverridesIdleTimeout() throws IOException {
+    try (TestGateway hasty =
+            new TestGateway(GatewayLimits.DEFAULT.withIdleTimeout(Duration.ofMillis(400)));
         RawBackend backend =
             new RawBackend(head ->
                 head.contains("/half") ? "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf" : "")) {
-      Action action =
+      RouteAction action =
           forward(backend.address(), Optional.of(Duration.ofSeconds(1)), Optional.empty());
-      gateway.serve(action, Policy.NONE);
+      gateway.serve(action, RoutePolicy.NONE);
       assertThat(get("/half")).endsWith("half");
-      hasty.serve(action, Policy.NONE);
-      assertThat(hasty.say("GET / HTTP/1.1\nHost: h\nConnection: close\n\n"))
+      hasty.serve(action, RoutePolicy.NONE);
+      assertThat(hasty.sendRaw("GET / HTTP/1.1\nHost: h\nConnection: close\n\n"))
           .startsWith("HTTP/1.1 504 ");
     }
   }
 
   @Test
-  void theSendTimeoutEndsARequestThatTheBackendDoesNotRead() throws Exception {
+  void sendTimeoutFailsRequestThatBackendDoesNotRead() throws Exception {
     CountDownLatch done = new CountDownLatch(1);
-    try (Pod pod = Pod.of(exchange -> done.await());
+    try (TestBackendServer pod = TestBackendServer.of(exchange -> done.await());
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
         Socket socket = gateway.connect()) {
       gateway.serve(
           forward(pod.address(), Optional.empty(), Optional.of(Duration.ofMillis(50))),
-          Policy.NONE);
+          RoutePolicy.NONE);
       int size = 32 << 20;
       var unused =
           executor.submit(() -> {
@@ -268,24 +272,25 @@ class IngressTrafficTest {
             socket.getOutputStream().write(new byte[size]);
             return null;
           });
-      assertThat(TestGateway.until(socket.getInputStream(), "\r\n")).startsWith("HTTP/1.1 504 ");
+      assertThat(TestGateway.readUntil(socket.getInputStream(), "\r\n"))
+          .startsWith("HTTP/1.1 504 ");
       done.countDown();
     }
   }
 
-  private static Backend named(String namespace, int port, boolean isAllowed) {
-    return new Backend(
+  private static RouteBackend named(String namespace, int port, boolean isAllowed) {
+    return new RouteBackend(
         "a/alias:80",
         false,
         Optional.empty(),
         List.of(InetSocketAddress.createUnresolved("127.0.0.1", port)),
         503,
         "",
-        Optional.of(new Backend.Lookup(namespace, address -> isAllowed)));
+        Optional.of(new RouteBackend.Lookup(namespace, address -> isAllowed)));
   }
 
   @Test
-  void aNameIsReachedOnlyAtAllowedAddressesAndCannotLoop() throws IOException {
+  void externalNameReachesOnlyAllowedAddressesAndCannotLoop() throws IOException {
     try (RawBackend backend = RawBackend.ok()) {
       gateway.serve(named("a", backend.address().getPort(), false));
       assertThat(get("/")).startsWith("HTTP/1.1 502 ");
@@ -300,20 +305,20 @@ class IngressTrafficTest {
   @Test
   void slowWorkOfOneNamespaceDoesNotDelayAnother() throws Exception {
     CompletableFuture<String> gate = new CompletableFuture<>();
-    try (TenantWorkers workers = new TenantWorkers("test")) {
+    try (PerNamespaceExecutor workers = new PerNamespaceExecutor("test")) {
       List<CompletableFuture<String>> waiting =
           Stream.generate(() -> workers.submit("a", gate::join))
-              .limit(TenantWorkers.MAX_WAITING + 2)
+              .limit(PerNamespaceExecutor.MAX_QUEUED + 2)
               .toList();
       assertThat(waiting.getLast()).isCompletedExceptionally();
       assertThat(workers.submit("b", () -> "done").get()).isEqualTo("done");
       gate.complete("late");
-      assertThat(waiting.get(TenantWorkers.MAX_WAITING).get()).isEqualTo("late");
+      assertThat(waiting.get(PerNamespaceExecutor.MAX_QUEUED).get()).isEqualTo("late");
     }
   }
 
   @Test
-  void aServiceThatLeadsBackToTheGatewayCannotLoop() throws IOException {
+  void serviceThatPointsAtGatewayCannotLoop() throws IOException {
     try (RawBackend backend = RawBackend.ok()) {
       gateway.serve(backend.address());
       get("/", "X-Kontiki-Hops: 2", "Connection: x-kontiki-hops");

@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import kontiki.node.gateway.route.Backend;
-import kontiki.node.gateway.route.PodTls;
-import kontiki.node.gateway.route.PodTls.Trust;
+import kontiki.node.gateway.route.BackendTls;
+import kontiki.node.gateway.route.BackendTls.Trust;
+import kontiki.node.gateway.route.RouteBackend;
 import kontiki.pki.ca.SelfMade;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
@@ -33,7 +33,7 @@ class PodTlsTest {
     gateway = new TestGateway();
     pod =
         TlsServer.builder()
-            .listen(Pod.anyPort())
+            .listen(TestBackendServer.anyPort())
             .identity(TlsIdentity.ofPem(pair.certificates(), pair.key(), pair.certificates()))
             .clientAuth(TlsServer.ClientAuth.NONE)
             .http(exchange -> {
@@ -45,48 +45,50 @@ class PodTlsTest {
   }
 
   @AfterEach
-  void end() {
+  void stop() {
     gateway.close();
     pod.close();
   }
 
   /** Sends a request with a body and returns the response. */
-  private String ask(PodTls tls, boolean http2) throws IOException {
+  private String request(BackendTls tls, boolean http2) throws IOException {
     gateway.serve(
-        new Backend(
+        new RouteBackend(
             "default/web:443",
             http2,
             Optional.of(tls),
             List.of(pod.addresses().getFirst()),
             503,
             ""));
-    return gateway.say("PUT / HTTP/1.1\nHost: a\nContent-Length: 5\nConnection: close\n\nhello");
+    return gateway.sendRaw(
+        "PUT / HTTP/1.1\nHost: a\nContent-Length: 5\nConnection: close\n\nhello");
   }
 
   @Test
-  void aPodWithTheRightCertificateAnswersOverKeptConnections() throws IOException {
-    PodTls tls = new PodTls(HOST, new Trust.Signed(pair.certificates()));
+  void reusesConnectionsToPodWithValidCertificate() throws IOException {
+    BackendTls tls = new BackendTls(HOST, new Trust.CustomCas(pair.certificates()));
     for (int i = 0; i < 20; i++) {
-      assertThat(ask(tls, false)).startsWith("HTTP/1.1 200 ").endsWith("hello");
+      assertThat(request(tls, false)).startsWith("HTTP/1.1 200 ").endsWith("hello");
     }
     assertThat(connections).as("one for each event loop at most").hasSizeLessThan(20);
-    assertThat(ask(tls, true)).startsWith("HTTP/1.1 200 ").endsWith("hello");
+    assertThat(request(tls, true)).startsWith("HTTP/1.1 200 ").endsWith("hello");
   }
 
   @Test
-  void aPodThatShowsAnotherCertificateGetsNothing() throws IOException {
-    Trust own = new Trust.Signed(pair.certificates());
-    Trust other = new Trust.Signed(TestGateway.pair(HOST).certificates());
-    assertThat(ask(new PodTls("other.example", own), false)).startsWith("HTTP/1.1 502 ");
-    assertThat(ask(new PodTls(HOST, other), false)).startsWith("HTTP/1.1 502 ");
-    assertThat(ask(new PodTls(HOST, new Trust.Known()), false)).startsWith("HTTP/1.1 502 ");
-    assertThat(ask(new PodTls(HOST, other), true)).startsWith("HTTP/1.1 502 ");
+  void sendsNothingToPodWithWrongCertificate() throws IOException {
+    Trust own = new Trust.CustomCas(pair.certificates());
+    Trust other = new Trust.CustomCas(TestGateway.pair(HOST).certificates());
+    assertThat(request(new BackendTls("other.example", own), false)).startsWith("HTTP/1.1 502 ");
+    assertThat(request(new BackendTls(HOST, other), false)).startsWith("HTTP/1.1 502 ");
+    assertThat(request(new BackendTls(HOST, new Trust.SystemCas()), false))
+        .startsWith("HTTP/1.1 502 ");
+    assertThat(request(new BackendTls(HOST, other), true)).startsWith("HTTP/1.1 502 ");
     assertThat(connections).isEmpty();
   }
 
   @Test
-  void withoutAPolicyAnyCertificateWillDo() throws IOException {
-    assertThat(ask(PodTls.unproven("web.default.svc"), false)).endsWith("hello");
-    assertThat(ask(PodTls.unproven("web.default.svc"), true)).endsWith("hello");
+  void acceptsAnyCertificateWithoutPolicy() throws IOException {
+    assertThat(request(BackendTls.unverified("web.default.svc"), false)).endsWith("hello");
+    assertThat(request(BackendTls.unverified("web.default.svc"), true)).endsWith("hello");
   }
 }

@@ -63,17 +63,17 @@ class ProtocolsTest {
   }
 
   @AfterEach
-  void end() {
+  void stop() {
     gateway.close();
   }
 
   @Test
-  void speaksHttp2UnderTls() throws Exception {
+  void servesHttp2OverTls() throws Exception {
     SelfMade.Pair pair = TestGateway.pair("localhost");
-    gateway.certify("localhost", pair);
+    gateway.serveCertificate("localhost", pair);
     SSLContext trust = TlsIdentity.ofPem(null, null, pair.certificates()).sslContext();
-    try (Pod pod =
-            Pod.of(exchange ->
+    try (TestBackendServer pod =
+            TestBackendServer.of(exchange ->
                 exchange.respond(
                     200,
                     exchange.header("x-forwarded-proto").orElse("")
@@ -84,7 +84,7 @@ class ProtocolsTest {
         HttpClient client = HttpClient.newBuilder().sslContext(trust).build()) {
       gateway.serve(pod.address());
       URI uri = URI.create("https://localhost:" + gateway.securePort() + "/");
-      List<CompletableFuture<HttpResponse<String>>> answers =
+      List<CompletableFuture<HttpResponse<String>>> responses =
           IntStream.range(0, 50)
               .mapToObj(i ->
                   client.sendAsync(
@@ -93,32 +93,32 @@ class ProtocolsTest {
                           .build(),
                       BodyHandlers.ofString()))
               .toList();
-      for (int i = 0; i < answers.size(); i++) {
-        HttpResponse<String> answer = answers.get(i).join();
-        assertThat(answer.version()).isEqualTo(HttpClient.Version.HTTP_2);
-        assertThat(answer.body()).isEqualTo("https localhost " + i * 10_000);
+      for (int i = 0; i < responses.size(); i++) {
+        HttpResponse<String> response = responses.get(i).join();
+        assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
+        assertThat(response.body()).isEqualTo("https localhost " + i * 10_000);
       }
     }
   }
 
   @Test
-  void showsTheCertificateOfTheHostThatIsAskedFor() throws Exception {
+  void selectsCertificateBySni() throws Exception {
     SelfMade.Pair first = TestGateway.pair("a.example");
-    gateway.certify("a.example", first);
-    X509Certificate shown = shown("a.example");
+    gateway.serveCertificate("a.example", first);
+    X509Certificate shown = presentedCertificate("a.example");
     assertThat(names(shown)).contains("a.example");
-    assertThat(names(shown("b.example"))).contains("nobody.example");
-    gateway.certify("a.example", TestGateway.pair("a.example"));
-    assertThat(shown("a.example")).as("a renewed one").isNotEqualTo(shown);
+    assertThat(names(presentedCertificate("b.example"))).contains("nobody.example");
+    gateway.serveCertificate("a.example", TestGateway.pair("a.example"));
+    assertThat(presentedCertificate("a.example")).as("a renewed one").isNotEqualTo(shown);
   }
 
   private static String names(X509Certificate certificate) throws Exception {
     return String.valueOf(certificate.getSubjectAlternativeNames());
   }
 
-  private X509Certificate shown(String host) throws Exception {
+  private X509Certificate presentedCertificate(String host) throws Exception {
     SSLContext believing = SSLContext.getInstance("TLS");
-    believing.init(null, new TrustManager[] {new Believing()}, null);
+    believing.init(null, new TrustManager[] {new TrustAllManager()}, null);
     try (SSLSocket socket =
         (SSLSocket) believing.getSocketFactory().createSocket("127.0.0.1", gateway.securePort())) {
       SSLParameters parameters = socket.getSSLParameters();
@@ -130,7 +130,7 @@ class ProtocolsTest {
   }
 
   /** Accepts any certificate, so that the test can inspect it. */
-  private static final class Believing extends X509ExtendedTrustManager {
+  private static final class TrustAllManager extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) {}
 
@@ -156,10 +156,10 @@ class ProtocolsTest {
   }
 
   @Test
-  void joinsWebSockets() throws Exception {
-    BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-    try (Pod pod =
-            Pod.of(exchange -> {
+  void proxiesWebSockets() throws Exception {
+    BlockingQueue<String> received = new LinkedBlockingQueue<>();
+    try (TestBackendServer pod =
+            TestBackendServer.of(exchange -> {
               // Echoes the frames without their masks, which only clients use.
               Duplex socket = exchange.upgrade(accept(exchange.header("sec-websocket-key")));
               byte[] head = socket.in().readNBytes(6);
@@ -183,13 +183,13 @@ class ProtocolsTest {
                     @Override
                     public CompletionStage<?> onText(
                         WebSocket from, CharSequence text, boolean last) {
-                      heard.add(text.toString());
+                      received.add(text.toString());
                       return WebSocket.Listener.super.onText(from, text, last);
                     }
                   })
               .join();
       socket.sendText("hello", true).join();
-      assertThat(heard.take()).isEqualTo("hello");
+      assertThat(received.take()).isEqualTo("hello");
       socket.abort();
     }
   }
@@ -237,16 +237,16 @@ class ProtocolsTest {
       method("Refuse", MethodDescriptor.MethodType.UNARY);
 
   @Test
-  void carriesCallsOfGrpcWithTheirEnd() throws Exception {
+  void proxiesGrpcCallsWithTrailers() throws Exception {
     ServerServiceDefinition echo =
         ServerServiceDefinition.builder("test.Echo")
             .addMethod(TALK, ServerCalls.asyncBidiStreamingCall(ProtocolsTest::talk))
             .addMethod(
                 REFUSE,
-                ServerCalls.asyncUnaryCall((text, answers) -> {
+                ServerCalls.asyncUnaryCall((text, responses) -> {
                   Metadata trailers = new Metadata();
                   trailers.put(Metadata.Key.of("why", Metadata.ASCII_STRING_MARSHALLER), text);
-                  answers.onError(
+                  responses.onError(
                       Status.FAILED_PRECONDITION
                           .withDescription("no")
                           .asRuntimeException(trailers));
@@ -254,18 +254,18 @@ class ProtocolsTest {
             .build();
     ManagedChannel channel =
         GrpcChannels.open(List.of(gateway.uri("")), TlsIdentity.ofPem(null, null, null));
-    try (Pod pod = Pod.of(echo)) {
+    try (TestBackendServer pod = TestBackendServer.of(echo)) {
       gateway.serve(pod.address());
-      BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+      BlockingQueue<String> received = new LinkedBlockingQueue<>();
       StreamObserver<String> talk =
           ClientCalls.asyncBidiStreamingCall(
-              channel.newCall(TALK, CallOptions.DEFAULT), new Listening(heard));
+              channel.newCall(TALK, CallOptions.DEFAULT), new RecordingListener(received));
       for (String word : List.of("one", "two")) {
         talk.onNext(word);
-        assertThat(heard.take()).as("while the call goes on").isEqualTo(word);
+        assertThat(received.take()).as("while the call goes on").isEqualTo(word);
       }
       talk.onCompleted();
-      assertThat(heard.take()).isEqualTo("end");
+      assertThat(received.take()).isEqualTo("end");
       assertThatThrownBy(
               () -> ClientCalls.blockingUnaryCall(channel, REFUSE, CallOptions.DEFAULT, "reason"))
           .isInstanceOfSatisfying(
@@ -280,39 +280,40 @@ class ProtocolsTest {
     }
   }
 
-  private static StreamObserver<String> talk(StreamObserver<String> answers) {
+  private static StreamObserver<String> talk(StreamObserver<String> responses) {
     return new StreamObserver<>() {
       @Override
       public void onNext(String text) {
-        answers.onNext(text);
+        responses.onNext(text);
       }
 
       @Override
       public void onError(Throwable failure) {
-        answers.onError(failure);
+        responses.onError(failure);
       }
 
       @Override
       public void onCompleted() {
-        answers.onCompleted();
+        responses.onCompleted();
       }
     };
   }
 
-  private record Listening(BlockingQueue<String> heard) implements StreamObserver<String> {
+  private record RecordingListener(BlockingQueue<String> received)
+      implements StreamObserver<String> {
     @Override
     public void onNext(String text) {
-      heard.add(text);
+      received.add(text);
     }
 
     @Override
     public void onError(Throwable failure) {
-      heard.add("failed: " + failure);
+      received.add("failed: " + failure);
     }
 
     @Override
     public void onCompleted() {
-      heard.add("end");
+      received.add("end");
     }
   }
 }

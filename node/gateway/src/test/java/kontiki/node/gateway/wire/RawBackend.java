@@ -38,7 +38,7 @@ final class RawBackend implements AutoCloseable {
     try (socket) {
       String response;
       do {
-        String head = TestGateway.until(socket.getInputStream(), "\r\n\r\n");
+        String head = TestGateway.readUntil(socket.getInputStream(), "\r\n\r\n");
         heads.add(head);
         response = respond.apply(head);
         socket

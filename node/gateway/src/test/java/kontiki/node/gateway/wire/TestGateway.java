@@ -14,13 +14,13 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import kontiki.node.gateway.route.Action;
-import kontiki.node.gateway.route.Backend;
-import kontiki.node.gateway.route.Condition;
 import kontiki.node.gateway.route.HostPattern;
-import kontiki.node.gateway.route.PathRule;
-import kontiki.node.gateway.route.Policy;
-import kontiki.node.gateway.route.Route;
+import kontiki.node.gateway.route.PathMatcher;
+import kontiki.node.gateway.route.RouteAction;
+import kontiki.node.gateway.route.RouteBackend;
+import kontiki.node.gateway.route.RouteEntry;
+import kontiki.node.gateway.route.RouteMatch;
+import kontiki.node.gateway.route.RoutePolicy;
 import kontiki.node.gateway.route.RouteTable;
 import kontiki.node.gateway.route.Router;
 import kontiki.pki.ca.CertificateSet;
@@ -29,25 +29,25 @@ import kontiki.pki.ca.SelfMade;
 /** A gateway on loopback whose routes and certificates a test can change at any time. */
 final class TestGateway implements AutoCloseable {
   private volatile Router router = RouteTable.EMPTY;
-  private volatile Certificates certificates;
+  private volatile SniCertificateSelector certificates;
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final GatewayServer server;
 
   TestGateway() throws IOException {
-    this(Limits.DEFAULT);
+    this(GatewayLimits.DEFAULT);
   }
 
-  TestGateway(Limits limits) throws IOException {
-    this(limits, Pod.anyPort());
+  TestGateway(GatewayLimits limits) throws IOException {
+    this(limits, TestBackendServer.anyPort());
   }
 
-  TestGateway(Limits limits, InetSocketAddress plain) throws IOException {
-    certificates = new Certificates(Map.of(), context(pair("nobody.example")));
+  TestGateway(GatewayLimits limits, InetSocketAddress plain) throws IOException {
+    certificates = new SniCertificateSelector(Map.of(), context(pair("nobody.example")));
     server =
         GatewayServer.start(
             List.of(plain),
-            List.of(Pod.anyPort()),
-            new GatewayServer.Sources(() -> router, () -> certificates, address -> false),
+            List.of(TestBackendServer.anyPort()),
+            new GatewayServer.DynamicConfig(() -> router, () -> certificates, address -> false),
             limits,
             registry);
   }
@@ -57,44 +57,44 @@ final class TestGateway implements AutoCloseable {
   }
 
   static SslContext context(SelfMade.Pair pair) {
-    return Certificates.context(pair.certificates(), pair.key(), "test");
+    return SniCertificateSelector.context(pair.certificates(), pair.key(), "test");
   }
 
   /** Starts serving a certificate for a host. */
-  void certify(String host, SelfMade.Pair pair) {
+  void serveCertificate(String host, SelfMade.Pair pair) {
     certificates =
-        new Certificates(
+        new SniCertificateSelector(
             Map.of(HostPattern.of(host, HostPattern.Kind.ONE_LABEL), context(pair)),
             context(pair("nobody.example")));
   }
 
   /** Routes all requests to these pods. */
   void serve(InetSocketAddress... pods) {
-    serve(Pod.service(pods));
+    serve(TestBackendServer.service(pods));
   }
 
-  void serve(Backend... backends) {
+  void serve(RouteBackend... backends) {
     router =
         RouteTable.of(
             Arrays.stream(backends)
                 .map(backend ->
-                    new Route(
+                    new RouteEntry(
                         "test",
                         HostPattern.EVERY,
-                        Condition.of(PathRule.prefix("/")),
-                        Action.Forward.to(backend)))
+                        RouteMatch.of(PathMatcher.prefix("/")),
+                        RouteAction.Forward.to(backend)))
                 .toList());
   }
 
   /** Applies one action and policy to every request. */
-  void serve(Action action, Policy policy) {
+  void serve(RouteAction action, RoutePolicy policy) {
     route(
         RouteTable.of(
             List.of(
-                new Route(
+                new RouteEntry(
                     "test",
                     HostPattern.EVERY,
-                    Condition.of(PathRule.prefix("/")),
+                    RouteMatch.of(PathMatcher.prefix("/")),
                     action,
                     policy))));
   }
@@ -123,7 +123,7 @@ final class TestGateway implements AutoCloseable {
   }
 
   /** Sends text over a connection and reads until the gateway closes it. */
-  String say(String text) throws IOException {
+  String sendRaw(String text) throws IOException {
     try (Socket socket = connect()) {
       socket.getOutputStream().write(text.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -137,7 +137,7 @@ final class TestGateway implements AutoCloseable {
   }
 
   /** Reads until the text has arrived. */
-  static String until(InputStream in, String end) throws IOException {
+  static String readUntil(InputStream in, String end) throws IOException {
     StringBuilder read = new StringBuilder();
     while (read.indexOf(end) < 0) {
       int next = in.read();

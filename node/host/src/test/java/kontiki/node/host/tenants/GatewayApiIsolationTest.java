@@ -14,17 +14,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import kontiki.node.gateway.gatewayapi.ClaimHistory;
-import kontiki.node.gateway.gatewayapi.Environment;
-import kontiki.node.gateway.gatewayapi.GatewayObjects;
-import kontiki.node.gateway.gatewayapi.SecretState;
-import kontiki.node.gateway.gatewayapi.Site;
-import kontiki.node.gateway.gatewayapi.Translation;
-import kontiki.node.gateway.gatewayapi.Translator;
-import kontiki.node.gateway.objects.Backends;
-import kontiki.node.gateway.route.Handshake;
+import kontiki.node.gateway.gatewayapi.GatewayApiSnapshot;
+import kontiki.node.gateway.gatewayapi.GatewayApiTranslator;
+import kontiki.node.gateway.gatewayapi.HostClaimHistory;
+import kontiki.node.gateway.gatewayapi.ListenerGroup;
+import kontiki.node.gateway.gatewayapi.TlsSecretState;
+import kontiki.node.gateway.gatewayapi.TranslationContext;
+import kontiki.node.gateway.gatewayapi.TranslationResult;
+import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.route.RequestHead;
 import kontiki.node.gateway.route.Router;
+import kontiki.node.gateway.route.TlsHandshakeInfo;
 import kontiki.orchestrator.client.Json;
 
 /**
@@ -176,9 +176,9 @@ class GatewayApiIsolationTest extends IsolationProperty {
 
   @Override
   Object plan(Snapshot objects) {
-    Translator translator =
-        new Translator(
-            new GatewayObjects(
+    GatewayApiTranslator translator =
+        new GatewayApiTranslator(
+            new GatewayApiSnapshot(
                 objects.of(GatewayClass.class),
                 decodable(objects, Gateway.class),
                 decodable(objects, HTTPRoute.class),
@@ -186,22 +186,24 @@ class GatewayApiIsolationTest extends IsolationProperty {
                 decodable(objects, ReferenceGrant.class),
                 List.of(),
                 decodable(objects, BackendTLSPolicy.class)),
-            new Environment(
-                new Translator.Place(80, 443, List.of("10.200.0.11"), true),
-                name -> SecretState.VALID,
+            new TranslationContext(
+                new GatewayApiTranslator.AddressConfig(80, 443, List.of("10.200.0.11"), true),
+                name -> TlsSecretState.VALID,
                 Map.of("bystander/ca", "bystander's CA", "tenant/ca", "tenant's CA"),
                 Map.of(),
                 "2026-01-03T00:00:00Z"));
-    Backends backends = new Backends(objects.of(Service.class), List.of(), translator.tlsRules());
-    Translation translation = translator.translate(backends, List.of(), ClaimHistory.NONE);
+    BackendResolver backends =
+        new BackendResolver(objects.of(Service.class), List.of(), translator.tlsRules());
+    TranslationResult translation =
+        translator.translate(backends, List.of(), HostClaimHistory.NONE);
     List<Object> result = new ArrayList<>();
-    for (Translation.Status status : translation.statuses()) {
+    for (TranslationResult.Status status : translation.statuses()) {
       if (BYSTANDER.equals(status.object().getMetadata().getNamespace())) {
         // The tenant's routes are counted in the status of the open listener.
-        result.add(Json.text(status.wanted()).replaceAll("\"attachedRoutes\":\\d+", ""));
+        result.add(Json.text(status.desired()).replaceAll("\"attachedRoutes\":\\d+", ""));
       }
     }
-    Site site = translation.shared();
+    ListenerGroup site = translation.shared();
     Router router = site.router(List.of());
     for (String host : HOSTS) {
       result.add(site.tlsSettings(host, Map.of()).filter(settings -> host.startsWith("secure")));
@@ -214,7 +216,7 @@ class GatewayApiIsolationTest extends IsolationProperty {
     for (String cas : List.of("", "tenant's CA", "bystander's CA")) {
       RequestHead request =
           RequestHead.of(true, "GET", "secure.bystander.test", "/tenant", name -> Optional.empty());
-      result.add(router.after(new Handshake("", cas)).decide(request, "/tenant", 0));
+      result.add(router.forHandshake(new TlsHandshakeInfo("", cas)).decide(request, "/tenant", 0));
     }
     return result;
   }

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import kontiki.node.gateway.gatewayapi.ClaimStore;
-import kontiki.node.gateway.gatewayapi.Environment;
-import kontiki.node.gateway.gatewayapi.GatewayObjects;
-import kontiki.node.gateway.gatewayapi.SecretState;
-import kontiki.node.gateway.gatewayapi.Translator;
-import kontiki.node.gateway.objects.Backends;
-import kontiki.node.gateway.objects.TlsRules;
+import kontiki.node.gateway.gatewayapi.GatewayApiSnapshot;
+import kontiki.node.gateway.gatewayapi.GatewayApiTranslator;
+import kontiki.node.gateway.gatewayapi.HostClaimStore;
+import kontiki.node.gateway.gatewayapi.TlsSecretState;
+import kontiki.node.gateway.gatewayapi.TranslationContext;
+import kontiki.node.gateway.objects.BackendResolver;
+import kontiki.node.gateway.objects.BackendTlsRules;
 import kontiki.node.gateway.route.HostOwners;
 import kontiki.node.gateway.route.HostOwners.Claim;
 import kontiki.node.gateway.route.HostPattern;
@@ -43,20 +43,20 @@ class HostOwnersRestartTest {
   private static final Claim OWNER = new Claim(SHOP, "shop", Set.of(), "2");
   private static final Claim OF_OLDER_OBJECT = new Claim(SHOP, "tenant", Set.of(), "1");
 
-  private static HostOwners translate(ClaimStore store, Claim... claims) {
-    Environment environment =
-        new Environment(
-            new Translator.Place(80, 443, List.of(), false),
-            name -> new SecretState(false, Optional.empty()),
+  private static HostOwners translate(HostClaimStore store, Claim... claims) {
+    TranslationContext environment =
+        new TranslationContext(
+            new GatewayApiTranslator.AddressConfig(80, 443, List.of(), false),
+            name -> new TlsSecretState(false, Optional.empty()),
             Map.of(),
             Map.of(),
             "");
-    Backends backends = new Backends(List.of(), List.of(), TlsRules.NONE);
+    BackendResolver backends = new BackendResolver(List.of(), List.of(), BackendTlsRules.NONE);
     return store
         .translate(
             true,
             history ->
-                new Translator(GatewayObjects.NONE, environment)
+                new GatewayApiTranslator(GatewayApiSnapshot.NONE, environment)
                     .translate(backends, List.of(claims), history))
         .owners();
   }
@@ -69,8 +69,8 @@ class HostOwnersRestartTest {
         ApiClient api =
             ApiClient.connect(
                 KubeConfig.load(server.kubeconfig(CertificateSet.API_SERVER, "gateway")));
-        ClaimStore before = new ClaimStore(api, InstantSource.system());
-        ClaimStore after = new ClaimStore(api, InstantSource.system())) {
+        HostClaimStore before = new HostClaimStore(api, InstantSource.system());
+        HostClaimStore after = new HostClaimStore(api, InstantSource.system())) {
       assertThat(before.load()).isTrue();
       before.start();
       translate(before, OWNER);

@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import kontiki.node.gateway.objects.AuthSecrets;
-import kontiki.node.gateway.objects.Backends;
+import kontiki.node.gateway.objects.BackendResolver;
+import kontiki.node.gateway.objects.BackendTlsRules;
 import kontiki.node.gateway.objects.IngressClasses;
+import kontiki.node.gateway.objects.IngressHosts;
 import kontiki.node.gateway.objects.IngressPlan;
-import kontiki.node.gateway.objects.Ingresses;
-import kontiki.node.gateway.objects.TlsRules;
-import kontiki.node.gateway.route.Decision;
 import kontiki.node.gateway.route.HostOwners;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.RequestHead;
 import kontiki.node.gateway.route.RouteTable;
+import kontiki.node.gateway.route.RoutingDecision;
 import kontiki.orchestrator.client.Store;
 
 /** No Ingress, Service, EndpointSlice or Secret changes what another namespace's hosts serve. */
@@ -157,8 +157,8 @@ class IngressIsolationTest extends IsolationProperty {
   Object plan(Snapshot objects) {
     IngressClasses classes = IngressClasses.of(objects.of(IngressClass.class));
     List<Ingress> all = objects.of(Ingress.class);
-    List<Ingress> served = Ingresses.own(all, classes);
-    HostOwners owners = HostOwners.of(Ingresses.claims(served, classes));
+    List<Ingress> served = IngressHosts.served(all, classes);
+    HostOwners owners = HostOwners.of(IngressHosts.claims(served, classes));
     List<Secret> secrets = objects.of(Secret.class);
     IngressPlan plan =
         IngressPlan.of(
@@ -166,10 +166,12 @@ class IngressIsolationTest extends IsolationProperty {
             new IngressPlan.Context(
                 classes,
                 owners,
-                new Backends(
-                    objects.of(Service.class), objects.of(EndpointSlice.class), TlsRules.NONE),
+                new BackendResolver(
+                    objects.of(Service.class),
+                    objects.of(EndpointSlice.class),
+                    BackendTlsRules.NONE),
                 key ->
-                    new AuthSecrets.State.Known(
+                    new AuthSecrets.State.Loaded(
                         secrets.stream().filter(one -> Store.key(one).equals(key)).findFirst())));
     assertThat(plan.problems().toString())
         .doesNotContain("failed to translate", BYSTANDER + "/app=", BYSTANDER + "/admin=");
@@ -178,7 +180,7 @@ class IngressIsolationTest extends IsolationProperty {
     assertThat(decisions(table, BYSTANDER).toString()).doesNotContain(TENANT + "/");
     return List.of(
         decisions(table, BYSTANDER),
-        Ingresses.certificates(served, owners)
+        IngressHosts.certificates(served, owners)
             .get(new HostPattern(HostPattern.Kind.EXACT, BYSTANDER + ".example")));
   }
 
@@ -186,14 +188,14 @@ class IngressIsolationTest extends IsolationProperty {
     List<Object> decisions = new ArrayList<>();
     for (String prefix : List.of("", "www.", "admin-")) {
       for (String path : PATHS) {
-        Decision decision =
+        RoutingDecision decision =
             table.decide(
                 RequestHead.of(
                     true, "GET", prefix + namespace + ".example", path, name -> Optional.empty()),
                 path,
                 0);
         decisions.add(
-            decision instanceof Decision.Authenticate first
+            decision instanceof RoutingDecision.Authenticate first
                 ? List.of(
                     first.access().basic().map(basic -> basic.users().keySet()),
                     first.access().external(),

@@ -1,0 +1,284 @@
+package kontiki.node.gateway;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
+import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import kontiki.node.gateway.gatewayapi.CaConfigMapPoller;
+import kontiki.node.gateway.gatewayapi.GatewayApiInformers;
+import kontiki.node.gateway.gatewayapi.GatewayApiSnapshot;
+import kontiki.node.gateway.gatewayapi.GatewayApiStatusWriter;
+import kontiki.node.gateway.gatewayapi.GatewayApiTranslator;
+import kontiki.node.gateway.gatewayapi.GatewayServices;
+import kontiki.node.gateway.gatewayapi.HostClaimStore;
+import kontiki.node.gateway.gatewayapi.TranslationContext;
+import kontiki.node.gateway.gatewayapi.TranslationResult;
+import kontiki.node.gateway.objects.BackendResolver;
+import kontiki.node.gateway.objects.ClusterNetwork;
+import kontiki.node.gateway.objects.IngressClasses;
+import kontiki.node.gateway.objects.IngressHosts;
+import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.RouteEntry;
+import kontiki.node.gateway.route.RouteTable;
+import kontiki.node.gateway.route.Router;
+import kontiki.node.gateway.wire.GatewayServer;
+import kontiki.node.gateway.wire.SniCertificateSelector;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.EventRecorder;
+import kontiki.orchestrator.client.Informer;
+import kontiki.orchestrator.client.InformerSet;
+import kontiki.orchestrator.client.ListOptions;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches the cluster's objects and rebuilds the route table and the certificates when they change.
+ * Any thread can read immutable snapshots of both. A burst of changes causes a single rebuild.
+ */
+final class GatewayController implements AutoCloseable {
+  /** Batches related objects, which usually arrive in quick succession. */
+  private static final Duration DEBOUNCE_DELAY = Duration.ofMillis(20);
+
+  private static final Duration LOAD_RETRY = Duration.ofSeconds(1);
+  private static final String ROUTES = "routes";
+  private static final Logger LOG = LoggerFactory.getLogger(GatewayController.class);
+
+  private final InformerSet informers;
+  private final Informer<Ingress> ingresses;
+  private final Informer<IngressClass> classes;
+  private final Informer<Service> services;
+  private final Informer<EndpointSlice> slices;
+  private final Informer<Secret> secrets;
+  private final WorkLoop<String> loop;
+  private final CertificateCache certificateCache;
+  private final GatewayApiInformers gateways;
+  private final CaConfigMapPoller cas;
+  private final GatewayApiStatusWriter statuses;
+  private final EventRecorder events;
+  private final TlsSecretEventReporter secretEvents;
+  private final Optional<DedicatedAddressController> dedicatedAddresses;
+  private final IngressRoutePlanner ingressRoutes;
+  private final ClusterNetwork network;
+  private final GatewayApiTranslator.AddressConfig addressConfig;
+  private final InstantSource clock;
+  private final HostClaimStore claims;
+  private volatile Router router = RouteTable.EMPTY;
+  private volatile SniCertificateSelector certificates;
+  private volatile boolean hasSynced;
+
+  /**
+   * Creates a controller that has no routes until {@link #start}.
+   *
+   * @param addressConfig the gateway's shared ports and addresses
+   * @param node required to give Gateways dedicated addresses
+   */
+  GatewayController(
+      ApiClient api,
+      GatewayApiTranslator.AddressConfig addressConfig,
+      Optional<GatewayServices.Node> node,
+      ClusterNetwork network,
+      InstantSource clock) {
+    this.addressConfig = addressConfig;
+    this.network = network;
+    this.clock = clock;
+    informers = new InformerSet(api, clock, RandomGenerator.getDefault());
+    loop = new WorkLoop<>("gateway", new WorkQueue<>(clock), key -> refresh());
+    events = new EventRecorder(api, "gateway", null, clock);
+    ingresses = addInformer(Ingress.class, ListOptions.ALL);
+    classes = addInformer(IngressClass.class, ListOptions.ALL);
+    services = addInformer(Service.class, ListOptions.ALL);
+    slices = addInformer(EndpointSlice.class, ListOptions.ALL);
+    secrets = addInformer(Secret.class, ListOptions.fields("type=kubernetes.io/tls"));
+    gateways = new GatewayApiInformers(api, clock, events, this::scheduleRefresh);
+    cas = new CaConfigMapPoller(api, clock, this::scheduleRefresh);
+    statuses = new GatewayApiStatusWriter(api, clock);
+    ingressRoutes =
+        new IngressRoutePlanner(api, events, clock, wait -> loop.queue().addAfter(ROUTES, wait));
+    secretEvents = new TlsSecretEventReporter(events);
+    claims = new HostClaimStore(api, clock);
+    dedicatedAddresses =
+        node.map(own ->
+            new DedicatedAddressController(
+                api,
+                new DedicatedAddressController.Stores(services.store(), slices.store()),
+                own,
+                events,
+                clock));
+    certificateCache = new CertificateCache(clock.instant(), secrets.store()::get);
+    certificates = certificateCache.fallbackOnly();
+  }
+
+  private <T extends HasMetadata> Informer<T> addInformer(Class<T> type, ListOptions selectors) {
+    return informers
+        .add(type, selectors)
+        .withinProcessBudget(events)
+        .handler(ResourceHandler.each(object -> scheduleRefresh()));
+  }
+
+  private void scheduleRefresh() {
+    loop.queue().addAfter(ROUTES, DEBOUNCE_DELAY);
+  }
+
+  /** Returns the informer, so that callers can add handlers before it starts. */
+  Informer<Ingress> ingresses() {
+    return ingresses;
+  }
+
+  Informer<IngressClass> classes() {
+    return classes;
+  }
+
+  /** Starts the informers. */
+  void start() {
+    informers.start();
+    gateways.start();
+  }
+
+  /** Starts serving the Gateways that have a dedicated address on this server. */
+  void serveDedicatedAddresses(GatewayServer server, GatewayServer.DynamicConfig shared) {
+    dedicatedAddresses.ifPresent(own -> own.start(server, shared));
+  }
+
+  /**
+   * Waits for the caches to sync and builds the first route table. Returns false if the call should
+   * be retried.
+   */
+  boolean awaitSync(Duration timeout) throws InterruptedException {
+    if (!informers.awaitSync(timeout)) {
+      return false;
+    }
+    if (!claims.load()) {
+      Thread.sleep(LOAD_RETRY);
+      return false;
+    }
+    // Without the Gateways, Ingresses could take their hosts. But a broken CRD must not block
+    // Ingresses.
+    if (!gateways.awaitSync(timeout)) {
+      LOG.warn("the Gateway API objects have not synced yet; serving Ingresses without them");
+    }
+    refresh();
+    loop.start(1);
+    cas.start();
+    claims.start();
+    statuses.start();
+    return true;
+  }
+
+  List<String> waiting() {
+    return informers.waiting();
+  }
+
+  Optional<String> stuck() {
+    return loop.stuck()
+        .or(gateways::stuck)
+        .or(statuses::stuck)
+        .or(() -> dedicatedAddresses.flatMap(DedicatedAddressController::stuck));
+  }
+
+  private @Nullable Duration refresh() {
+    long startNanos = System.nanoTime();
+    IngressClasses own = IngressClasses.of(classes.store().list());
+    List<Ingress> all = ingresses.store().list();
+    List<Ingress> served = IngressHosts.served(all, own);
+    boolean isComplete = gateways.hasSynced();
+    Optional<GatewayApiSnapshot> read = gateways.objects();
+    GatewayApiSnapshot objects = read.orElse(GatewayApiSnapshot.NONE);
+    GatewayApiTranslator first = translator(objects);
+    GatewayApiTranslator translator = cas.track(first.caConfigMaps()) ? translator(objects) : first;
+    BackendResolver backends =
+        new BackendResolver(
+            services.store().list(), slices.store().list(), translator.tlsRules(), network);
+    TranslationResult translation =
+        claims.translate(
+            isComplete,
+            history -> translator.translate(backends, IngressHosts.claims(served, own), history));
+    List<RouteEntry> routes = ingressRoutes.plan(all, own, translation.owners(), backends);
+    Map<HostPattern, String> ingressSecrets =
+        IngressHosts.certificates(served, translation.owners());
+    router = translation.shared().router(routes);
+    certificates = certificateCache.selectorFor(translation.shared(), ingressSecrets);
+    if (read.isPresent()) {
+      dedicatedAddresses.ifPresent(addresses ->
+          addresses.serve(
+              translation.dedicatedAddresses().stream().map(this::desiredGateway).toList()));
+    }
+    statuses.write(translation.statuses());
+    secretEvents.report(served, Set.copyOf(ingressSecrets.values()), certificateCache::state);
+    certificateCache.dropUnused();
+    hasSynced = true;
+    LOG.debug(
+        "built route table ingresses={} routes={} micros={}",
+        served.size(),
+        routes.size(),
+        (System.nanoTime() - startNanos) / 1_000);
+    return null;
+  }
+
+  private GatewayApiTranslator translator(GatewayApiSnapshot objects) {
+    return new GatewayApiTranslator(
+        objects,
+        new TranslationContext(
+            addressConfig,
+            certificateCache::state,
+            cas.certificates(),
+            GatewayServices.addresses(objects.gateways(), services.store()),
+            Timestamps.format(clock.instant())));
+  }
+
+  private DedicatedAddressController.DesiredGateway desiredGateway(
+      TranslationResult.DedicatedAddress address) {
+    SortedMap<Integer, DedicatedAddressController.Port> ports = new TreeMap<>();
+    for (TranslationResult.Port port : address.ports()) {
+      ports.put(
+          port.number(),
+          new DedicatedAddressController.Port(
+              port.isSecure(),
+              port.listeners().router(List.of()),
+              certificateCache.selectorFor(port.listeners(), Map.of())));
+    }
+    return new DedicatedAddressController.DesiredGateway(address.gateway(), ports);
+  }
+
+  /** Returns the current router. */
+  Router router() {
+    return router;
+  }
+
+  SniCertificateSelector certificates() {
+    return certificates;
+  }
+
+  /** Returns whether the first route table has been built. */
+  boolean hasSynced() {
+    return hasSynced;
+  }
+
+  @Override
+  public void close() {
+    gateways.close();
+    cas.close();
+    claims.close();
+    statuses.close();
+    dedicatedAddresses.ifPresent(DedicatedAddressController::close);
+    events.close();
+    loop.close();
+    ingressRoutes.close();
+    informers.close();
+  }
+}

@@ -1,0 +1,71 @@
+package kontiki.node.gateway;
+
+import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import kontiki.node.gateway.objects.IngressProblem;
+import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.Store;
+
+/**
+ * Records the problems of Ingresses as events: when a problem appears, and again before its event
+ * expires. Events are rate-limited per namespace, so that one namespace cannot starve the others.
+ * Not thread-safe.
+ */
+final class IngressEventReporter {
+  static final int MAX_PER_NAMESPACE_AND_SECOND = 20;
+  static final Duration REPEAT_INTERVAL = Duration.ofMinutes(30);
+
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private record Key(String ingress, String uid, IngressProblem problem) {}
+
+  private final Events events;
+  private final InstantSource clock;
+  private final Map<String, Integer> recent = new HashMap<>();
+  private Instant recentSince = Instant.EPOCH;
+  private Map<Key, Instant> written = new HashMap<>();
+
+  IngressEventReporter(Events events, InstantSource clock) {
+    this.events = events;
+    this.clock = clock;
+  }
+
+  /**
+   * Records the events that are due.
+   *
+   * @param problems all current problems, by {@code namespace/name}
+   * @return the maximum delay until the next call
+   */
+  Duration report(List<Ingress> ingresses, Map<String, List<IngressProblem>> problems) {
+    Instant now = clock.instant();
+    if (!now.isBefore(recentSince.plus(SECOND))) {
+      recent.clear();
+      recentSince = now;
+    }
+    Map<Key, Instant> current = new HashMap<>();
+    boolean isBehind = false;
+    for (Ingress ingress : ingresses) {
+      for (IngressProblem problem : problems.getOrDefault(Store.key(ingress), List.of())) {
+        Key key =
+            new Key(Store.key(ingress), String.valueOf(ingress.getMetadata().getUid()), problem);
+        Instant last = written.get(key);
+        if (last != null && now.isBefore(last.plus(REPEAT_INTERVAL))) {
+          current.put(key, last);
+        } else if (recent.merge(Store.namespaceOf(key.ingress), 1, Integer::sum)
+            <= MAX_PER_NAMESPACE_AND_SECOND) {
+          events.warning(ingress, problem.reason().toString(), problem.message());
+          current.put(key, now);
+        } else {
+          isBehind = true;
+        }
+      }
+    }
+    written = current;
+    return isBehind ? SECOND : Duration.ofMinutes(1);
+  }
+}

@@ -1,0 +1,106 @@
+package kontiki.node.gateway;
+
+import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
+import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
+import io.fabric8.kubernetes.api.model.networking.v1.IngressLoadBalancerIngress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import kontiki.node.gateway.objects.IngressClasses;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Informer;
+import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes the gateway's addresses in the status of its Ingresses. Gateways configured with the
+ * same addresses write the same status, so several can run at once.
+ */
+final class IngressStatusUpdater implements AutoCloseable {
+  private final ApiClient api;
+  private final Store<Ingress> ingresses;
+  private final Store<IngressClass> classes;
+  private final List<String> addresses;
+  private final WorkLoop<String> loop;
+
+  /**
+   * Must be called before the informers start.
+   *
+   * @param addresses IP addresses or hostnames
+   */
+  IngressStatusUpdater(
+      ApiClient api, GatewayController controller, List<String> addresses, InstantSource clock) {
+    this.api = api;
+    this.ingresses = controller.ingresses().store();
+    this.classes = controller.classes().store();
+    this.addresses = addresses;
+    this.loop = new WorkLoop<>("ingress-status", new WorkQueue<>(clock), this::reconcile);
+    Informer<Ingress> informer =
+        controller
+            .ingresses()
+            .handler(ResourceHandler.each(one -> loop.queue().add(Store.key(one))));
+    controller
+        .classes()
+        .handler(
+            ResourceHandler.each(
+                one -> informer.store().list().forEach(each -> loop.queue().add(Store.key(each)))));
+  }
+
+  void start() {
+    loop.start(1);
+  }
+
+  Optional<String> stuck() {
+    return loop.stuck();
+  }
+
+  private @Nullable Duration reconcile(String key) {
+    Optional<Ingress> ingress = ingresses.get(key);
+    if (ingress.isPresent()
+        && IngressClasses.of(classes.list()).serves(ingress.get())
+        && !addresses.equals(publishedAddresses(ingress.get()))) {
+      api.resource(Ingress.class)
+          .inNamespace(Store.namespaceOf(key))
+          .mergePatchStatus(
+              Store.nameOf(key),
+              Map.of(
+                  "status",
+                  Map.of(
+                      "loadBalancer",
+                      Map.of(
+                          "ingress",
+                          addresses.stream().map(IngressStatusUpdater::entry).toList()))));
+    }
+    return null;
+  }
+
+  private static Map<String, String> entry(String address) {
+    return Map.of(IpAddresses.isAddress(address) ? "ip" : "hostname", address);
+  }
+
+  private static List<String> publishedAddresses(Ingress ingress) {
+    if (ingress.getStatus() == null
+        || ingress.getStatus().getLoadBalancer() == null
+        || ingress.getStatus().getLoadBalancer().getIngress() == null) {
+      return List.of();
+    }
+    return ingress.getStatus().getLoadBalancer().getIngress().stream()
+        .map(IngressStatusUpdater::address)
+        .toList();
+  }
+
+  private static String address(IngressLoadBalancerIngress entry) {
+    return String.valueOf(entry.getIp() == null ? entry.getHostname() : entry.getIp());
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

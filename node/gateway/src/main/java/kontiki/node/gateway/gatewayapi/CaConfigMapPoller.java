@@ -1,0 +1,134 @@
+package kontiki.node.gateway.gatewayapi;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import kontiki.orchestrator.api.value.Names;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.client.WorkQueue;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Caches the CA certificates of the ConfigMaps in use. It polls them, because a watch would hold
+ * every ConfigMap of the cluster in memory. Thread-safe.
+ */
+public final class CaConfigMapPoller implements AutoCloseable {
+  static final int MAX_BYTES = 256 << 10;
+
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+  private static final Logger LOG = LoggerFactory.getLogger(CaConfigMapPoller.class);
+
+  /** The data of a ConfigMap, and whether it consists of certificates. */
+  private record Content(String pem, boolean isValid) {
+    static final Content NONE = new Content("", false);
+  }
+
+  private final ApiClient api;
+  private final Runnable onChange;
+  private final WorkLoop<String> loop;
+  private final Map<String, Content> contents = new ConcurrentHashMap<>();
+
+  /**
+   * @param onChange is called when a poll finds a change
+   */
+  public CaConfigMapPoller(ApiClient api, InstantSource clock, Runnable onChange) {
+    this.api = api;
+    this.onChange = onChange;
+    this.loop = new WorkLoop<>("gateway-cas", new WorkQueue<>(clock), this::poll);
+  }
+
+  public void start() {
+    loop.start(1);
+  }
+
+  /**
+   * Processes one due work item, for use instead of {@link #start}. Returns false if none is due.
+   */
+  boolean step() throws InterruptedException {
+    return loop.step();
+  }
+
+  /** Returns the PEM of each usable ConfigMap, by {@code namespace/name}. */
+  public Map<String, String> certificates() {
+    return contents.entrySet().stream()
+        .filter(entry -> entry.getValue().isValid)
+        .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().pem));
+  }
+
+  /**
+   * Replaces the set of polled ConfigMaps, and reads the new ones immediately.
+   *
+   * @return whether {@link #certificates} gained entries
+   */
+  public boolean track(Set<String> keys) {
+    contents.keySet().retainAll(keys);
+    boolean hasMore = false;
+    for (String key : keys) {
+      if (!contents.containsKey(key)) {
+        Content content = read(key, Content.NONE);
+        contents.put(key, content);
+        hasMore |= content.isValid;
+        loop.queue().addAfter(key, POLL_INTERVAL);
+      }
+    }
+    return hasMore;
+  }
+
+  private @Nullable Duration poll(String key) {
+    Content before = contents.get(key);
+    if (before == null) {
+      return null;
+    }
+    Content now = read(key, before);
+    if (!now.equals(before) && contents.replace(key, before, now)) {
+      onChange.run();
+    }
+    return POLL_INTERVAL;
+  }
+
+  private Content read(String key, Content before) {
+    // The Gateway API allows any text as a name, and it would become part of a URL.
+    if (!Names.dnsSubdomain(Store.nameOf(key)).isEmpty()) {
+      return Content.NONE;
+    }
+    try {
+      String pem =
+          api.resource(ConfigMap.class)
+              .inNamespace(Store.namespaceOf(key))
+              .find(Store.nameOf(key))
+              .map(ConfigMap::getData)
+              .map(data -> data.get(CaBundleResolver.KEY))
+              .filter(text -> text.length() <= MAX_BYTES)
+              .orElse("");
+      return pem.equals(before.pem) ? before : new Content(pem, isValid(key, pem));
+    } catch (ApiException failure) {
+      LOG.warn("cannot read CAs, will retry configMap={} reason=\"{}\"", key, failure.getMessage());
+      return before;
+    }
+  }
+
+  private static boolean isValid(String key, String pem) {
+    try {
+      return !Pem.certificates(pem, key).isEmpty();
+    } catch (PkiException invalid) {
+      LOG.warn("invalid CAs configMap={} reason=\"{}\"", key, invalid.getMessage());
+      return false;
+    }
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

@@ -1,0 +1,137 @@
+package kontiki.node.gateway.gatewayapi;
+
+import io.fabric8.kubernetes.api.model.gatewayapi.v1.Gateway;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import kontiki.node.gateway.route.ClientCertificatePolicy;
+
+/**
+ * Reads the TLS settings of one Gateway: its certificates and its client certificate validation.
+ */
+final class ListenerTlsReader {
+  private static final String REQUIRED = "AllowValidOnly";
+  private static final String OPTIONAL = "AllowInsecureFallback";
+
+  private record Validation(boolean isRequired, List<ObjectRef> cas) {}
+
+  private final Gateway gateway;
+  private final ReferenceGrantChecker references;
+  private final CaBundleResolver cas;
+  private final Function<String, TlsSecretState> secrets;
+  private final Map<Integer, Optional<Validation>> perPort = new HashMap<>();
+  private Optional<Validation> fallback = Optional.empty();
+
+  ListenerTlsReader(
+      Gateway gateway,
+      ReferenceGrantChecker references,
+      CaBundleResolver cas,
+      Function<String, TlsSecretState> secrets) {
+    this.gateway = gateway;
+    this.references = references;
+    this.cas = cas;
+    this.secrets = secrets;
+  }
+
+  /** Reads {@code spec.tls.frontend}. Must be called before any listener is read. */
+  void readFrontend(SpecFieldReader frontend, List<StatusCondition> findings) {
+    fallback = validation(frontend.object("default"), findings);
+    for (SpecFieldReader one : frontend.objects("perPort")) {
+      perPort.putIfAbsent(one.requiredNumber("port"), validation(one.object("tls"), findings));
+    }
+  }
+
+  private Optional<Validation> validation(SpecFieldReader tls, List<StatusCondition> findings) {
+    return tls.optionalObject("validation")
+        .map(validation -> {
+          String mode = validation.text("mode", REQUIRED);
+          if (mode.equals(OPTIONAL)) {
+            findings.add(
+                new StatusCondition(
+                    "InsecureFrontendValidationMode",
+                    true,
+                    "ConfigurationChanged",
+                    validation.path("mode") + " admits clients without a valid certificate"));
+          } else if (!mode.equals(REQUIRED)) {
+            findings.add(
+                StatusCondition.rejected(
+                    "Invalid", StatusCondition.describe(validation.unsupported("mode"))));
+          }
+          return new Validation(
+              !mode.equals(OPTIONAL), references(validation, "caCertificateRefs", ""));
+        });
+  }
+
+  private List<ObjectRef> references(SpecFieldReader owner, String name, String defaultKind) {
+    return owner.objects(name).stream()
+        .map(one -> ObjectRef.read(one, defaultKind, gateway.getMetadata().getNamespace()))
+        .toList();
+  }
+
+  /** Reads the {@code tls} of an HTTPS listener. */
+  GatewayListener.Tls read(SpecFieldReader tls, int port, List<StatusCondition> findings) {
+    if (!tls.text("mode", "Terminate").equals("Terminate")) {
+      findings.add(
+          StatusCondition.rejected(
+              StatusCondition.UNSUPPORTED_VALUE, tls.path("mode") + " must be Terminate"));
+    }
+    if (!tls.textMap("options").isEmpty()) {
+      findings.add(
+          StatusCondition.rejected(
+              StatusCondition.UNSUPPORTED_VALUE, tls.path("options") + " is not supported"));
+    }
+    String secret = certificate(references(tls, "certificateRefs", "Secret"), findings);
+    Optional<Validation> validation = perPort.getOrDefault(port, fallback);
+    if (validation.isEmpty()) {
+      return new GatewayListener.Tls(secret, false, ClientCertificatePolicy.NONE);
+    }
+    CaBundleResolver.Bundle bundle =
+        cas.resolve(gateway, validation.get().cas, "InvalidCACertificateKind");
+    findings.addAll(bundle.findings());
+    if (bundle.pem().isEmpty()) {
+      findings.add(
+          StatusCondition.rejected(
+              "NoValidCACertificate", "no CA for client certificates can be used"));
+    }
+    boolean isRequired = validation.get().isRequired;
+    return new GatewayListener.Tls(
+        secret,
+        isRequired,
+        isRequired
+            ? new ClientCertificatePolicy(true, bundle.pem())
+            : ClientCertificatePolicy.OPTIONAL);
+  }
+
+  /** Returns the first usable Secret, or an empty string if there is none. */
+  private String certificate(List<ObjectRef> refs, List<StatusCondition> findings) {
+    if (refs.isEmpty()) {
+      findings.add(invalid("HTTPS needs tls.certificateRefs"));
+    }
+    String chosen = "";
+    for (ObjectRef secret : refs) {
+      if (!chosen.isEmpty()) {
+        findings.add(
+            StatusCondition.ignored(secret + " is not used: a listener has one certificate"));
+      } else if (!secret.isCore("Secret")) {
+        findings.add(invalid(secret + " cannot hold a certificate: use a Secret"));
+      } else if (!references.allows(gateway, secret)) {
+        findings.add(ReferenceGrantChecker.notPermitted(secret));
+      } else {
+        TlsSecretState state = secrets.apply(secret.key());
+        state.problem().ifPresent(problem -> findings.add(invalid(problem)));
+        chosen = state.isUsable() ? secret.key() : "";
+      }
+    }
+    if (chosen.isEmpty()) {
+      findings.add(
+          StatusCondition.notProgrammed("Invalid", "the listener has no usable certificate"));
+    }
+    return chosen;
+  }
+
+  private static StatusCondition invalid(String message) {
+    return StatusCondition.unresolved("InvalidCertificateRef", message);
+  }
+}

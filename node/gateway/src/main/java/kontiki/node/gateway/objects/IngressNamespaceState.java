@@ -1,0 +1,38 @@
+package kontiki.node.gateway.objects;
+
+import java.util.HashSet;
+import java.util.Set;
+import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.PathMatcher;
+import kontiki.node.gateway.route.RouteRegex;
+
+/** The state that the Ingresses of one namespace share while they are translated, oldest first. */
+final class IngressNamespaceState {
+  /** The compiled size of all regular expressions of a namespace, in instructions. */
+  static final int MAX_EXPRESSION_SIZE = 100_000;
+
+  /** The hosts whose {@code ImplementationSpecific} paths are all regular expressions. */
+  final Set<HostPattern> regexHosts = new HashSet<>();
+
+  final Set<HostPattern> tlsHosts = new HashSet<>();
+  final PasswordFiles passwordFiles;
+  private long expressionSize;
+
+  IngressNamespaceState(String namespace, AuthSecrets secrets) {
+    passwordFiles = new PasswordFiles(namespace, secrets);
+  }
+
+  /** Returns whether no further expression may be compiled. */
+  boolean isOverBudget() {
+    return expressionSize > MAX_EXPRESSION_SIZE;
+  }
+
+  /**
+   * @throws IllegalArgumentException if the expression is invalid or too large
+   */
+  PathMatcher compile(String path, String expression) {
+    PathMatcher rule = PathMatcher.startsWithPattern(path, expression);
+    expressionSize += rule.expression().map(RouteRegex::size).orElse(0);
+    return rule;
+  }
+}

@@ -1,0 +1,65 @@
+package kontiki.node.gateway.route;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import kontiki.node.gateway.password.PasswordHash;
+
+/**
+ * The access restrictions of a route. A request must pass every check.
+ *
+ * @param allowed empty to allow all addresses
+ */
+public record AccessPolicy(
+    List<CidrBlock> allowed,
+    List<CidrBlock> denied,
+    Optional<BasicAuth> basic,
+    Optional<ExternalAuth> external) {
+
+  public static final AccessPolicy OPEN =
+      new AccessPolicy(List.of(), List.of(), Optional.empty(), Optional.empty());
+
+  /**
+   * HTTP basic authentication.
+   *
+   * @param realm valid inside a quoted header value
+   * @param users by name, as a byte string
+   */
+  public record BasicAuth(String realm, Map<String, PasswordHash> users) {}
+
+  /**
+   * An external server that authenticates each request.
+   *
+   * @param responseHeaders the headers to copy from its response to the request
+   * @param signIn where a client is redirected after a 401
+   * @param requestRedirect the value of {@code X-Auth-Request-Redirect}
+   */
+  public record ExternalAuth(
+      Server server,
+      String method,
+      List<String> responseHeaders,
+      Optional<UrlTemplate> signIn,
+      UrlTemplate requestRedirect) {}
+
+  /** Where the requests for external authentication go. */
+  public sealed interface Server {
+    /** The path and query. */
+    UrlTemplate target();
+
+    /** A Service, or a server outside of the cluster. */
+    record Fixed(RouteBackend backend, String authority, UrlTemplate target) implements Server {}
+
+    /** A route of the gateway on the requested host. */
+    record SameHost(UrlTemplate target) implements Server {}
+  }
+
+  boolean allows(InetAddress client) {
+    return (allowed.isEmpty() || CidrBlock.anyContains(allowed, client))
+        && (denied.isEmpty() || !CidrBlock.anyContains(denied, client));
+  }
+
+  boolean needsAuthentication() {
+    return basic.isPresent() || external.isPresent();
+  }
+}

@@ -1,0 +1,38 @@
+package kontiki.node.gateway.route;
+
+import java.net.InetSocketAddress;
+import java.util.Arrays;
+import java.util.Optional;
+import kontiki.orchestrator.api.value.Sha256;
+
+/**
+ * Cookie affinity. The cookie is a digest of the pod's address, so it works on every gateway.
+ *
+ * @param attributes what follows the value in {@code Set-Cookie}, such as {@code ; Path=/}
+ * @param alwaysSecure whether the cookie is marked {@code Secure} on plain HTTP too
+ */
+public record CookieAffinity(String cookieName, String attributes, boolean alwaysSecure) {
+  private static final int ID_LENGTH = 32;
+
+  /** Returns the pod that the request's cookie identifies, if the backend still has it. */
+  public Optional<InetSocketAddress> pod(RequestHead request, RouteBackend backend) {
+    String start = cookieName + "=";
+    return Arrays.stream(request.headers().apply("cookie").orElse("").split("[;,]", -1))
+        .map(String::strip)
+        .filter(cookie -> cookie.startsWith(start))
+        .findFirst()
+        .map(cookie -> cookie.substring(start.length()))
+        .flatMap(id -> backend.endpoints().stream().filter(pod -> id(pod).equals(id)).findFirst());
+  }
+
+  /** Returns the header that pins a client to a pod. */
+  public HttpModifiers.HeaderChange setCookie(RequestHead request, InetSocketAddress pod) {
+    String secure = alwaysSecure || request.peer().https() ? "; Secure" : "";
+    return HttpModifiers.HeaderChange.add(
+        "set-cookie", cookieName + "=" + id(pod) + attributes + secure + "; HttpOnly");
+  }
+
+  private static String id(InetSocketAddress pod) {
+    return Sha256.hex(pod.toString()).substring(0, ID_LENGTH);
+  }
+}

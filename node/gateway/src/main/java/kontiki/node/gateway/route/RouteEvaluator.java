@@ -1,0 +1,82 @@
+package kontiki.node.gateway.route;
+
+import java.util.List;
+import java.util.Optional;
+import kontiki.node.gateway.route.HttpModifiers.HeaderChange;
+
+/** Applies the policy and the action of a route to a request that matched it. */
+final class RouteEvaluator {
+  /** A CA must reach its challenge before the host has a certificate. */
+  private static final PathMatcher ACME_CHALLENGE =
+      PathMatcher.prefix("/.well-known/acme-challenge");
+
+  private RouteEvaluator() {}
+
+  static RoutingDecision evaluate(
+      RouteEntry route, RequestHead request, String target, int random) {
+    RoutePolicy policy = route.policy();
+    List<HeaderChange> headers =
+        policy.cors().map(cors -> cors.responseHeaders(request)).orElse(List.of());
+    if (policy.redirectsToHttps()
+        && !request.peer().https()
+        && !ACME_CHALLENGE.matches(request.requestPath())) {
+      return new RoutingDecision.Redirect(308, "https://" + request.host() + target, headers);
+    }
+    if (!policy.access().allows(request.peer().address())) {
+      return new RoutingDecision.Reject(403, "access from this address is not allowed", headers);
+    }
+    if (policy.cors().isPresent() && policy.cors().get().isPreflight(request)) {
+      return new RoutingDecision.Preflight(headers);
+    }
+    PathMatcher path = route.condition().path();
+    RoutingDecision decision =
+        switch (route.action()) {
+          case RouteAction.Reject reject ->
+              new RoutingDecision.Reject(reject.status(), reject.reason(), headers);
+          case RouteAction.Redirect redirect ->
+              new RoutingDecision.Redirect(
+                      redirect.status(), redirect.location(request, target), redirect.headers())
+                  .with(HttpModifiers.ofResponse(headers));
+          case RouteAction.TemplateRedirect redirect ->
+              new RoutingDecision.Redirect(
+                  redirect.status(), redirect.location(request, path), headers);
+          case RouteAction.Forward forward -> forward(route, forward, request, random, headers);
+        };
+    return policy.access().needsAuthentication()
+        ? new RoutingDecision.Authenticate(route.namespace(), policy.access(), headers, decision)
+        : decision;
+  }
+
+  private static RoutingDecision forward(
+      RouteEntry route,
+      RouteAction.Forward forward,
+      RequestHead request,
+      int random,
+      List<HeaderChange> headers) {
+    Optional<RouteAction.WeightedBackend> share = forward.pickBackend(random);
+    if (share.isEmpty()) {
+      return new RoutingDecision.Reject(500, "the route has no backend", headers);
+    }
+    RouteBackend backend = share.get().backend();
+    if (backend.endpoints().isEmpty()) {
+      return new RoutingDecision.Reject(
+          backend.unavailableStatus(), backend.unavailableReason(), headers);
+    }
+    HttpModifiers changes =
+        forward
+            .changes()
+            .then(share.get().changes())
+            .then(forward.rewrite().changes(request, route.condition().path()))
+            .then(HttpModifiers.ofResponse(headers));
+    // A rewrite can make a dot segment out of a harmless path: /static.. may become /files/..
+    String sent = request.requestPath().raw();
+    if (changes
+        .path()
+        .filter(path -> RequestPath.of(path.apply(sent)).hasDotSegment())
+        .isPresent()) {
+      return new RoutingDecision.Reject(400, "the rewritten path has the segment . or ..", headers);
+    }
+    return new RoutingDecision.Forward(
+        backend, changes, forward.timeouts(), forward.affinity(), route.policy().maxBodyBytes());
+  }
+}

@@ -1,0 +1,18 @@
+package kontiki.node.gateway.route;
+
+import java.util.Optional;
+
+/**
+ * The checks and limits that a route applies before its action.
+ *
+ * @param maxBodyBytes zero for no limit
+ */
+public record RoutePolicy(
+    Optional<CorsPolicy> cors, AccessPolicy access, boolean redirectsToHttps, long maxBodyBytes) {
+  public static final RoutePolicy NONE = of(Optional.empty());
+
+  /** Returns a policy with only CORS settings. */
+  public static RoutePolicy of(Optional<CorsPolicy> cors) {
+    return new RoutePolicy(cors, AccessPolicy.OPEN, false, 0);
+  }
+}

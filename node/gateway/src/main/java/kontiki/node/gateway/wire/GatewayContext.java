@@ -1,0 +1,53 @@
+package kontiki.node.gateway.wire;
+
+import io.netty.channel.EventLoop;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * The state that all connections of a gateway share. Each event loop has its own backend
+ * connections, so that an exchange stays on one event loop. Thread-safe.
+ */
+final class GatewayContext {
+  private final GatewayLimits limits;
+  private final GatewayMetrics metrics;
+  private final BackendSslContextCache contexts = new BackendSslContextCache();
+  private final NameResolver resolver = new NameResolver();
+  private final PasswordChecker passwords = new PasswordChecker();
+  private final Map<EventLoop, BackendConnectionPool> pools = new ConcurrentHashMap<>();
+
+  GatewayContext(GatewayLimits limits, GatewayMetrics metrics) {
+    this.limits = limits;
+    this.metrics = metrics;
+  }
+
+  GatewayLimits limits() {
+    return limits;
+  }
+
+  GatewayMetrics metrics() {
+    return metrics;
+  }
+
+  /** Returns a random number for choosing between weighted backends. */
+  int nextRandom() {
+    return ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
+  }
+
+  /** Returns the backend connection pool of an event loop. */
+  BackendConnectionPool connectionPool(EventLoop loop) {
+    return pools.computeIfAbsent(
+        loop, eventLoop -> new BackendConnectionPool(eventLoop, limits, contexts, resolver));
+  }
+
+  PasswordChecker passwords() {
+    return passwords;
+  }
+
+  void close() {
+    pools.values().forEach(BackendConnectionPool::close);
+    resolver.close();
+    passwords.close();
+  }
+}
