@@ -13,17 +13,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import kontiki.node.host.backup.ClusterBackup;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.bringup.MachineLock;
-import kontiki.node.host.bringup.Timeline;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterLocator;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Layout;
-import kontiki.node.host.cluster.Site;
-import kontiki.node.host.machine.MachineAddress;
-import kontiki.node.host.machine.Preflight;
-import kontiki.node.host.plane.StoreMembers;
-import kontiki.node.host.teardown.Trees;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.machine.NodeAddressDetector;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.teardown.DirectoryTrees;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +45,11 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  sudo " + Called.IN_HELP + " backup create /backup/monday",
-      "  sudo " + Called.IN_HELP + " backup restore /backup/monday"
+      "  sudo " + ProgramName.IN_HELP + " backup create /backup/monday",
+      "  sudo " + ProgramName.IN_HELP + " backup restore /backup/monday"
     })
 public final class BackupCommand implements Callable<Integer> {
-  private static final int SHORTEST = 8;
+  private static final int MIN_PASSPHRASE_LENGTH = 8;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -65,9 +65,9 @@ public final class BackupCommand implements Callable<Integer> {
    * Prompts for the passphrase or reads the first line of a file, so that it never appears in the
    * process list.
    */
-  private static char[] passphrase(@Nullable Path file, boolean isNew) throws IOException {
+  private static char[] readPassphrase(@Nullable Path file, boolean isNew) throws IOException {
     if (file != null) {
-      return checked(TextFiles.readPassphrase(file), isNew);
+      return validatePassphrase(TextFiles.readPassphrase(file), isNew);
     }
     Console console = System.console();
     if (console == null || !console.isTerminal()) {
@@ -78,14 +78,14 @@ public final class BackupCommand implements Callable<Integer> {
     if (isNew && !Arrays.equals(typed, console.readPassword("Confirm passphrase: "))) {
       throw new IOException("the passphrases do not match; nothing was written");
     }
-    return checked(typed == null ? "" : new String(typed), isNew);
+    return validatePassphrase(typed == null ? "" : new String(typed), isNew);
   }
 
-  private static char[] checked(String phrase, boolean isNew) throws IOException {
-    if (phrase.isEmpty() || (isNew && phrase.length() < SHORTEST)) {
+  private static char[] validatePassphrase(String phrase, boolean isNew) throws IOException {
+    if (phrase.isEmpty() || (isNew && phrase.length() < MIN_PASSPHRASE_LENGTH)) {
       throw new IOException(
           "the passphrase is too short to protect the cluster's keys: use "
-              + SHORTEST
+              + MIN_PASSPHRASE_LENGTH
               + " characters or more");
     }
     Optional<String> problem =
@@ -105,7 +105,7 @@ public final class BackupCommand implements Callable<Integer> {
         "",
         "Example:",
         "  sudo "
-            + Called.IN_HELP
+            + ProgramName.IN_HELP
             + " backup create /backup/monday --passphrase-file /root/backup.phrase"
       })
   static final class Create implements Callable<Integer> {
@@ -129,11 +129,11 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      Path folder = Clusters.folder(dataDirectory);
+      Path directory = ClusterLocator.dataDirectory(dataDirectory);
       ClusterSpec cluster =
-          Clusters.in(folder)
+          ClusterLocator.find(directory)
               .filter(ClusterSpec::hasControlPlane)
-              .orElseThrow(() -> new IOException("there is no control plane in " + folder));
+              .orElseThrow(() -> new IOException("there is no control plane in " + directory));
       Path target = file.toAbsolutePath().normalize();
       if (Files.exists(target)) {
         throw new IOException(target + " already exists: choose another name");
@@ -142,7 +142,8 @@ public final class BackupCommand implements Callable<Integer> {
         throw new IOException(
             "directory " + target.getParent() + " does not exist: create it first");
       }
-      ClusterBackup.write(cluster, StoreMembers.serving(cluster), target, passphrase(phrase, true));
+      ClusterBackup.write(
+          cluster, EtcdMembership.servingEndpoints(cluster), target, readPassphrase(phrase, true));
       PrintWriter out = spec.commandLine().getOut();
       out.println(
           "The cluster is saved in " + target + ". It cannot be restored without the passphrase.");
@@ -159,7 +160,7 @@ public final class BackupCommand implements Callable<Integer> {
         "Restore a cluster from a backup and start it. This host must not have a cluster.",
         "Existing nodes reconnect if the API server keeps its address. Requires root."
       },
-      footer = {"", "Example:", "  sudo " + Called.IN_HELP + " backup restore /backup/monday"})
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " backup restore /backup/monday"})
   static final class Restore implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -192,60 +193,62 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      Timeline timeline = new Timeline(spec.commandLine().getOut());
-      Start start = new Start(spec, timeline, yes);
-      Path folder = Clusters.folder(dataDirectory);
-      if (start.report(Preflight.basics(folder))) {
+      StepPrinter printer = new StepPrinter(spec.commandLine().getOut());
+      ClusterStarter starter = new ClusterStarter(spec, printer, yes);
+      Path directory = ClusterLocator.dataDirectory(dataDirectory);
+      if (starter.reportProblems(PreflightChecks.basicProblems(directory))) {
         return Main.FAILED;
       }
-      try (MachineLock lock = MachineLock.take()) {
+      try (HostLock lock = HostLock.acquire()) {
         assert lock != null;
-        Clusters.checkFolder(folder);
-        Clusters.checkOnlyHere(folder);
-        Optional<ClusterSpec> known = Clusters.in(folder);
-        if (known.isPresent()) {
+        ClusterLocator.checkDataDirectory(directory);
+        ClusterLocator.checkNoOtherCluster(directory);
+        Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+        if (existing.isPresent()) {
           throw new IOException(
               "there is a cluster in "
-                  + folder
+                  + directory
                   + ": '"
-                  + Called.NAME
+                  + ProgramName.NAME
                   + " "
-                  + known.get().ending()
+                  + existing.get().teardownCommand()
                   + "' stops it and deletes its data; nothing was changed");
         }
-        return restore(folder, start, timeline);
+        return restore(directory, starter, printer);
       }
     }
 
-    private int restore(Path folder, Start start, Timeline timeline)
+    private int restore(Path directory, ClusterStarter starter, StepPrinter printer)
         throws IOException, InterruptedException {
-      char[] opening = passphrase(phrase, false);
-      Files.createDirectories(folder);
-      Path parts = Files.createTempDirectory(folder, "restore");
-      Layout made = new Layout(folder);
-      boolean isWhole = false;
+      char[] passphrase = readPassphrase(phrase, false);
+      Files.createDirectories(directory);
+      Path stagingDirectory = Files.createTempDirectory(directory, "restore");
+      DataDirLayout newLayout = new DataDirLayout(directory);
+      boolean isComplete = false;
       try {
-        ClusterBackup.Content content = ClusterBackup.read(file, opening, parts);
-        timeline.step("verified the backup");
-        ClusterSpec cluster = here(content.spec(), folder);
-        if (start.report(cluster.site().isMachine() ? cluster.site().problems() : List.of())
-            || !start.isPossible(cluster, false)) {
+        ClusterBackup.Content content = ClusterBackup.read(file, passphrase, stagingDirectory);
+        printer.step("verified the backup");
+        ClusterSpec cluster = relocate(content.spec(), directory);
+        if (starter.reportProblems(
+                cluster.network().isHostNode() ? cluster.network().problems() : List.of())
+            || !starter.runPreflight(cluster, false)) {
           return Main.FAILED;
         }
-        Layout layout = cluster.layout();
+        DataDirLayout layout = cluster.layout();
         ClusterBackup.unpack(content, cluster, this::restoreStore);
-        Trees.delete(parts);
+        DirectoryTrees.delete(stagingDirectory);
         cluster.write(layout.spec());
-        isWhole = true;
-        timeline.step("restored the datastore, CAs and settings to " + folder);
-        start.run(cluster);
+        isComplete = true;
+        printer.step("restored the datastore, CAs and settings to " + directory);
+        starter.run(cluster);
         return 0;
       } finally {
-        if (!isWhole) {
-          for (Path part : List.of(parts, made.pki(), made.root().resolve("store"))) {
-            Trees.delete(part);
+        if (!isComplete) {
+          for (Path part :
+              List.of(stagingDirectory, newLayout.pki(), newLayout.root().resolve("store"))) {
+            DirectoryTrees.delete(part);
           }
-          Files.deleteIfExists(made.resolver());
+          Files.deleteIfExists(newLayout.userResolvConf());
         }
       }
     }
@@ -253,35 +256,35 @@ public final class BackupCommand implements Callable<Integer> {
     /**
      * Returns the spec for the restored cluster on this host, which bootstraps a new etcd cluster.
      */
-    private ClusterSpec here(ClusterSpec before, Path folder) throws IOException {
-      Site site = before.site();
-      if (site.isMachine()) {
+    private ClusterSpec relocate(ClusterSpec original, Path directory) throws IOException {
+      NetworkSpec network = original.network();
+      if (network.isHostNode()) {
         // The backup's secondary address may belong to another host, so it is detected again.
-        List<String> own =
-            MachineAddress.ofFamilies(
-                site.families(), List.of(address == null ? site.address() : address));
-        site =
-            new Site(
-                site.node(),
-                own.getFirst(),
-                IpAddresses.withPort(own.getFirst(), site.serverPort()),
-                site.names(),
-                site.podRange(),
-                site.serviceRange(),
-                site.domain(),
-                site.endpoint(),
-                Site.second(own));
+        List<String> addresses =
+            NodeAddressDetector.nodeAddresses(
+                network.families(), List.of(address == null ? network.address() : address));
+        network =
+            new NetworkSpec(
+                network.node(),
+                addresses.getFirst(),
+                IpAddresses.withPort(addresses.getFirst(), network.serverPort()),
+                network.extraSans(),
+                network.podCidr(),
+                network.serviceCidr(),
+                network.domain(),
+                network.endpoint(),
+                NetworkSpec.secondaryAddress(addresses));
       }
-      return before.movedTo(ClusterSpec.thisMachine(), folder, site);
+      return original.movedTo(ClusterSpec.localMachineId(), directory, network);
     }
 
     private int restoreStore(List<String> arguments) {
-      List<String> words = new ArrayList<>(List.of("kv", "snapshot", "restore"));
-      words.addAll(arguments);
+      List<String> commandLine = new ArrayList<>(List.of("kv", "snapshot", "restore"));
+      commandLine.addAll(arguments);
       return Main.run(
           new PrintWriter(Writer.nullWriter()),
           spec.commandLine().getErr(),
-          words.toArray(String[]::new));
+          commandLine.toArray(String[]::new));
     }
   }
 }

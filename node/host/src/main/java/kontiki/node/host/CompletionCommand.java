@@ -35,8 +35,8 @@ public final class CompletionCommand implements Runnable {
 
   @Override
   public void run() {
-    CommandLine all = Main.line();
-    for (Commands.Row row : Commands.ROWS) {
+    CommandLine all = Main.newCommandLine();
+    for (CommandTable.Entry row : CommandTable.ENTRIES) {
       if (!row.group().isEmpty()) {
         row.addTo(all);
       }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ComponentArguments;
-import kontiki.node.host.configuration.ComponentArgumentCheck;
-import kontiki.node.host.configuration.ComponentRole;
+import kontiki.node.host.configuration.ComponentFlagValidator;
+import kontiki.node.host.configuration.ConfigurableComponent;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -55,8 +55,8 @@ final class ComponentFlags {
   @Option(names = "--etcd-arg", paramLabel = LABEL, description = "Like --apiserver-arg, for etcd.")
   private List<String> etcd = new ArrayList<>();
 
-  private List<String> given(ComponentRole role) {
-    return switch (role) {
+  private List<String> flagsFor(ConfigurableComponent component) {
+    return switch (component) {
       case ETCD -> etcd;
       case APISERVER -> apiServer;
       case CONTROLLERS -> controllers;
@@ -71,30 +71,31 @@ final class ComponentFlags {
    *
    * @throws ParameterException if a component would not start with them
    */
-  ClusterSpec choose(ClusterSpec cluster) {
+  ClusterSpec applyTo(ClusterSpec cluster) {
     ComponentArguments arguments = cluster.arguments();
     boolean isNew = !Files.exists(cluster.layout().spec());
-    for (ComponentRole role : ComponentRole.values()) {
+    for (ConfigurableComponent component : ConfigurableComponent.values()) {
       // Saved flags are not validated again: a missing file must not stop the node from starting at
       // boot.
-      if (given(role).isEmpty() && (!isNew || arguments.of(role.word()).isEmpty())) {
+      if (flagsFor(component).isEmpty()
+          && (!isNew || arguments.of(component.commandName()).isEmpty())) {
         continue;
       }
       try {
-        if (role.isOfControlPlane() && !cluster.hasControlPlane()) {
+        if (component.isControlPlane() && !cluster.hasControlPlane()) {
           throw new IllegalArgumentException("this host is not a control plane");
         }
         arguments =
             arguments.with(
-                role.word(),
-                given(role).stream()
-                    .map(flag -> ComponentArgumentCheck.normalize(role, flag))
+                component.commandName(),
+                flagsFor(component).stream()
+                    .map(flag -> ComponentFlagValidator.normalize(component, flag))
                     .toList());
-        ComponentArgumentCheck.check(role, arguments.of(role.word()))
+        ComponentFlagValidator.check(component, arguments.of(component.commandName()))
             .forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
-      } catch (IllegalArgumentException wrong) {
+      } catch (IllegalArgumentException invalid) {
         throw new ParameterException(
-            spec.commandLine(), role.flag() + ": " + wrong.getMessage(), wrong);
+            spec.commandLine(), component.flag() + ": " + invalid.getMessage(), invalid);
       }
     }
     return cluster.withArguments(arguments);

@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import kontiki.node.host.cluster.Addresses;
-import kontiki.node.host.cluster.Called;
-import kontiki.node.host.configuration.ConfigValues;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.configuration.ConfigValueValidator;
 import kontiki.node.host.configuration.KubeadmFile;
 import kontiki.node.host.configuration.KubeadmKind;
-import kontiki.node.host.configuration.Translation;
-import kontiki.node.host.machine.MachineAddress;
+import kontiki.node.host.configuration.TranslatedConfig;
+import kontiki.node.host.machine.NodeAddressDetector;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,13 +35,13 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  " + Called.IN_HELP + " config print >cluster.yaml",
-      "  " + Called.IN_HELP + " config validate --config cluster.yaml",
-      "  sudo " + Called.IN_HELP + " init --config cluster.yaml"
+      "  " + ProgramName.IN_HELP + " config print >cluster.yaml",
+      "  " + ProgramName.IN_HELP + " config validate --config cluster.yaml",
+      "  sudo " + ProgramName.IN_HELP + " init --config cluster.yaml"
     })
 public final class ConfigCommand implements Callable<Integer> {
   /** The document kinds that each command reads. */
-  static final Map<String, Set<KubeadmKind>> READ =
+  static final Map<String, Set<KubeadmKind>> KINDS_BY_COMMAND =
       Map.of(
           "init", Set.of(KubeadmKind.INIT, KubeadmKind.CLUSTER), "join", Set.of(KubeadmKind.JOIN));
 
@@ -78,12 +78,12 @@ public final class ConfigCommand implements Callable<Integer> {
         throw new ParameterException(
             spec.commandLine(), "'" + what + "' is neither init-defaults nor join-defaults");
       }
-      spec.commandLine().getOut().print(what.equals(JOIN) ? joining() : beginning());
+      spec.commandLine().getOut().print(what.equals(JOIN) ? joinDefaults() : initDefaults());
       spec.commandLine().getOut().flush();
       return 0;
     }
 
-    private static String beginning() throws IOException {
+    private static String initDefaults() throws IOException {
       return """
       apiVersion: kubeadm.k8s.io/v1beta4
       kind: InitConfiguration
@@ -106,14 +106,14 @@ public final class ConfigCommand implements Callable<Integer> {
         serviceSubnet: %s
       """
           .formatted(
-              Addresses.API_PORT,
-              MachineAddress.hostName(),
-              Addresses.DOMAIN,
-              Addresses.CLUSTER_RANGE,
-              Addresses.SERVICE_RANGE);
+              NetworkDefaults.API_PORT,
+              NodeAddressDetector.hostName(),
+              NetworkDefaults.DOMAIN,
+              NetworkDefaults.POD_CIDR,
+              NetworkDefaults.SERVICE_CIDR);
     }
 
-    private static String joining() throws IOException {
+    private static String joinDefaults() throws IOException {
       return """
       apiVersion: kubeadm.k8s.io/v1beta4
       kind: JoinConfiguration
@@ -127,7 +127,7 @@ public final class ConfigCommand implements Callable<Integer> {
         name: %s
       # controlPlane: {certificateKey: ...}   # printed by 'init phase upload-certs'
       """
-          .formatted(Addresses.API_PORT, "0".repeat(64), MachineAddress.hostName());
+          .formatted(NetworkDefaults.API_PORT, "0".repeat(64), NodeAddressDetector.hostName());
     }
   }
 
@@ -144,7 +144,7 @@ public final class ConfigCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Option(
-        names = Configured.FLAG,
+        names = ConfigFileRunner.FLAG,
         required = true,
         paramLabel = "FILE",
         description = "The file to validate.")
@@ -152,31 +152,31 @@ public final class ConfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-      KubeadmFile read = KubeadmFile.read(file);
-      boolean isGood = true;
+      KubeadmFile kubeadmFile = KubeadmFile.read(file);
+      boolean isValid = true;
       for (String command : List.of("init", "join")) {
-        Set<KubeadmKind> kinds = ConfigCommand.READ.getOrDefault(command, Set.of());
-        if (read.documents().keySet().stream().anyMatch(kinds::contains)) {
-          isGood &= check(command, read.translate(kinds));
+        Set<KubeadmKind> kinds = ConfigCommand.KINDS_BY_COMMAND.getOrDefault(command, Set.of());
+        if (kubeadmFile.documents().keySet().stream().anyMatch(kinds::contains)) {
+          isValid &= check(command, kubeadmFile.translate(kinds));
         }
       }
-      return isGood ? 0 : Main.FAILED;
+      return isValid ? 0 : Main.FAILED;
     }
 
-    private boolean check(String command, Translation translation) {
-      Optional<String> wrong = problem(command, translation);
-      if (wrong.isPresent()) {
-        spec.commandLine().getErr().println("error: " + wrong.get());
+    private boolean check(String command, TranslatedConfig translation) {
+      Optional<String> error = problem(command, translation);
+      if (error.isPresent()) {
+        spec.commandLine().getErr().println("error: " + error.get());
         return false;
       }
-      Configured.warnings(file, translation).forEach(spec.commandLine().getErr()::println);
-      List<String> missing = missing(command, translation);
+      ConfigFileRunner.warnings(file, translation).forEach(spec.commandLine().getErr()::println);
+      List<String> missing = missingArguments(command, translation);
       spec.commandLine()
           .getOut()
           .println(
               file
                   + ": valid for '"
-                  + Called.NAME
+                  + ProgramName.NAME
                   + " "
                   + command
                   + (missing.isEmpty() ? "'" : " " + String.join(" ", missing) + "'"));
@@ -186,25 +186,25 @@ public final class ConfigCommand implements Callable<Integer> {
     /**
      * Returns the required arguments that the file lacks, which must be given on the command line.
      */
-    private static List<String> missing(String command, Translation translation) {
+    private static List<String> missingArguments(String command, TranslatedConfig translation) {
       List<String> missing =
-          new ArrayList<>(command.equals("join") ? JoinCommand.NEEDED : List.of());
+          new ArrayList<>(command.equals("join") ? JoinCommand.REQUIRED_ARGUMENTS : List.of());
       missing.removeIf(word ->
           translation.flags().stream()
               .anyMatch(flag -> flag.name().equals(word.startsWith("--") ? word : "")));
       return missing;
     }
 
-    private Optional<String> problem(String command, Translation translation) {
+    private Optional<String> problem(String command, TranslatedConfig translation) {
       if (!translation.unknown().isEmpty()) {
-        return Optional.of(Configured.unknown(file, translation));
+        return Optional.of(ConfigFileRunner.unknownFieldsMessage(file, translation));
       }
-      CommandLine line = Main.line();
-      Commands.named(command).orElseThrow().addTo(line);
-      List<String> words = new ArrayList<>(List.of(command));
-      translation.flags().forEach(flag -> words.addAll(flag.words()));
+      CommandLine line = Main.newCommandLine();
+      CommandTable.find(command).orElseThrow().addTo(line);
+      List<String> arguments = new ArrayList<>(List.of(command));
+      translation.flags().forEach(flag -> arguments.addAll(flag.arguments()));
       try {
-        switch (line.parseArgs(words.toArray(String[]::new))
+        switch (line.parseArgs(arguments.toArray(String[]::new))
             .subcommand()
             .commandSpec()
             .userObject()) {
@@ -213,9 +213,9 @@ public final class ConfigCommand implements Callable<Integer> {
           default ->
               throw new IllegalStateException(command + " does not read a configuration file");
         }
-        return ConfigValues.problem(translation).map(problem -> file + ": " + problem);
-      } catch (ParameterException | IllegalArgumentException refused) {
-        return Optional.of(file + ": " + refused.getMessage());
+        return ConfigValueValidator.problem(translation).map(problem -> file + ": " + problem);
+      } catch (ParameterException | IllegalArgumentException invalid) {
+        return Optional.of(file + ": " + invalid.getMessage());
       }
     }
   }

@@ -6,8 +6,8 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterLocator;
+import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.doctor.Doctor;
 import kontiki.node.host.registry.RegistryAddresses;
 import kontiki.orchestrator.client.KubeConfig;
@@ -31,10 +31,10 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  sudo " + Called.IN_HELP + " doctor",
-      "  sudo " + Called.IN_HELP + " doctor --url https://db.example.com:5432",
-      "  sudo " + Called.IN_HELP + " doctor --image registry.example.com/team/app:1.2",
-      "  sudo " + Called.IN_HELP + " doctor -o json"
+      "  sudo " + ProgramName.IN_HELP + " doctor",
+      "  sudo " + ProgramName.IN_HELP + " doctor --url https://db.example.com:5432",
+      "  sudo " + ProgramName.IN_HELP + " doctor --image registry.example.com/team/app:1.2",
+      "  sudo " + ProgramName.IN_HELP + " doctor -o json"
     })
 public final class DoctorCommand implements Callable<Integer> {
 
@@ -85,7 +85,7 @@ public final class DoctorCommand implements Callable<Integer> {
     Optional<URI> target = Optional.ofNullable(url).map(this::target);
     Doctor.Options options =
         new Doctor.Options(
-            Clusters.folder(dataDirectory),
+            ClusterLocator.dataDirectory(dataDirectory),
             kubeconfig == null ? Optional.empty() : Optional.of(KubeConfig.load(kubeconfig)),
             target,
             Optional.ofNullable(image));

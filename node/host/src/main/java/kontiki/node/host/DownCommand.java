@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.bringup.MachineLock;
-import kontiki.node.host.bringup.Timeline;
-import kontiki.node.host.cluster.Addresses;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterLocator;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Layout;
-import kontiki.node.host.cluster.Processes;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.UserKubeconfig;
-import kontiki.node.host.machine.Fabric;
-import kontiki.node.host.machine.Preflight;
-import kontiki.node.host.service.ServiceControl;
-import kontiki.node.host.supervise.Kubeconfigs;
-import kontiki.node.host.teardown.Teardown;
+import kontiki.node.host.machine.NodeBridgeNetwork;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.service.SystemdServiceControl;
+import kontiki.node.host.supervise.KubeconfigGenerator;
+import kontiki.node.host.teardown.ClusterTeardown;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,9 +41,9 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  sudo " + Called.IN_HELP + " down",
+      "  sudo " + ProgramName.IN_HELP + " down",
       "  sudo "
-          + Called.IN_HELP
+          + ProgramName.IN_HELP
           + " down --keep-data   keep objects, volumes and images for the next 'up'"
     })
 public final class DownCommand implements Callable<Integer> {
@@ -72,8 +72,8 @@ public final class DownCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
-    Path folder = Clusters.folder(dataDirectory);
-    List<String> problems = Preflight.basics(folder);
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    List<String> problems = PreflightChecks.basicProblems(directory);
     if (!problems.isEmpty()) {
       problems.forEach(problem -> spec.commandLine().getErr().println("error: " + problem));
       return Main.FAILED;
@@ -81,102 +81,108 @@ public final class DownCommand implements Callable<Integer> {
     if (gracePeriod < 0) {
       throw new ParameterException(spec.commandLine(), "--grace-period must be 0 or more");
     }
-    Timeline timeline = new Timeline(out);
-    if (ServiceControl.isInside() && !unitStopsCluster(folder, timeline)) {
+    StepPrinter printer = new StepPrinter(out);
+    if (SystemdServiceControl.isInsideUnit() && !unitStopsCluster(directory, printer)) {
       return 0;
     }
-    try (MachineLock lock = MachineLock.take()) {
+    try (HostLock lock = HostLock.acquire()) {
       assert lock != null;
-      Optional<ClusterSpec> known = Clusters.in(folder);
-      if (known.isPresent()) {
-        return end(known.get(), timeline);
+      Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+      if (existing.isPresent()) {
+        return tearDown(existing.get(), printer);
       } else {
-        endUnknown(folder, timeline);
+        tearDownWithoutSpec(directory, printer);
       }
     }
     return 0;
   }
 
   /** systemd runs this command whenever the supervisor has stopped, also for a restart. */
-  private static boolean unitStopsCluster(Path folder, Timeline timeline) throws IOException {
-    if (ServiceControl.isHandedOver()) {
+  private static boolean unitStopsCluster(Path directory, StepPrinter printer) throws IOException {
+    if (SystemdServiceControl.isHandedOver()) {
       return false;
     }
-    ServiceControl.StopReason reason = ServiceControl.stopReason();
-    if (reason == ServiceControl.StopReason.RESTART) {
-      Clusters.in(folder).ifPresent(one -> new Teardown(one, timeline::step).stopComponents());
+    SystemdServiceControl.StopReason reason = SystemdServiceControl.stopReason();
+    if (reason == SystemdServiceControl.StopReason.RESTART) {
+      ClusterLocator.find(directory)
+          .ifPresent(one -> new ClusterTeardown(one, printer::step).stopComponents());
     }
-    return reason == ServiceControl.StopReason.STOP;
+    return reason == SystemdServiceControl.StopReason.STOP;
   }
 
-  private int end(ClusterSpec cluster, Timeline timeline) throws IOException, InterruptedException {
-    if (cluster.site().isMachine() && !keepData) {
+  private int tearDown(ClusterSpec cluster, StepPrinter printer)
+      throws IOException, InterruptedException {
+    if (cluster.network().isHostNode() && !keepData) {
       throw new IOException(
           "this host is part of a cluster: 'down --keep-data' stops it until the next 'up', and '"
-              + Called.NAME
+              + ProgramName.NAME
               + " reset' removes it permanently");
     }
-    ServiceControl.release();
-    Teardown teardown = new Teardown(cluster, timeline::step);
+    SystemdServiceControl.stopUnit();
+    ClusterTeardown teardown = new ClusterTeardown(cluster, printer::step);
     teardown.run(gracePeriod);
-    boolean isForgotten = cluster.kubeconfig().isEmpty() || forget(cluster.kubeconfig().get());
-    if (isForgotten && cluster.kubeconfig().isPresent()) {
-      timeline.step(
-          "context " + Kubeconfigs.CONTEXT + " removed from " + cluster.kubeconfig().get());
+    boolean isContextRemoved =
+        cluster.kubeconfig().isEmpty() || removeContext(cluster.kubeconfig().get());
+    if (isContextRemoved && cluster.kubeconfig().isPresent()) {
+      printer.step(
+          "context " + KubeconfigGenerator.CONTEXT + " removed from " + cluster.kubeconfig().get());
     }
     teardown.removeFiles(keepData);
     spec.commandLine()
         .getOut()
         .println(
-            cluster.site().isMachine()
-                ? "This node is stopped; '" + Called.NAME + " up' starts it again."
+            cluster.network().isHostNode()
+                ? "This node is stopped; '" + ProgramName.NAME + " up' starts it again."
                 : "The cluster is removed.");
-    return isForgotten ? 0 : Main.FAILED;
+    return isContextRemoved ? 0 : Main.FAILED;
   }
 
   /**
    * Removes the kubeconfig context. A corrupt kubeconfig is reported but does not stop the
    * teardown.
    */
-  private boolean forget(Path kubeconfig) {
+  private boolean removeContext(Path kubeconfig) {
     try {
-      new UserKubeconfig(kubeconfig).remove(Kubeconfigs.CONTEXT);
+      new UserKubeconfig(kubeconfig).remove(KubeconfigGenerator.CONTEXT);
       return true;
-    } catch (IOException broken) {
+    } catch (IOException failure) {
       spec.commandLine()
           .getErr()
           .println(
               "error: cannot remove the context "
-                  + Kubeconfigs.CONTEXT
+                  + KubeconfigGenerator.CONTEXT
                   + ": "
-                  + ErrorLine.text(broken));
+                  + ErrorFormatter.text(failure));
       return false;
     }
   }
 
   /** Cleans up when there is no cluster spec: removes the node network if Kontiki created it. */
-  private void endUnknown(Path folder, Timeline timeline) throws IOException, InterruptedException {
-    Clusters.checkFolder(folder);
+  private void tearDownWithoutSpec(Path directory, StepPrinter printer)
+      throws IOException, InterruptedException {
+    ClusterLocator.checkDataDirectory(directory);
     // The resources on this host may belong to a cluster in another data directory.
-    Clusters.checkOnlyHere(folder);
-    if (Fabric.isOurs()) {
-      ClusterSpec nameless =
+    ClusterLocator.checkNoOtherCluster(directory);
+    if (NodeBridgeNetwork.isOwnedByKontiki()) {
+      ClusterSpec placeholder =
           new ClusterSpec(
               UUID.randomUUID().toString(),
-              ClusterSpec.thisMachine(),
-              folder,
+              ClusterSpec.localMachineId(),
+              directory,
               1,
-              Addresses.NODES_LIMIT,
-              Processes.UNCHOSEN,
+              NetworkDefaults.MAX_NODES,
+              ProcessMode.UNSPECIFIED,
               Optional.empty());
-      new Teardown(nameless, timeline::step).run();
-    } else if (Files.exists(Layout.POINTER)) {
+      new ClusterTeardown(placeholder, printer::step).run();
+    } else if (Files.exists(DataDirLayout.ACTIVE_SPEC)) {
       // An earlier run was interrupted after it had removed the nodes' network.
-      Teardown.restoreHost(timeline::step);
-      timeline.step("the host's network settings are restored");
+      ClusterTeardown.restoreHost(printer::step);
+      printer.step("the host's network settings are restored");
     } else {
-      spec.commandLine().getOut().println("There is no cluster in " + folder + "; nothing to do.");
+      spec.commandLine()
+          .getOut()
+          .println("There is no cluster in " + directory + "; nothing to do.");
     }
-    Files.deleteIfExists(Layout.POINTER);
+    Files.deleteIfExists(DataDirLayout.ACTIVE_SPEC);
   }
 }

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterLocator;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.images.ImageName;
-import kontiki.node.host.images.MachineImages;
-import kontiki.node.host.images.Progress;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.images.HostImageStore;
+import kontiki.node.host.images.ProgressBar;
+import kontiki.node.host.images.TaggedImageName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,9 +31,9 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  sudo " + Called.IN_HELP + " image load app.tar",
-      "  sudo " + Called.IN_HELP + " image ls",
-      "  sudo " + Called.IN_HELP + " image rm app:1"
+      "  sudo " + ProgramName.IN_HELP + " image load app.tar",
+      "  sudo " + ProgramName.IN_HELP + " image ls",
+      "  sudo " + ProgramName.IN_HELP + " image rm app:1"
     })
 public final class ImageCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -53,15 +53,17 @@ public final class ImageCommand implements Callable<Integer> {
     return 0;
   }
 
-  private static MachineImages open(CommandSpec subcommand) throws IOException {
-    Path folder = Clusters.folder(((ImageCommand) subcommand.parent().userObject()).dataDirectory);
+  private static HostImageStore open(CommandSpec subcommand) throws IOException {
+    Path directory =
+        ClusterLocator.dataDirectory(
+            ((ImageCommand) subcommand.parent().userObject()).dataDirectory);
     ClusterSpec cluster =
-        Clusters.in(folder)
+        ClusterLocator.find(directory)
             .orElseThrow(() ->
                 new IOException(
                     "there is no cluster in %s: start one with '%s up'"
-                        .formatted(folder, Called.NAME)));
-    return MachineImages.connect(cluster);
+                        .formatted(directory, ProgramName.NAME)));
+    return HostImageStore.connect(cluster);
   }
 
   /** {@code kontiki image load}. */
@@ -75,10 +77,10 @@ public final class ImageCommand implements Callable<Integer> {
       footer = {
         "",
         "Examples:",
-        "  sudo " + Called.IN_HELP + " image load app.tar db.tar.gz",
-        "  sudo " + Called.IN_HELP + " image load app:1              from Docker or Podman",
-        "  sudo " + Called.IN_HELP + " image load oci.tar --name app:1",
-        "  podman save app:1 | sudo " + Called.IN_HELP + " image load -"
+        "  sudo " + ProgramName.IN_HELP + " image load app.tar db.tar.gz",
+        "  sudo " + ProgramName.IN_HELP + " image load app:1              from Docker or Podman",
+        "  sudo " + ProgramName.IN_HELP + " image load oci.tar --name app:1",
+        "  podman save app:1 | sudo " + ProgramName.IN_HELP + " image load -"
       })
   static final class Load implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -105,13 +107,13 @@ public final class ImageCommand implements Callable<Integer> {
       if (sources.contains("-") && isTerminal(0)) {
         throw new ParameterException(spec.commandLine(), "pipe an archive into 'image load -'");
       }
-      List<String> full = names.stream().map(ImageName::full).toList();
+      List<String> full = names.stream().map(TaggedImageName::normalize).toList();
       PrintWriter err = spec.commandLine().getErr();
-      try (MachineImages images = open(spec)) {
+      try (HostImageStore images = open(spec)) {
         for (String source : sources) {
           List<String> warnings = new ArrayList<>();
           List<String> loaded;
-          try (Progress progress = new Progress(err, isTerminal(2))) {
+          try (ProgressBar progress = new ProgressBar(err, isTerminal(2))) {
             loaded = images.load(source, full, System.in, progress, warnings::add);
           }
           warnings.forEach(warning -> err.println("warning: " + warning));
@@ -140,17 +142,18 @@ public final class ImageCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-      List<MachineImages.Listed> rows;
-      try (MachineImages images = open(spec)) {
+      List<HostImageStore.ImageRow> rows;
+      try (HostImageStore images = open(spec)) {
         rows = images.list();
       }
       int width = rows.stream().mapToInt(row -> row.name().length()).max().orElse(1);
       String format = "%-" + width + "s  %-12s  %10s  %-8s  %s%n";
       PrintWriter out = spec.commandLine().getOut();
       out.printf(format, "NAME", "ID", "SIZE", "SOURCE", "NODES");
-      for (MachineImages.Listed row : rows) {
+      for (HostImageStore.ImageRow row : rows) {
         String nodes = String.join(",", row.nodes());
-        out.printf(format, row.name(), row.id(), Progress.size(row.bytes()), row.source(), nodes);
+        out.printf(
+            format, row.name(), row.id(), ProgressBar.formatSize(row.bytes()), row.source(), nodes);
       }
       out.flush();
       return 0;
@@ -163,7 +166,7 @@ public final class ImageCommand implements Callable<Integer> {
       aliases = "remove",
       mixinStandardHelpOptions = true,
       description = "Remove images from all nodes on this host.",
-      footer = {"", "Example:", "  sudo " + Called.IN_HELP + " image rm app:1 3f57d9401f8d"})
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " image rm app:1 3f57d9401f8d"})
   static final class Rm implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -177,7 +180,7 @@ public final class ImageCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-      try (MachineImages images = open(spec)) {
+      try (HostImageStore images = open(spec)) {
         for (String name : names) {
           String nodes = String.join(", ", images.remove(name, force));
           spec.commandLine().getOut().println("Removed " + name + " from " + nodes);

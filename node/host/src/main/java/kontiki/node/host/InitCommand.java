@@ -10,20 +10,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.bringup.MachineLock;
-import kontiki.node.host.bringup.Timeline;
-import kontiki.node.host.cluster.Addresses;
-import kontiki.node.host.cluster.ApiServers;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterLocator;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ApiServerList;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.KubeletFolder;
-import kontiki.node.host.cluster.Processes;
-import kontiki.node.host.cluster.Site;
-import kontiki.node.host.cluster.WaysIn;
+import kontiki.node.host.cluster.IngressConfig;
+import kontiki.node.host.cluster.KubeletConfigDirectory;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.configuration.KubeadmFile;
-import kontiki.node.host.machine.MachineAddress;
-import kontiki.node.host.machine.Preflight;
+import kontiki.node.host.machine.NodeAddressDetector;
+import kontiki.node.host.machine.PreflightChecks;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "init",
     mixinStandardHelpOptions = true,
-    subcommands = PhaseCommand.class,
+    subcommands = InitPhaseCommand.class,
     description = {
       "Set up this host as the control plane and first node of a cluster.",
       "Prints the command that joins other hosts. Requires root."
@@ -52,19 +52,19 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  sudo " + Called.IN_HELP + " init",
+      "  sudo " + ProgramName.IN_HELP + " init",
       "  sudo "
-          + Called.IN_HELP
+          + ProgramName.IN_HELP
           + " init --apiserver-advertise-address 10.0.0.5 --apiserver-cert-extra-sans"
           + " k8s.example.org",
-      "  sudo " + Called.IN_HELP + " init --upload-certs      for several control planes",
-      "  sudo " + Called.IN_HELP + " init --config FILE        see 'kontiki config print'",
+      "  sudo " + ProgramName.IN_HELP + " init --upload-certs      for several control planes",
+      "  sudo " + ProgramName.IN_HELP + " init --config FILE        see 'kontiki config print'",
       "",
-      "Running it again changes nothing. 'sudo " + Called.IN_HELP + " reset' undoes it."
+      "Running it again changes nothing. 'sudo " + ProgramName.IN_HELP + " reset' undoes it."
     })
 public final class InitCommand implements Callable<Integer> {
   /** The label that marks a node as a control plane. */
-  static final String ROLE = "node-role.kubernetes.io/control-plane";
+  static final String CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -86,7 +86,7 @@ public final class InitCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "NAME",
       description = "Extra DNS names and IP addresses (SANs) for the API server's certificate.")
-  private @Nullable List<String> names;
+  private @Nullable List<String> extraSans;
 
   @Option(
       names = "--control-plane-endpoint",
@@ -115,10 +115,10 @@ public final class InitCommand implements Callable<Integer> {
       names = "--pod-network-cidr",
       paramLabel = "RANGE",
       description = {
-        "The pod CIDR (default: " + Addresses.CLUSTER_RANGE + "). For dual-stack, add a comma",
+        "The pod CIDR (default: " + NetworkDefaults.POD_CIDR + "). For dual-stack, add a comma",
         "and an IPv6 CIDR."
       })
-  private @Nullable String podRange;
+  private @Nullable String podCidr;
 
   @Mixin private NodeIpFlag nodeIp = new NodeIpFlag();
   @Mixin private PodNetworkFlag podNetwork = new PodNetworkFlag();
@@ -130,13 +130,15 @@ public final class InitCommand implements Callable<Integer> {
       names = "--service-cidr",
       paramLabel = "RANGE",
       description =
-          "The Service CIDR, in the same IP families (default: " + Addresses.SERVICE_RANGE + ").")
-  private @Nullable String serviceRange;
+          "The Service CIDR, in the same IP families (default: "
+              + NetworkDefaults.SERVICE_CIDR
+              + ").")
+  private @Nullable String serviceCidr;
 
   @Option(
       names = "--service-dns-domain",
       paramLabel = "NAME",
-      description = "The DNS domain of Services (default: " + Addresses.DOMAIN + ").")
+      description = "The DNS domain of Services (default: " + NetworkDefaults.DOMAIN + ").")
   private @Nullable String domain;
 
   @Option(
@@ -147,7 +149,7 @@ public final class InitCommand implements Callable<Integer> {
         "192.168.1.240-192.168.1.250. For dual-stack, separate two ranges with a comma (default:"
             + " none)."
       })
-  private @Nullable String balancerPool;
+  private @Nullable String loadBalancerPool;
 
   @Option(names = "--gateway", description = "Serve Ingresses on ports 80 and 443 of this host.")
   private boolean gateway;
@@ -170,7 +172,7 @@ public final class InitCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       converter = DurationFlag.class,
       description = "How long the token is valid; 0s never expires (default: 24h).")
-  private Duration tokenLife = Duration.ofHours(24);
+  private Duration tokenTtl = Duration.ofHours(24);
 
   @Option(
       names = "--data-dir",
@@ -184,10 +186,10 @@ public final class InitCommand implements Callable<Integer> {
       converter = DurationFlag.class,
       description =
           "How long certificates are valid; they are renewed automatically (default: 1 year).")
-  private @Nullable Duration certificateLife;
+  private @Nullable Duration certificateValidity;
 
   @Option(
-      names = Configured.FLAG,
+      names = ConfigFileRunner.FLAG,
       paramLabel = "FILE",
       description = "A kubeadm configuration file. Flags override it.")
   private @Nullable Path config;
@@ -196,9 +198,9 @@ public final class InitCommand implements Callable<Integer> {
       names = KubeadmFile.KUBELET_FLAG,
       hidden = true,
       description = "The KubeletConfiguration from --config.")
-  private String kubelet = "";
+  private String kubeletConfig = "";
 
-  @Mixin private InitPhases phases = new InitPhases();
+  @Mixin private InitPhaseFlags phases = new InitPhaseFlags();
 
   @Option(names = "--yes", description = "Install missing packages without asking.")
   private boolean yes;
@@ -208,24 +210,24 @@ public final class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (config != null) {
-      return Configured.run(
-          spec, config, Objects.requireNonNull(ConfigCommand.READ.get(spec.name())));
+      return ConfigFileRunner.run(
+          spec, config, Objects.requireNonNull(ConfigCommand.KINDS_BY_COMMAND.get(spec.name())));
     }
     checkArguments();
     registries.check();
-    Set<InitPhase> wanted = phases.wanted();
-    Timeline timeline = new Timeline(out());
-    Start start =
-        new Start(spec, timeline, yes)
-            .checking(wanted.contains(InitPhase.PREFLIGHT))
+    Set<InitPhase> wanted = phases.selected();
+    StepPrinter printer = new StepPrinter(out());
+    ClusterStarter starter =
+        new ClusterStarter(spec, printer, yes)
+            .withPreflight(wanted.contains(InitPhase.PREFLIGHT))
             .withService(wanted.contains(InitPhase.SERVICE));
-    Path folder = Clusters.folder(dataDirectory);
-    if (start.report(Preflight.basics(folder))) {
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    if (starter.reportProblems(PreflightChecks.basicProblems(directory))) {
       return Main.FAILED;
     }
-    try (MachineLock lock = MachineLock.take()) {
+    try (HostLock lock = HostLock.acquire()) {
       assert lock != null;
-      return start(folder, start, timeline, wanted);
+      return start(directory, starter, printer, wanted);
     }
   }
 
@@ -238,13 +240,13 @@ public final class InitCommand implements Callable<Integer> {
     if (token != null) {
       BootstrapToken unused = BootstrapToken.parse(token);
     }
-    if (balancerPool != null) {
-      LoadBalancerAddressPool unused = LoadBalancerAddressPool.of(balancerPool);
+    if (loadBalancerPool != null) {
+      LoadBalancerAddressPool unused = LoadBalancerAddressPool.of(loadBalancerPool);
     }
     Optional<PodNetworkMode> unusedMode = podNetwork.mode();
     proxyMode.check();
     UploadCertsCommand.check(spec, certificateKey);
-    if (endpoint != null && !endpoint.matches(ApiServers.HOST + "(:[0-9]{1,5})?")) {
+    if (endpoint != null && !endpoint.matches(ApiServerList.HOST_PATTERN + "(:[0-9]{1,5})?")) {
       throw new ParameterException(
           spec.commandLine(),
           "--control-plane-endpoint "
@@ -253,53 +255,55 @@ public final class InitCommand implements Callable<Integer> {
     }
   }
 
-  private int start(Path folder, Start start, Timeline timeline, Set<InitPhase> wanted)
+  private int start(
+      Path directory, ClusterStarter starter, StepPrinter printer, Set<InitPhase> wanted)
       throws IOException, InterruptedException {
-    Clusters.checkFolder(folder);
-    Clusters.checkOnlyHere(folder);
-    Optional<ClusterSpec> known = Clusters.in(folder);
-    Site site = site(known);
-    if (start.report(site.problems())) {
+    ClusterLocator.checkDataDirectory(directory);
+    ClusterLocator.checkNoOtherCluster(directory);
+    Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+    NetworkSpec network = networkSpec(existing);
+    if (starter.reportProblems(network.problems())) {
       return Main.FAILED;
     }
     ClusterSpec cluster =
-        components.choose(
-            proxyMode.choose(known.isPresent() ? known.get() : newCluster(folder, site)));
-    checkWaysIn(cluster);
+        components.applyTo(
+            proxyMode.applyTo(
+                existing.isPresent() ? existing.get() : newCluster(directory, network)));
+    checkIngressConfig(cluster);
     boolean hasNewRegistries = registries.save(cluster);
-    ClusterOpening opening =
-        new ClusterOpening(
+    InitFinalizer finalizer =
+        new InitFinalizer(
             out(),
-            new ClusterOpening.Choices(
-                token, tokenLife, uploadCerts, certificateKey, podNetwork.mode(), kubelet),
+            new InitFinalizer.Options(
+                token, tokenTtl, uploadCerts, certificateKey, podNetwork.mode(), kubeletConfig),
             wanted);
-    if (wanted.contains(InitPhase.CONTROL_PLANE) && !Start.runs(cluster)) {
-      new KubeletFolder(cluster, site.node()).takeOver(kubelet);
+    if (wanted.contains(InitPhase.CONTROL_PLANE) && !ClusterStarter.isRunning(cluster)) {
+      new KubeletConfigDirectory(cluster, network.node()).saveKubeadmConfig(kubeletConfig);
     }
     if (phases.single().isPresent()) {
-      InitStep step = new InitStep(cluster, known.isPresent(), start, timeline);
-      return step.run(phases.single().get(), certificateLife, opening) ? 0 : Main.FAILED;
+      InitPhaseRunner runner = new InitPhaseRunner(cluster, existing.isPresent(), starter, printer);
+      return runner.run(phases.single().get(), certificateValidity, finalizer) ? 0 : Main.FAILED;
     }
-    if (known.isEmpty() || !start.isUnneeded(cluster, hasNewRegistries)) {
-      if (!start.isPossible(cluster, known.isPresent())) {
+    if (existing.isEmpty() || !starter.updateIfRunning(cluster, hasNewRegistries)) {
+      if (!starter.runPreflight(cluster, existing.isPresent())) {
         return Main.FAILED;
       }
-      timeline.step(
-          (known.isPresent() ? "found" : "starting")
+      printer.step(
+          (existing.isPresent() ? "found" : "starting")
               + " a control plane in "
-              + folder
+              + directory
               + ": node "
-              + site.node()
+              + network.node()
               + " at "
-              + site.address());
-      if (certificateLife != null && known.isEmpty()) {
-        InitStep.certify(cluster, certificateLife);
+              + network.address());
+      if (certificateValidity != null && existing.isEmpty()) {
+        InitPhaseRunner.createCertificates(cluster, certificateValidity);
       }
-      start.run(cluster);
+      starter.run(cluster);
     } else if (wanted.contains(InitPhase.SERVICE)) {
-      start.atBoot(cluster);
+      starter.startAtBoot(cluster);
     }
-    opening.run(cluster, known.isEmpty());
+    finalizer.run(cluster, existing.isEmpty());
     return 0;
   }
 
@@ -307,85 +311,88 @@ public final class InitCommand implements Callable<Integer> {
    * Returns the network spec from the flags. For an existing cluster, the flags must match its
    * spec.
    */
-  private Site site(Optional<ClusterSpec> known) throws IOException {
-    Site before = known.map(ClusterSpec::site).orElse(null);
-    if (known.isPresent() && !(known.get().hasControlPlane() && known.get().site().isMachine())) {
+  private NetworkSpec networkSpec(Optional<ClusterSpec> existing) throws IOException {
+    NetworkSpec previous = existing.map(ClusterSpec::network).orElse(null);
+    if (existing.isPresent()
+        && !(existing.get().hasControlPlane() && existing.get().network().isHostNode())) {
       throw new IOException(
           "this host has another cluster in "
-              + known.get().dataDirectory()
+              + existing.get().dataDirectory()
               + ": remove it with '"
-              + Called.NAME
+              + ProgramName.NAME
               + " "
-              + known.get().ending()
+              + existing.get().teardownCommand()
               + "' first");
     }
-    if (before == null) {
-      String services = serviceRange == null ? Addresses.SERVICE_RANGE : serviceRange;
-      List<String> own = MachineAddress.ofFamilies(IpFamily.ofAll(services), nodeIp.named(address));
-      return new Site(
-          node == null ? MachineAddress.hostName() : node,
-          own.getFirst(),
-          IpAddresses.withPort(own.getFirst(), port == null ? Addresses.API_PORT : port),
-          names == null ? List.of() : names,
-          podRange == null ? Addresses.CLUSTER_RANGE : podRange,
+    if (previous == null) {
+      String services = serviceCidr == null ? NetworkDefaults.SERVICE_CIDR : serviceCidr;
+      List<String> addresses =
+          NodeAddressDetector.nodeAddresses(IpFamily.ofAll(services), nodeIp.addresses(address));
+      return new NetworkSpec(
+          node == null ? NodeAddressDetector.hostName() : node,
+          addresses.getFirst(),
+          IpAddresses.withPort(
+              addresses.getFirst(), port == null ? NetworkDefaults.API_PORT : port),
+          extraSans == null ? List.of() : extraSans,
+          podCidr == null ? NetworkDefaults.POD_CIDR : podCidr,
           services,
-          domain == null ? Addresses.DOMAIN : domain,
+          domain == null ? NetworkDefaults.DOMAIN : domain,
           endpoint(""),
-          Site.second(own));
+          NetworkSpec.secondaryAddress(addresses));
     }
-    List<String> own = nodeIp.named(address, before.addresses());
-    Site wanted =
-        new Site(
-            node == null ? before.node() : node,
-            own.getFirst(),
-            IpAddresses.withPort(own.getFirst(), port == null ? before.serverPort() : port),
-            names == null ? before.names() : names,
-            podRange == null ? before.podRange() : podRange,
-            serviceRange == null ? before.serviceRange() : serviceRange,
-            domain == null ? before.domain() : domain,
-            endpoint(before.endpoint()),
-            Site.second(own));
-    if (!wanted.equals(before)) {
+    List<String> addresses = nodeIp.addresses(address, previous.addresses());
+    NetworkSpec wanted =
+        new NetworkSpec(
+            node == null ? previous.node() : node,
+            addresses.getFirst(),
+            IpAddresses.withPort(addresses.getFirst(), port == null ? previous.serverPort() : port),
+            extraSans == null ? previous.extraSans() : extraSans,
+            podCidr == null ? previous.podCidr() : podCidr,
+            serviceCidr == null ? previous.serviceCidr() : serviceCidr,
+            domain == null ? previous.domain() : domain,
+            endpoint(previous.endpoint()),
+            NetworkSpec.secondaryAddress(addresses));
+    if (!wanted.equals(previous)) {
       throw new IOException(
           "this control plane was created with different flags (see "
-              + known.get().layout().spec()
+              + existing.get().layout().spec()
               + "): omit them, or start over with '"
-              + Called.NAME
+              + ProgramName.NAME
               + " reset'");
     }
-    return before;
+    return previous;
   }
 
-  private void checkWaysIn(ClusterSpec known) throws IOException {
-    WaysIn ways = known.waysIn();
-    if (gateway && !ways.gateway()
-        || balancerPool != null && !balancerPool.equals(ways.balancerPool())) {
+  private void checkIngressConfig(ClusterSpec existing) throws IOException {
+    IngressConfig ingress = existing.ingress();
+    if (gateway && !ingress.gateway()
+        || loadBalancerPool != null && !loadBalancerPool.equals(ingress.loadBalancerPool())) {
       throw new IOException(
           "this control plane was created with different values for --gateway and"
               + " --load-balancer-pool: omit them, or start over with '"
-              + Called.NAME
+              + ProgramName.NAME
               + " reset'");
     }
   }
 
-  private String endpoint(String before) {
+  private String endpoint(String previous) {
     if (endpoint == null) {
-      return before;
+      return previous;
     }
-    return endpoint.matches(".+:[0-9]+") ? endpoint : endpoint + ":" + Addresses.API_PORT;
+    return endpoint.matches(".+:[0-9]+") ? endpoint : endpoint + ":" + NetworkDefaults.API_PORT;
   }
 
-  private ClusterSpec newCluster(Path folder, Site site) throws IOException {
+  private ClusterSpec newCluster(Path directory, NetworkSpec network) throws IOException {
     return new ClusterSpec(
         UUID.randomUUID().toString(),
-        ClusterSpec.thisMachine(),
-        folder,
+        ClusterSpec.localMachineId(),
+        directory,
         1,
         1,
-        Processes.SHARED,
+        ProcessMode.SHARED,
         Optional.empty(),
-        site,
-        new WaysIn(gateway, balancerPool == null ? "" : balancerPool),
+        network,
+        new IngressConfig(gateway, loadBalancerPool == null ? "" : loadBalancerPool),
         Optional.empty());
   }
 

@@ -23,7 +23,7 @@ enum InitPhase {
   SHOW_JOIN_COMMAND(true);
 
   /** kubeadm phases that Kontiki performs as part of other phases, or does not need. */
-  private static final Set<String> WITHIN_OTHERS =
+  private static final Set<String> KUBEADM_ONLY =
       Set.of("etcd", "kubelet-start", "wait-control-plane", "kubelet-finalize", "addon");
 
   private final boolean isOptional;
@@ -38,23 +38,23 @@ enum InitPhase {
   }
 
   /** Returns the name used on the command line. */
-  String word() {
+  String phaseName() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  static Optional<InitPhase> named(String word) {
-    return Arrays.stream(values()).filter(phase -> phase.word().equals(word)).findFirst();
+  static Optional<InitPhase> find(String name) {
+    return Arrays.stream(values()).filter(phase -> phase.phaseName().equals(name)).findFirst();
   }
 
   /** Returns whether this is a kubeadm phase or sub-phase that has no counterpart here. */
-  static boolean isOfKubeadm(String word) {
-    return WITHIN_OTHERS.contains(word.replaceFirst("/.*", ""));
+  static boolean isKubeadmOnly(String name) {
+    return KUBEADM_ONLY.contains(name.replaceFirst("/.*", ""));
   }
 
-  static String optional() {
+  static String optionalNames() {
     return Arrays.stream(values())
         .filter(InitPhase::isOptional)
-        .map(InitPhase::word)
+        .map(InitPhase::phaseName)
         .collect(Collectors.joining(", "));
   }
 }

@@ -1,10 +1,10 @@
 package kontiki.node.host;
 
 import java.io.IOException;
-import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.IpFamilies;
-import kontiki.node.host.cluster.Site;
+import kontiki.node.host.cluster.IpFamilyMode;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProgramName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -22,32 +22,32 @@ final class IpFamilyFlag {
       description =
           "The IP families of nodes, pods and Services: ipv4, ipv6, dual (IPv4 first),"
               + " or ipv6,ipv4 (IPv6 first) (default: ipv4).")
-  private @Nullable String word;
+  private @Nullable String value;
 
   /**
    * Returns the network spec for a new cluster.
    *
    * @throws ParameterException if the value is invalid
    */
-  Site site() {
+  NetworkSpec networkSpec() {
     try {
-      return IpFamilies.of(word == null ? "" : word).site();
-    } catch (IllegalArgumentException none) {
-      throw new ParameterException(spec.commandLine(), none.getMessage());
+      return IpFamilyMode.of(value == null ? "" : value).network();
+    } catch (IllegalArgumentException invalid) {
+      throw new ParameterException(spec.commandLine(), invalid.getMessage());
     }
   }
 
   /** Rejects a value that differs from the one the cluster was created with. */
   void check(ClusterSpec cluster) throws IOException {
-    if (word != null && !site().equals(cluster.site())) {
+    if (value != null && !networkSpec().equals(cluster.network())) {
       throw new IOException(
           "the cluster in "
               + cluster.dataDirectory()
               + " was created with another --ip-family, which cannot be changed: omit the flag, or"
               + " remove the cluster with '"
-              + Called.NAME
+              + ProgramName.NAME
               + " "
-              + cluster.ending()
+              + cluster.teardownCommand()
               + "' and start over");
     }
   }

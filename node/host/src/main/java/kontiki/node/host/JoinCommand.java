@@ -12,26 +12,26 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.bringup.MachineLock;
-import kontiki.node.host.bringup.Timeline;
-import kontiki.node.host.cluster.ApiServers;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterLocator;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ApiServerList;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.KubeletFolder;
-import kontiki.node.host.cluster.Processes;
-import kontiki.node.host.cluster.Site;
+import kontiki.node.host.cluster.KubeletConfigDirectory;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.configuration.KubeadmFile;
-import kontiki.node.host.join.CertificateOrder;
-import kontiki.node.host.join.ClusterSettings;
-import kontiki.node.host.join.Discovery;
-import kontiki.node.host.join.JoinTarget;
+import kontiki.node.host.join.DiscoveredCluster;
+import kontiki.node.host.join.KubeadmConfigMap;
 import kontiki.node.host.join.KubeletConfigMap;
-import kontiki.node.host.join.SharedArguments;
-import kontiki.node.host.machine.MachineAddress;
-import kontiki.node.host.machine.Preflight;
-import kontiki.node.host.plane.SealedAuthorities;
-import kontiki.node.host.supervise.Kubeconfigs;
+import kontiki.node.host.join.NodeCertificateRequester;
+import kontiki.node.host.join.SharedControlPlaneFlags;
+import kontiki.node.host.join.TokenDiscovery;
+import kontiki.node.host.machine.NodeAddressDetector;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.plane.ControlPlaneCertBundle;
+import kontiki.node.host.supervise.KubeconfigGenerator;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.ApiClient;
@@ -52,24 +52,24 @@ import picocli.CommandLine.Spec;
 /** {@code kontiki join}: joins this host to a cluster whose control plane runs elsewhere. */
 @Command(
     name = "join",
-    subcommands = StepCommand.class,
+    subcommands = PhaseSubcommand.class,
     mixinStandardHelpOptions = true,
     description = {
-      "Join this host to a cluster that was created with '" + Called.IN_HELP + " init'.",
+      "Join this host to a cluster that was created with '" + ProgramName.IN_HELP + " init'.",
       "Requires root. Running it again changes nothing and needs no address or token."
     },
     footer = {
       "",
       "Example, as printed by 'kontiki token create --print-join-command' on the control plane:",
-      "  sudo " + Called.IN_HELP + " join 10.0.0.5:6443 --token abcdef.0123456789abcdef \\",
+      "  sudo " + ProgramName.IN_HELP + " join 10.0.0.5:6443 --token abcdef.0123456789abcdef \\",
       "    --discovery-token-ca-cert-hash sha256:...",
       "Add --control-plane --certificate-key ... to join as an additional control plane.",
       "",
-      "'sudo " + Called.IN_HELP + " reset' undoes it."
+      "'sudo " + ProgramName.IN_HELP + " reset' undoes it."
     })
 public final class JoinCommand implements Callable<Integer> {
   /** The arguments that a first join needs, from the command line or a configuration file. */
-  static final List<String> NEEDED =
+  static final List<String> REQUIRED_ARGUMENTS =
       List.of("HOST:PORT", "--token", "--discovery-token-ca-cert-hash");
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -90,7 +90,7 @@ public final class JoinCommand implements Callable<Integer> {
       names = "--discovery-token-ca-cert-hash",
       paramLabel = "sha256:HASH",
       description = "The hash of the cluster CA's public key, used to verify the API server.")
-  private List<String> pins = List.of();
+  private List<String> caCertHashes = List.of();
 
   @Option(
       names = "--node-name",
@@ -124,7 +124,7 @@ public final class JoinCommand implements Callable<Integer> {
   private @Nullable Path dataDirectory;
 
   @Option(
-      names = Configured.FLAG,
+      names = ConfigFileRunner.FLAG,
       paramLabel = "FILE",
       description = "A kubeadm JoinConfiguration file. Flags override it.")
   private @Nullable Path config;
@@ -133,13 +133,13 @@ public final class JoinCommand implements Callable<Integer> {
       names = KubeadmFile.KUBELET_FLAG,
       hidden = true,
       description = "The KubeletConfiguration from --config.")
-  private String kubelet = "";
+  private String kubeletConfig = "";
 
   @Mixin private NodeIpFlag nodeIp = new NodeIpFlag();
   @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
   @Mixin private ComponentFlags components = new ComponentFlags();
   @Mixin private RegistryFlags registries = new RegistryFlags();
-  @Mixin private Steps steps = new Steps();
+  @Mixin private PhaseFlags phases = new PhaseFlags();
 
   @Option(names = "--yes", description = "Install missing packages without asking.")
   private boolean yes;
@@ -149,235 +149,255 @@ public final class JoinCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (config != null) {
-      return Configured.run(
-          spec, config, Objects.requireNonNull(ConfigCommand.READ.get(spec.name())));
+      return ConfigFileRunner.run(
+          spec, config, Objects.requireNonNull(ConfigCommand.KINDS_BY_COMMAND.get(spec.name())));
     }
     proxyMode.check();
     registries.check();
-    if (controlPlane && wants(Step.CERTS) && !wants(Step.START)) {
-      throw wrong(
+    if (controlPlane && isSelected(CommandPhase.CERTS) && !isSelected(CommandPhase.START)) {
+      throw usageError(
           "a control plane gets its certificates while it joins etcd: run all phases of 'join'");
     }
-    Timeline timeline = new Timeline(out());
-    Start start =
-        new Start(spec, timeline, yes)
-            .checking(wants(Step.PREFLIGHT))
-            .withService(wants(Step.ENABLE));
-    Path folder = Clusters.folder(dataDirectory);
-    if (start.report(Preflight.basics(folder))) {
+    StepPrinter printer = new StepPrinter(out());
+    ClusterStarter starter =
+        new ClusterStarter(spec, printer, yes)
+            .withPreflight(isSelected(CommandPhase.PREFLIGHT))
+            .withService(isSelected(CommandPhase.ENABLE));
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    if (starter.reportProblems(PreflightChecks.basicProblems(directory))) {
       return Main.FAILED;
     }
-    try (MachineLock lock = MachineLock.take()) {
+    try (HostLock lock = HostLock.acquire()) {
       assert lock != null;
-      Clusters.checkFolder(folder);
-      Clusters.checkOnlyHere(folder);
-      Optional<ClusterSpec> known = Clusters.in(folder);
-      if (known.isPresent()) {
-        checkSame(known.get());
+      ClusterLocator.checkDataDirectory(directory);
+      ClusterLocator.checkNoOtherCluster(directory);
+      Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+      if (existing.isPresent()) {
+        checkMatchesExisting(existing.get());
       }
-      return known.isPresent() && Clusters.hasJoined(known.get())
-          ? goOn(components.choose(proxyMode.choose(known.get())), start)
-          : join(folder, start, timeline);
+      return existing.isPresent() && ClusterLocator.hasJoined(existing.get())
+          ? resume(components.applyTo(proxyMode.applyTo(existing.get())), starter)
+          : join(directory, starter, printer);
     }
   }
 
-  private boolean wants(Step step) {
-    return steps.wanted().contains(step);
+  private boolean isSelected(CommandPhase phase) {
+    return phases.selected().contains(phase);
   }
 
-  private void checkSame(ClusterSpec known) throws IOException {
-    boolean hasBegun = known.hasControlPlane() && known.joined().isEmpty();
-    boolean isOther =
-        hasBegun
-            || (controlPlane && !known.hasControlPlane())
-            || (node != null && !node.equals(known.site().node()));
-    if (isOther && (hasBegun || Clusters.hasJoined(known))) {
+  private void checkMatchesExisting(ClusterSpec existing) throws IOException {
+    boolean isFirstControlPlane = existing.hasControlPlane() && existing.joined().isEmpty();
+    boolean conflicts =
+        isFirstControlPlane
+            || (controlPlane && !existing.hasControlPlane())
+            || (node != null && !node.equals(existing.network().node()));
+    if (conflicts && (isFirstControlPlane || ClusterLocator.hasJoined(existing))) {
       throw new IOException(
           "this host is already "
-              + (known.site().isMachine() ? "node " + known.site().node() + " of" : "used by")
+              + (existing.network().isHostNode()
+                  ? "node " + existing.network().node() + " of"
+                  : "used by")
               + " the cluster in "
-              + known.dataDirectory()
+              + existing.dataDirectory()
               + ": run '"
-              + Called.NAME
+              + ProgramName.NAME
               + " "
-              + known.ending()
+              + existing.teardownCommand()
               + "' first");
     }
   }
 
-  private int goOn(ClusterSpec known, Start start) throws IOException, InterruptedException {
-    boolean hasNewRegistries = registries.save(known);
-    boolean runs = wants(Step.START) && start.isUnneeded(known, hasNewRegistries);
-    if (!runs && !start.isPossible(known, true)) {
+  private int resume(ClusterSpec existing, ClusterStarter starter)
+      throws IOException, InterruptedException {
+    boolean hasNewRegistries = registries.save(existing);
+    boolean isRunning =
+        isSelected(CommandPhase.START) && starter.updateIfRunning(existing, hasNewRegistries);
+    if (!isRunning && !starter.runPreflight(existing, true)) {
       return Main.FAILED;
     }
-    boolean starts = wants(Step.START) && !runs;
-    if (starts) {
-      start.run(known);
+    boolean shouldStart = isSelected(CommandPhase.START) && !isRunning;
+    if (shouldStart) {
+      starter.run(existing);
     }
-    return finish(known, start, starts);
+    return finish(existing, starter, shouldStart);
   }
 
-  private int finish(ClusterSpec cluster, Start start, boolean hasStarted) throws IOException {
+  private int finish(ClusterSpec cluster, ClusterStarter starter, boolean hasStarted)
+      throws IOException {
     if (hasStarted) {
-      farewell(cluster);
-    } else if (wants(Step.ENABLE)) {
-      start.atBoot(cluster);
+      printSummary(cluster);
+    } else if (isSelected(CommandPhase.ENABLE)) {
+      starter.startAtBoot(cluster);
     }
     return 0;
   }
 
-  private int join(Path folder, Start start, Timeline timeline)
+  private int join(Path directory, ClusterStarter starter, StepPrinter printer)
       throws IOException, InterruptedException {
-    if (!wants(Step.PREFLIGHT) && !wants(Step.CERTS)) {
+    if (!isSelected(CommandPhase.PREFLIGHT) && !isSelected(CommandPhase.CERTS)) {
       throw new IOException("this host has not joined yet: run 'join phase certs' first");
     }
     BootstrapToken secret = checkArguments();
     String server = Objects.requireNonNull(endpoint);
-    List<String> named = new ArrayList<>(nodeIp.named(address));
+    List<String> named = new ArrayList<>(nodeIp.addresses(address));
     named.add(
-        MachineAddress.towards(IpAddresses.text(InetAddress.getByName(ApiServers.host(server)))));
-    String name = node == null ? MachineAddress.hostName() : node;
-    JoinTarget target = new Discovery(server, secret, pins).find();
-    timeline.step("found the cluster at " + server + "; verified the token and the CA");
-    try (ApiClient api = ApiClient.connect(target.asNewcomer(secret, server))) {
-      ClusterSettings settings = ClusterSettings.read(api);
-      Site site = site(name, named, URI.create(api.server()).getAuthority(), settings);
-      if (start.report(site.problems())) {
+        NodeAddressDetector.sourceAddressFor(
+            IpAddresses.text(InetAddress.getByName(ApiServerList.host(server)))));
+    String name = node == null ? NodeAddressDetector.hostName() : node;
+    DiscoveredCluster target = new TokenDiscovery(server, secret, caCertHashes).discover();
+    printer.step("found the cluster at " + server + "; verified the token and the CA");
+    try (ApiClient api = ApiClient.connect(target.bootstrapKubeconfig(secret, server))) {
+      KubeadmConfigMap settings = KubeadmConfigMap.read(api);
+      NetworkSpec network =
+          networkSpec(name, named, URI.create(api.server()).getAuthority(), settings);
+      if (starter.reportProblems(network.problems())) {
         return Main.FAILED;
       }
       ClusterSpec machine =
           proxyMode
-              .choose(worker(folder, site))
-              .withArguments(SharedArguments.read(api, controlPlane));
+              .applyTo(worker(directory, network))
+              .withArguments(SharedControlPlaneFlags.read(api, controlPlane));
       ClusterSpec planned =
-          components.choose(controlPlane ? PlaneJoin.planned(machine, settings) : machine);
+          components.applyTo(controlPlane ? ControlPlaneJoin.planned(machine, settings) : machine);
       ClusterSpec cluster = machine.withArguments(planned.arguments());
-      if (!wants(Step.CERTS)) {
-        return start.isPossible(planned, false) ? 0 : Main.FAILED;
+      if (!isSelected(CommandPhase.CERTS)) {
+        return starter.runPreflight(planned, false) ? 0 : Main.FAILED;
       }
       registries.save(cluster);
-      new KubeletFolder(cluster, name)
-          .takeOver(kubelet.isEmpty() ? KubeletConfigMap.shared(api) : kubelet);
+      new KubeletConfigDirectory(cluster, name)
+          .saveKubeadmConfig(
+              kubeletConfig.isEmpty() ? KubeletConfigMap.readCommonConfig(api) : kubeletConfig);
       if (controlPlane) {
         String key = Objects.requireNonNull(certificateKey);
-        ClusterSpec joined = new PlaneJoin(start, timeline).run(cluster, settings, api, key);
-        return finish(joined, start, true);
+        ClusterSpec joined =
+            new ControlPlaneJoin(starter, printer).run(cluster, settings, api, key);
+        return finish(joined, starter, true);
       }
-      if (!start.isPossible(cluster, false)) {
+      if (!starter.runPreflight(cluster, false)) {
         return Main.FAILED;
       }
-      Files.createDirectories(folder);
+      Files.createDirectories(directory);
       cluster.write(cluster.layout().spec());
-      order(cluster, target, settings, api, timeline);
-      if (wants(Step.START)) {
-        start.run(cluster);
+      requestCertificates(cluster, target, settings, api, printer);
+      if (isSelected(CommandPhase.START)) {
+        starter.run(cluster);
       }
-      return finish(cluster, start, wants(Step.START));
+      return finish(cluster, starter, isSelected(CommandPhase.START));
     }
   }
 
-  private static Site site(String name, List<String> named, String server, ClusterSettings settings)
+  private static NetworkSpec networkSpec(
+      String name, List<String> named, String server, KubeadmConfigMap settings)
       throws IOException {
-    List<String> own = MachineAddress.ofFamilies(IpFamily.ofAll(settings.serviceRange()), named);
-    return new Site(
+    List<String> own =
+        NodeAddressDetector.nodeAddresses(IpFamily.ofAll(settings.serviceCidr()), named);
+    return new NetworkSpec(
         name,
         own.getFirst(),
         server,
         List.of(),
-        settings.podRange(),
-        settings.serviceRange(),
+        settings.podCidr(),
+        settings.serviceCidr(),
         settings.domain(),
         "",
-        Site.second(own));
+        NetworkSpec.secondaryAddress(own));
   }
 
-  private static ClusterSpec worker(Path folder, Site site) throws IOException {
+  private static ClusterSpec worker(Path directory, NetworkSpec network) throws IOException {
     String id = UUID.randomUUID().toString();
     return new ClusterSpec(
-        id, ClusterSpec.thisMachine(), folder, 0, 1, Processes.SHARED, Optional.empty(), site);
+        id,
+        ClusterSpec.localMachineId(),
+        directory,
+        0,
+        1,
+        ProcessMode.SHARED,
+        Optional.empty(),
+        network);
   }
 
   private BootstrapToken checkArguments() {
-    if (endpoint == null || token == null || pins.isEmpty()) {
-      throw wrong(
-          String.join(", ", NEEDED)
+    if (endpoint == null || token == null || caCertHashes.isEmpty()) {
+      throw usageError(
+          String.join(", ", REQUIRED_ARGUMENTS)
               + " are required: '"
-              + Called.NAME
+              + ProgramName.NAME
               + " token create --print-join-command' on the control plane prints the full command");
     }
     checkValues();
     if (controlPlane != (certificateKey != null)) {
-      throw wrong(
+      throw usageError(
           "--control-plane and --certificate-key must be used together: "
-              + SealedAuthorities.NEW_KEY);
+              + ControlPlaneCertBundle.NEW_KEY_HINT);
     }
     return BootstrapToken.parse(token);
   }
 
   /** Validates the format of the arguments that are present. */
   void checkValues() {
-    if (endpoint != null && !endpoint.matches(ApiServers.HOST + ":[0-9]{1,5}")) {
-      throw wrong("'" + endpoint + "' is not HOST:PORT, such as 10.0.0.5:6443 or [fd00::5]:6443");
+    if (endpoint != null && !endpoint.matches(ApiServerList.HOST_PATTERN + ":[0-9]{1,5}")) {
+      throw usageError(
+          "'" + endpoint + "' is not HOST:PORT, such as 10.0.0.5:6443 or [fd00::5]:6443");
     }
     UploadCertsCommand.check(spec, certificateKey);
-    for (String pin : pins) {
-      if (!KeyPin.isOne(pin)) {
-        throw wrong(
-            "'" + pin + "' is not a valid hash: expected sha256: and 64 hexadecimal digits");
+    for (String hash : caCertHashes) {
+      if (!KeyPin.isOne(hash)) {
+        throw usageError(
+            "'" + hash + "' is not a valid hash: expected sha256: and 64 hexadecimal digits");
       }
     }
     try {
       Optional<BootstrapToken> unused = Optional.ofNullable(token).map(BootstrapToken::parse);
-    } catch (IllegalArgumentException other) {
-      throw wrong("--token: " + other.getMessage());
+    } catch (IllegalArgumentException invalid) {
+      throw usageError("--token: " + invalid.getMessage());
     }
   }
 
-  private ParameterException wrong(String what) {
-    return new ParameterException(spec.commandLine(), what);
+  private ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
   }
 
   /**
    * Requests the node's client certificate with the bootstrap token, then its other certificates
    * with the client certificate.
    */
-  private static void order(
+  private static void requestCertificates(
       ClusterSpec cluster,
-      JoinTarget target,
-      ClusterSettings settings,
-      ApiClient newcomer,
-      Timeline timeline)
+      DiscoveredCluster target,
+      KubeadmConfigMap settings,
+      ApiClient bootstrapClient,
+      StepPrinter printer)
       throws IOException, InterruptedException {
-    Site site = cluster.site();
+    NetworkSpec network = cluster.network();
     PkiDirectory pki = PkiDirectory.empty(cluster.layout().pki());
-    pki.trust(CertificateSet.API_SERVER, target.authority());
-    pki.trust(CertificateSet.API_SERVER_NODE, settings.kubeletClients());
-    CertificateOrder order = new CertificateOrder(pki, site.node(), timeline::step);
-    order.orderClient(newcomer);
-    new Kubeconfigs(pki, site).write(cluster);
-    Path own = cluster.layout().kubeconfig(site.node() + "-kubelet");
+    pki.trust(CertificateSet.API_SERVER, target.caPem());
+    pki.trust(CertificateSet.API_SERVER_NODE, settings.kubeletClientCa());
+    NodeCertificateRequester order =
+        new NodeCertificateRequester(pki, network.node(), printer::step);
+    order.requestClientCertificate(bootstrapClient);
+    new KubeconfigGenerator(pki, network).write(cluster);
+    Path own = cluster.layout().kubeconfig(network.node() + "-kubelet");
     try (ApiClient api = ApiClient.connect(KubeConfig.load(own))) {
-      order.orderServing(api, site.addresses());
-      if (!settings.nodes().isEmpty()) {
-        pki.trust(CertificateSet.NODE, settings.nodes());
-        order.orderBetweenNodes(api, site.addresses());
+      order.requestServingCertificate(api, network.addresses());
+      if (!settings.nodeCa().isEmpty()) {
+        pki.trust(CertificateSet.NODE, settings.nodeCa());
+        order.requestNodeToNodeCertificate(api, network.addresses());
       }
     }
-    timeline.step("certificates are in " + pki.root());
+    printer.step("certificates are in " + pki.root());
   }
 
-  private void farewell(ClusterSpec cluster) {
+  private void printSummary(ClusterSpec cluster) {
     out()
         .println(
             "This host is node "
-                + cluster.site().node()
+                + cluster.network().node()
                 + (cluster.hasControlPlane()
                     ? " and a control plane of the cluster. '"
-                        + Called.NAME
+                        + ProgramName.NAME
                         + " status' shows how many failures etcd tolerates."
                     : " of the cluster at "
-                        + cluster.site().server()
+                        + cluster.network().server()
                         + ". Run 'kubectl get nodes' on the control plane to see it."));
   }
 

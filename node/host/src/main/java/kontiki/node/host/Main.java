@@ -28,12 +28,12 @@ public final class Main implements Runnable {
    * With Java's default of one carrier per CPU, a component could deadlock at startup on two CPUs:
    * both carriers were pinned, and the initializing thread had none to run on.
    */
-  private static final String CARRIERS = "jdk.virtualThreadScheduler.parallelism";
+  private static final String CARRIER_THREADS_PROPERTY = "jdk.virtualThreadScheduler.parallelism";
 
   private static final String[] VERSION = {"--version"};
 
   static final int FAILED = 1;
-  static final int NOT_UNDERSTOOD = 2;
+  static final int USAGE_ERROR = 2;
 
   /** Built in code, because reading annotations takes longer than most short commands. */
   private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this).name("kontiki");
@@ -64,16 +64,16 @@ public final class Main implements Runnable {
   }
 
   /** Returns the root command line, without subcommands. */
-  static CommandLine line() {
+  static CommandLine newCommandLine() {
     return new CommandLine(new Main().spec);
   }
 
   public static void main(String[] arguments) {
-    if (System.getProperty(CARRIERS) == null) {
-      System.setProperty(CARRIERS, "32");
+    if (System.getProperty(CARRIER_THREADS_PROPERTY) == null) {
+      System.setProperty(CARRIER_THREADS_PROPERTY, "32");
     }
-    if (namedCommand(arguments).filter(Commands.Row::isLasting).isPresent()) {
-      HeapWatch.start();
+    if (findCommand(arguments).filter(CommandTable.Entry::isLongRunning).isPresent()) {
+      HeapMonitor.start();
     }
     int code =
         run(
@@ -87,19 +87,19 @@ public final class Main implements Runnable {
    * Runs one command line, writing to the given streams, and returns its exit code. Control
    * characters are escaped.
    */
-  public static int run(PrintWriter rawOut, PrintWriter rawErr, String... words) {
+  public static int run(PrintWriter rawOut, PrintWriter rawErr, String... args) {
     PrintWriter out = TerminalWriter.over(rawOut);
     PrintWriter err = TerminalWriter.over(rawErr);
     // Accepts "version" as a command, like kubectl, kubeadm and etcdctl.
-    String[] arguments = List.of(words).equals(List.of("version")) ? VERSION : words;
-    Optional<Commands.Row> named = namedCommand(arguments);
-    CommandLine line = line();
+    String[] arguments = List.of(args).equals(List.of("version")) ? VERSION : args;
+    Optional<CommandTable.Entry> named = findCommand(arguments);
+    CommandLine line = newCommandLine();
     try {
       if (named.isPresent()) {
         named.get().addTo(line, arguments);
       }
     } catch (IllegalStateException missing) {
-      err.println(ErrorLine.of(missing));
+      err.println(ErrorFormatter.format(missing));
       return FAILED;
     }
     // Picocli's built-in converter uses reflection, which costs a few milliseconds.
@@ -111,26 +111,27 @@ public final class Main implements Runnable {
         new CommandLine.Help.ColorScheme.Builder(CommandLine.Help.Ansi.OFF).build());
     line.setExitCodeExceptionMapper(
         failure -> failure instanceof IExitCodeGenerator own ? own.getExitCode() : FAILED);
-    line.setExecutionExceptionHandler(Main::failed);
-    line.setParameterExceptionHandler(Main::notUnderstood);
+    line.setExecutionExceptionHandler(Main::handleFailure);
+    line.setParameterExceptionHandler(Main::handleUsageError);
     line.getHelpSectionMap()
-        .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Commands::overview);
+        .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandTable::overview);
     line.getHelpSectionMap()
         .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
     return line.execute(arguments);
   }
 
-  private static Optional<Commands.Row> namedCommand(String... arguments) {
+  private static Optional<CommandTable.Entry> findCommand(String... arguments) {
     for (String argument : arguments) {
       if (!argument.startsWith("-")) {
-        return Commands.named(argument);
+        return CommandTable.find(argument);
       }
     }
     return Optional.empty();
   }
 
-  private static int failed(Exception failure, CommandLine line, CommandLine.ParseResult parsed) {
-    line.getErr().println(ErrorLine.of(failure));
+  private static int handleFailure(
+      Exception failure, CommandLine line, CommandLine.ParseResult parsed) {
+    line.getErr().println(ErrorFormatter.format(failure));
     if (line.getCommandSpec().root().userObject() instanceof Main main && main.isVerbose()) {
       failure.printStackTrace(line.getErr());
     }
@@ -141,24 +142,26 @@ public final class Main implements Runnable {
     return Boolean.TRUE.equals(verbose.getValue());
   }
 
-  private static int notUnderstood(ParameterException failure, String[] arguments) {
+  private static int handleUsageError(ParameterException failure, String[] arguments) {
     CommandLine line = failure.getCommandLine();
     String name = line.getCommandSpec().qualifiedName();
-    String message = ErrorLine.text(failure);
+    String message = ErrorFormatter.text(failure);
     if (line.getCommandSpec().userObject() instanceof Main && arguments.length > 0) {
       message = unknownCommand(message, arguments);
     }
     line.getErr().println("error: " + message + " (see '" + name + " --help')");
-    return NOT_UNDERSTOOD;
+    return USAGE_ERROR;
   }
 
   private static String unknownCommand(String message, String... arguments) {
     for (String argument : arguments) {
-      if (!argument.startsWith("-") && Commands.named(argument).isEmpty()) {
+      if (!argument.startsWith("-") && CommandTable.find(argument).isEmpty()) {
         return "unknown command '"
             + argument
             + "'"
-            + Commands.nearest(argument).map(name -> "; did you mean '" + name + "'?").orElse("");
+            + CommandTable.closestName(argument)
+                .map(name -> "; did you mean '" + name + "'?")
+                .orElse("");
       }
     }
     return message;
@@ -174,7 +177,7 @@ public final class Main implements Runnable {
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
-      Release own = Release.own();
+      Release own = Release.current();
       return new String[] {
         "kontiki "
             + own.version()

@@ -16,7 +16,7 @@ final class NodeIpFlag {
         "The node's IP address; one of each IP family in a dual-stack cluster",
         "(default: the source addresses of its outgoing traffic)."
       })
-  private List<String> chosen = List.of();
+  private List<String> nodeIps = List.of();
 
   /**
    * Returns the addresses that the user specified.
@@ -24,17 +24,17 @@ final class NodeIpFlag {
    * @param advertised the value of {@code --apiserver-advertise-address}, which takes precedence;
    *     null if not set
    */
-  List<String> named(@Nullable String advertised) {
-    return Stream.concat(Stream.ofNullable(advertised), chosen.stream()).toList();
+  List<String> addresses(@Nullable String advertised) {
+    return Stream.concat(Stream.ofNullable(advertised), nodeIps.stream()).toList();
   }
 
   /**
    * Returns, for each IP family of an existing node, the specified address or else the current one.
    */
-  List<String> named(@Nullable String advertised, List<String> present) {
-    List<String> named = named(advertised);
-    return present.stream()
-        .map(one -> IpFamily.of(one).among(named).stream().findFirst().orElse(one))
+  List<String> addresses(@Nullable String advertised, List<String> current) {
+    List<String> specified = addresses(advertised);
+    return current.stream()
+        .map(one -> IpFamily.of(one).among(specified).stream().findFirst().orElse(one))
         .toList();
   }
 }

@@ -14,7 +14,7 @@ final class PodNetworkFlag {
           "How pod traffic crosses nodes: routes (all nodes on one network segment), vxlan (any"
               + " network) or encrypted (WireGuard) (default: routes). Also applies to a running"
               + " cluster.")
-  private @Nullable String word;
+  private @Nullable String value;
 
   /**
    * Returns the selected mode; empty to leave it unchanged.
@@ -22,6 +22,6 @@ final class PodNetworkFlag {
    * @throws IllegalArgumentException if the mode is unknown
    */
   Optional<PodNetworkMode> mode() {
-    return Optional.ofNullable(word).map(PodNetworkMode::of);
+    return Optional.ofNullable(value).map(PodNetworkMode::of);
   }
 }

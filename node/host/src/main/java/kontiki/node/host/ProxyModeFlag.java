@@ -1,8 +1,8 @@
 package kontiki.node.host;
 
 import java.io.IOException;
-import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ final class ProxyModeFlag {
       description =
           "How this host routes Service traffic: nftables, iptables, ipvs or userspace (default:"
               + " nftables).")
-  private @Nullable String word;
+  private @Nullable String value;
 
   /**
    * Validates the flag before anything is changed.
@@ -34,11 +34,11 @@ final class ProxyModeFlag {
    */
   void check() {
     try {
-      if (word != null) {
-        ProxyMode.of(word).check();
+      if (value != null) {
+        ProxyMode.of(value).check();
       }
-    } catch (IllegalArgumentException none) {
-      throw new ParameterException(spec.commandLine(), none.getMessage());
+    } catch (IllegalArgumentException invalid) {
+      throw new ParameterException(spec.commandLine(), invalid.getMessage());
     }
   }
 
@@ -48,24 +48,26 @@ final class ProxyModeFlag {
    * @throws IOException if the cluster is running in another mode, or uses an IP family that this
    *     mode does not support
    */
-  ClusterSpec choose(ClusterSpec cluster) throws IOException {
-    if (word == null || ProxyMode.of(word) == cluster.proxyMode()) {
+  ClusterSpec applyTo(ClusterSpec cluster) throws IOException {
+    if (value == null || ProxyMode.of(value) == cluster.proxyMode()) {
       return cluster;
     }
-    if (cluster.site().families().contains(IpFamily.IPV6)) {
+    if (cluster.network().families().contains(IpFamily.IPV6)) {
       throw new IOException(
-          "--proxy-mode " + word + " does not support IPv6, which this cluster uses: use nftables");
+          "--proxy-mode "
+              + value
+              + " does not support IPv6, which this cluster uses: use nftables");
     }
-    if (Start.runs(cluster)) {
+    if (ClusterStarter.isRunning(cluster)) {
       throw new IOException(
           "the cluster in "
               + cluster.dataDirectory()
               + " is running with --proxy-mode "
               + cluster.proxyMode().flagValue()
               + ": stop it with '"
-              + Called.NAME
+              + ProgramName.NAME
               + " down --keep-data' first");
     }
-    return cluster.withProxyMode(ProxyMode.of(word));
+    return cluster.withProxyMode(ProxyMode.of(value));
   }
 }

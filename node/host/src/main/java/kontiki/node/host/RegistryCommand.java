@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterLocator;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.NodePlace;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.Release;
-import kontiki.node.host.images.RuntimeRestart;
-import kontiki.node.host.machine.Engine;
-import kontiki.node.host.registry.ProxyVariables;
+import kontiki.node.host.images.RuntimeRestartWaiter;
+import kontiki.node.host.machine.ContainerdSetup;
+import kontiki.node.host.registry.HttpProxyVariables;
 import kontiki.node.host.registry.RegistryAddresses;
-import kontiki.node.host.registry.RegistryFiles;
 import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettings.Kind;
+import kontiki.node.host.registry.RegistrySettingsStore;
 import kontiki.pki.ca.Pem;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,17 +48,21 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  sudo " + Called.IN_HELP + " registry show",
-      "  sudo " + Called.IN_HELP + " registry set --registry-mirror https://mirror.example.com",
-      "  sudo " + Called.IN_HELP + " registry set --registry-ca registry.example.com=ca.crt",
-      "  sudo " + Called.IN_HELP + " registry set --registry-credentials ~/.docker/config.json",
-      "  sudo HTTPS_PROXY=http://proxy:3128 " + Called.IN_HELP + " registry set --proxy",
-      "  sudo " + Called.IN_HELP + " registry remove --proxy"
+      "  sudo " + ProgramName.IN_HELP + " registry show",
+      "  sudo "
+          + ProgramName.IN_HELP
+          + " registry set --registry-mirror https://mirror.example.com",
+      "  sudo " + ProgramName.IN_HELP + " registry set --registry-ca registry.example.com=ca.crt",
+      "  sudo "
+          + ProgramName.IN_HELP
+          + " registry set --registry-credentials ~/.docker/config.json",
+      "  sudo HTTPS_PROXY=http://proxy:3128 " + ProgramName.IN_HELP + " registry set --proxy",
+      "  sudo " + ProgramName.IN_HELP + " registry remove --proxy"
     })
 public final class RegistryCommand implements Callable<Integer> {
   private static final Duration PUBLISH_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration POLL = Duration.ofMillis(100);
-  private static final String LOCAL =
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final String LOCAL_HELP =
       "Change only this host's settings, as the flags of 'join' do.";
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -75,15 +79,17 @@ public final class RegistryCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ClusterSpec cluster = cluster();
-    RegistryFiles files = new RegistryFiles(cluster.layout());
+    RegistrySettingsStore files = new RegistrySettingsStore(cluster.layout());
     PrintWriter out = spec.commandLine().getOut();
     if (files.effective().isEmpty()) {
       out.println("No registry settings: nodes pull directly, over verified HTTPS.");
     }
-    print("All nodes:", files.ofCluster());
-    print("This host only:", files.ofMachine());
+    print("All nodes:", files.clusterSettings());
+    print("This host only:", files.hostSettings());
     if (!files.effective().all(Kind.PROXY).isEmpty()) {
-      out.println("Never proxied: " + String.join(",", ProxyVariables.direct(cluster.site())));
+      out.println(
+          "Never proxied: "
+              + String.join(",", HttpProxyVariables.noProxyEntries(cluster.network())));
     }
     if (!files.pending().isEmpty()) {
       out.println("Other hosts get the latest changes once this one reaches an API server.");
@@ -93,12 +99,12 @@ public final class RegistryCommand implements Callable<Integer> {
   }
 
   private ClusterSpec cluster() throws IOException {
-    Path folder = Clusters.folder(dataDirectory);
-    return Clusters.in(folder)
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    return ClusterLocator.find(directory)
         .orElseThrow(() ->
             new IOException(
                 "there is no cluster in "
-                    + folder
+                    + directory
                     + ": 'up', 'init' and 'join' take the same flags as 'registry set'"));
   }
 
@@ -143,7 +149,7 @@ public final class RegistryCommand implements Callable<Integer> {
   }
 
   private void warn(ClusterSpec cluster) throws IOException {
-    for (String warning : Engine.warnings(cluster)) {
+    for (String warning : ContainerdSetup.warnings(cluster)) {
       spec.commandLine().getErr().println("warning: " + warning);
     }
   }
@@ -151,9 +157,9 @@ public final class RegistryCommand implements Callable<Integer> {
   /** Saves a change, waits until it takes effect on this host, and prints the result. */
   private int apply(ClusterSpec cluster, boolean local, RegistrySettings change)
       throws IOException, InterruptedException {
-    RegistryFiles files = new RegistryFiles(cluster.layout());
+    RegistrySettingsStore files = new RegistrySettingsStore(cluster.layout());
     if (local) {
-      files.changeMachine(change);
+      files.changeHost(change);
     } else if (cluster.hasControlPlane()) {
       files.changeCluster(cluster, change);
     } else {
@@ -162,24 +168,25 @@ public final class RegistryCommand implements Callable<Integer> {
               + " --local to change only this one");
     }
     Optional<String> running =
-        Clusters.supervisor(cluster).map(process -> process.variable(Release.VARIABLE).orElse(""));
-    if (running.isPresent() && !running.get().equals(Release.own().toString())) {
+        ClusterLocator.supervisor(cluster)
+            .map(process -> process.variable(Release.VARIABLE).orElse(""));
+    if (running.isPresent() && !running.get().equals(Release.current().toString())) {
       // The running supervisor may not provide the sandbox image that this release would configure.
       spec.commandLine()
           .getErr()
           .println(
               "warning: this host is running another release: to make sure that the settings take"
                   + " effect, run '"
-                  + Called.NAME
+                  + ProgramName.NAME
                   + " upgrade apply'");
     } else if (running.isPresent()) {
-      for (NodePlace place : cluster.places()) {
-        Engine.refresh(cluster, place.name());
+      for (LocalNode node : cluster.localNodes()) {
+        ContainerdSetup.refresh(cluster, node.name());
       }
-      RuntimeRestart.await(cluster);
+      RuntimeRestartWaiter.await(cluster);
       long deadline = System.nanoTime() + PUBLISH_TIMEOUT.toNanos();
       while (!files.pending().isEmpty() && System.nanoTime() < deadline) {
-        Thread.sleep(POLL);
+        Thread.sleep(POLL_INTERVAL);
       }
     }
     return call();
@@ -212,7 +219,7 @@ public final class RegistryCommand implements Callable<Integer> {
       footer = {
         "",
         "Example:",
-        "  sudo " + Called.IN_HELP + " registry set --insecure-registry 10.200.0.1:5000"
+        "  sudo " + ProgramName.IN_HELP + " registry set --insecure-registry 10.200.0.1:5000"
       })
   static final class Set implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -223,7 +230,7 @@ public final class RegistryCommand implements Callable<Integer> {
         description = "Pull through HTTP_PROXY, HTTPS_PROXY and NO_PROXY of this environment.")
     private boolean proxy;
 
-    @Option(names = "--local", description = LOCAL)
+    @Option(names = "--local", description = LOCAL_HELP)
     private boolean local;
 
     @Override
@@ -237,7 +244,7 @@ public final class RegistryCommand implements Callable<Integer> {
           throw new IOException(
               "neither HTTP_PROXY nor HTTPS_PROXY is set; sudo drops them unless they come after"
                   + " it: sudo HTTPS_PROXY=URL "
-                  + Called.NAME
+                  + ProgramName.NAME
                   + " registry set --proxy");
         }
         change = change.followedBy(variables);
@@ -258,7 +265,9 @@ public final class RegistryCommand implements Callable<Integer> {
       footer = {
         "",
         "Example:",
-        "  sudo " + Called.IN_HELP + " registry remove --registry-credentials registry.example.com"
+        "  sudo "
+            + ProgramName.IN_HELP
+            + " registry remove --registry-credentials registry.example.com"
       })
   static final class Remove implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -287,21 +296,21 @@ public final class RegistryCommand implements Callable<Integer> {
     @Option(names = "--proxy", description = "Pull without a proxy.")
     private boolean proxy;
 
-    @Option(names = "--local", description = LOCAL)
+    @Option(names = "--local", description = LOCAL_HELP)
     private boolean local;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
       ClusterSpec cluster = parent(spec).cluster();
-      RegistryFiles files = new RegistryFiles(cluster.layout());
-      RegistrySettings now = local ? files.ofMachine() : files.ofCluster();
+      RegistrySettingsStore files = new RegistrySettingsStore(cluster.layout());
+      RegistrySettings current = local ? files.hostSettings() : files.clusterSettings();
       RegistrySettings change =
-          withoutMirrors(now)
-              .followedBy(without(now, Kind.INSECURE, insecure))
-              .followedBy(without(now, Kind.CA, cas))
-              .followedBy(without(now, Kind.CREDENTIALS, credentials));
+          withoutMirrors(current)
+              .followedBy(without(current, Kind.INSECURE, insecure))
+              .followedBy(without(current, Kind.CA, cas))
+              .followedBy(without(current, Kind.CREDENTIALS, credentials));
       if (proxy) {
-        require(!now.all(Kind.PROXY).isEmpty(), "proxy");
+        require(!current.all(Kind.PROXY).isEmpty(), "proxy");
         change = change.withoutProxy();
       }
       if (change.isEmpty()) {
@@ -310,21 +319,23 @@ public final class RegistryCommand implements Callable<Integer> {
       return parent(spec).apply(cluster, local, change);
     }
 
-    private RegistrySettings withoutMirrors(RegistrySettings now) throws IOException {
-      List<String> kept = new ArrayList<>(now.mirrors());
+    private RegistrySettings withoutMirrors(RegistrySettings current) throws IOException {
+      List<String> remaining = new ArrayList<>(current.mirrors());
       for (String given : mirrors) {
         String mirror = RegistryAddresses.mirror(given);
-        require(kept.remove(mirror), "mirror " + mirror);
+        require(remaining.remove(mirror), "mirror " + mirror);
       }
-      return mirrors.isEmpty() ? RegistrySettings.NONE : RegistrySettings.NONE.withMirrors(kept);
+      return mirrors.isEmpty()
+          ? RegistrySettings.NONE
+          : RegistrySettings.NONE.withMirrors(remaining);
     }
 
-    private RegistrySettings without(RegistrySettings now, Kind kind, List<String> hosts)
+    private RegistrySettings without(RegistrySettings current, Kind kind, List<String> hosts)
         throws IOException {
       RegistrySettings change = RegistrySettings.NONE;
       for (String given : hosts) {
         String host = RegistryAddresses.host(given);
-        require(now.all(kind).containsKey(host), label(kind) + " setting for " + host);
+        require(current.all(kind).containsKey(host), label(kind) + " setting for " + host);
         change = change.with(kind, host, "");
       }
       return change;
@@ -334,7 +345,7 @@ public final class RegistryCommand implements Callable<Integer> {
       if (!exists) {
         throw new IOException(
             "%s has no %s: '%s registry show' lists the settings (use --local for this host's)"
-                .formatted(local ? "this host" : "the cluster", what, Called.NAME));
+                .formatted(local ? "this host" : "the cluster", what, ProgramName.NAME));
       }
     }
   }

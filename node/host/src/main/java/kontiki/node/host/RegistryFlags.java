@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.registry.ProxyVariables;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.registry.HttpProxyVariables;
 import kontiki.node.host.registry.RegistryAddresses;
-import kontiki.node.host.registry.RegistryFiles;
-import kontiki.node.host.registry.RegistryInputs;
+import kontiki.node.host.registry.RegistryFlagParser;
 import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettings.Kind;
-import kontiki.node.host.service.ServiceControl;
+import kontiki.node.host.registry.RegistrySettingsStore;
+import kontiki.node.host.service.SystemdServiceControl;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -70,7 +70,7 @@ final class RegistryFlags {
   }
 
   void check(InputStream standardInput) throws IOException {
-    RegistryInputs inputs = new RegistryInputs(standardInput, this::warn);
+    RegistryFlagParser inputs = new RegistryFlagParser(standardInput, this::warn);
     String flag = MIRROR;
     try {
       if (!mirrors.isEmpty()) {
@@ -110,10 +110,12 @@ final class RegistryFlags {
     if (all.isEmpty()) {
       return false;
     }
-    RegistryFiles files = new RegistryFiles(cluster.layout());
+    RegistrySettingsStore files = new RegistrySettingsStore(cluster.layout());
     RegistrySettings before = files.effective();
-    if (spec.name().equals("join") || ServiceControl.isInside() || !cluster.hasControlPlane()) {
-      files.changeMachine(all);
+    if (spec.name().equals("join")
+        || SystemdServiceControl.isInsideUnit()
+        || !cluster.hasControlPlane()) {
+      files.changeHost(all);
     } else {
       files.changeCluster(cluster, all);
     }
@@ -142,7 +144,7 @@ final class RegistryFlags {
    * @throws IllegalArgumentException if the nodes cannot use the proxy
    */
   static RegistrySettings proxy(ClusterSpec cluster, Map<String, String> environment) {
-    RegistrySettings proxy = ProxyVariables.capture(environment);
+    RegistrySettings proxy = HttpProxyVariables.capture(environment);
     proxy
         .all(Kind.PROXY)
         .forEach((name, url) -> {
@@ -156,16 +158,16 @@ final class RegistryFlags {
   }
 
   private static Optional<String> unreachable(ClusterSpec cluster, String url) {
-    if (cluster.site().isMachine() || !RegistryAddresses.isLoopback(url)) {
+    if (cluster.network().isHostNode() || !RegistryAddresses.isLoopback(url)) {
       return Optional.empty();
     }
     return Optional.of(
         RegistryAddresses.hostOf(url)
             + " is this host's loopback address, which the nodes cannot reach from their network"
             + " namespaces. Make the server listen on "
-            + Addresses.MACHINE
+            + NetworkDefaults.HOST_IP
             + " or on all addresses, and use "
-            + Addresses.MACHINE
+            + NetworkDefaults.HOST_IP
             + " in its place");
   }
 

@@ -8,16 +8,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.bringup.MachineLock;
-import kontiki.node.host.bringup.Timeline;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterLocator;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.machine.BootService;
-import kontiki.node.host.machine.Preflight;
-import kontiki.node.host.plane.Departure;
-import kontiki.node.host.service.ServiceControl;
-import kontiki.node.host.teardown.Teardown;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.machine.SystemdUnit;
+import kontiki.node.host.plane.ControlPlaneRemover;
+import kontiki.node.host.service.SystemdServiceControl;
+import kontiki.node.host.teardown.ClusterTeardown;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "reset",
-    subcommands = StepCommand.class,
+    subcommands = PhaseSubcommand.class,
     mixinStandardHelpOptions = true,
     description = {
       "Undo 'init' or 'join' on this host: stop its pods and delete its cluster data. On the only",
@@ -47,10 +47,10 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  kubectl drain NODE --ignore-daemonsets     first, to move its pods to other nodes",
-      "  sudo " + Called.IN_HELP + " reset",
+      "  sudo " + ProgramName.IN_HELP + " reset",
       "  kubectl delete node NODE                   afterwards, on the control plane",
       "  sudo "
-          + Called.IN_HELP
+          + ProgramName.IN_HELP
           + " reset --lost NODE     on another control plane, if NODE is lost"
     })
 public final class ResetCommand implements Callable<Integer> {
@@ -80,89 +80,90 @@ public final class ResetCommand implements Callable<Integer> {
       })
   private @Nullable String lost;
 
-  @Mixin private Steps steps = new Steps();
+  @Mixin private PhaseFlags phases = new PhaseFlags();
 
   public ResetCommand() {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Set<Step> wanted = steps.wanted();
-    if (lost != null && !wanted.containsAll(Step.of(spec))) {
+    Set<CommandPhase> selected = phases.selected();
+    if (lost != null && !selected.containsAll(CommandPhase.of(spec))) {
       throw new ParameterException(spec.commandLine(), "--lost cannot be combined with phases");
     }
     PrintWriter out = spec.commandLine().getOut();
-    Timeline timeline = new Timeline(out);
-    Path folder = Clusters.folder(dataDirectory);
-    if (new Start(spec, timeline, true).report(Preflight.basics(folder))) {
+    StepPrinter printer = new StepPrinter(out);
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    if (new ClusterStarter(spec, printer, true)
+        .reportProblems(PreflightChecks.basicProblems(directory))) {
       return Main.FAILED;
     }
-    try (MachineLock lock = MachineLock.take()) {
+    try (HostLock lock = HostLock.acquire()) {
       assert lock != null;
-      Clusters.checkFolder(folder);
-      Clusters.checkOnlyHere(folder);
-      Optional<ClusterSpec> known = Clusters.in(folder);
-      if (known.isEmpty()) {
-        out.println("There is no cluster in " + folder + "; nothing to do.");
+      ClusterLocator.checkDataDirectory(directory);
+      ClusterLocator.checkNoOtherCluster(directory);
+      Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+      if (existing.isEmpty()) {
+        out.println("There is no cluster in " + directory + "; nothing to do.");
         return 0;
       }
-      ClusterSpec cluster = known.get();
-      if (!cluster.site().isMachine()) {
+      ClusterSpec cluster = existing.get();
+      if (!cluster.network().isHostNode()) {
         throw new IOException(
             "the cluster in "
-                + folder
+                + directory
                 + " was created by '"
-                + Called.NAME
+                + ProgramName.NAME
                 + " up': remove it with '"
-                + Called.NAME
+                + ProgramName.NAME
                 + " down'");
       }
       if (lost != null) {
-        return takeOut(cluster, lost, out);
+        return removeLostNode(cluster, lost, out);
       }
-      if (!yes && !force && !Consent.given(question(cluster, wanted))) {
+      if (!yes && !force && !ConfirmationPrompt.confirm(confirmationPrompt(cluster, selected))) {
         throw new IOException("nothing was changed: confirm the prompt, or use --yes");
       }
-      out.println(reset(cluster, wanted, timeline));
+      out.println(reset(cluster, selected, printer));
       return 0;
     }
   }
 
   /** Runs the selected phases and returns a summary for the user. */
-  private String reset(ClusterSpec cluster, Set<Step> wanted, Timeline timeline)
+  private String reset(ClusterSpec cluster, Set<CommandPhase> selected, StepPrinter printer)
       throws IOException, InterruptedException {
-    boolean leaves = cluster.hasControlPlane() && wanted.contains(Step.LEAVE);
+    boolean leaves = cluster.hasControlPlane() && selected.contains(CommandPhase.LEAVE);
     boolean staysMember =
-        cluster.hasControlPlane() && !leaves && new Departure(cluster).hasOthers();
-    Optional<KubeConfig> others = leaves ? leave(cluster) : Optional.empty();
+        cluster.hasControlPlane() && !leaves && new ControlPlaneRemover(cluster).hasOthers();
+    Optional<KubeConfig> others = leaves ? leaveEtcd(cluster) : Optional.empty();
     if (others.isPresent()) {
-      timeline.step("removed this host's etcd member");
+      printer.step("removed this host's etcd member");
     }
-    if (wanted.contains(Step.DISABLE) && BootService.HERE.isAvailable()) {
-      BootService.HERE.disable();
-      timeline.step("disabled kontiki.service");
+    if (selected.contains(CommandPhase.DISABLE) && SystemdUnit.LOCAL.isAvailable()) {
+      SystemdUnit.LOCAL.disable();
+      printer.step("disabled kontiki.service");
     }
-    if (!wanted.contains(Step.CLEAN)) {
-      return "Pods and data are still here: run '" + Called.NAME + " reset' to remove them.";
+    if (!selected.contains(CommandPhase.CLEAN)) {
+      return "Pods and data are still here: run '" + ProgramName.NAME + " reset' to remove them.";
     }
-    ServiceControl.release();
-    Teardown teardown = new Teardown(cluster, timeline::step);
+    SystemdServiceControl.stopUnit();
+    ClusterTeardown teardown = new ClusterTeardown(cluster, printer::step);
     teardown.run();
     teardown.removeFiles(false);
-    String node = cluster.site().node();
-    others.ifPresent(servers -> forget(servers, node));
+    String node = cluster.network().node();
+    others.ifPresent(servers -> deleteNode(servers, node));
     return staysMember
         ? "This host is reset. If it is still an etcd member, run 'reset --lost "
             + node
             + "' on another control plane."
-        : farewell(cluster, others.isPresent());
+        : summary(cluster, others.isPresent());
   }
 
-  private static int takeOut(ClusterSpec cluster, String node, PrintWriter out)
+  private static int removeLostNode(ClusterSpec cluster, String node, PrintWriter out)
       throws IOException, InterruptedException {
-    if (!cluster.hasControlPlane() || node.equals(cluster.site().node())) {
+    if (!cluster.hasControlPlane() || node.equals(cluster.network().node())) {
       throw new IOException("--lost must be run on a control plane and name a different one");
     }
-    new Departure(cluster).remove(node);
+    new ControlPlaneRemover(cluster).remove(node);
     out.println("Removed " + node + " from the cluster: its etcd member and its Node object.");
     return 0;
   }
@@ -172,70 +173,76 @@ public final class ResetCommand implements Callable<Integer> {
    *
    * @return a kubeconfig for the remaining control planes; empty if there are none
    */
-  private Optional<KubeConfig> leave(ClusterSpec cluster) throws IOException, InterruptedException {
-    Departure departure = new Departure(cluster);
+  private Optional<KubeConfig> leaveEtcd(ClusterSpec cluster)
+      throws IOException, InterruptedException {
+    ControlPlaneRemover departure = new ControlPlaneRemover(cluster);
     if (!departure.hasOthers()) {
       return Optional.empty();
     }
     try {
-      return departure.leave() ? Optional.of(departure.toOthers()) : Optional.empty();
-    } catch (IOException | PkiException refused) {
+      return departure.leave() ? Optional.of(departure.kubeconfigForOthers()) : Optional.empty();
+    } catch (IOException | PkiException failure) {
       String out =
           "'"
-              + Called.NAME
+              + ProgramName.NAME
               + " reset --lost "
-              + cluster.site().node()
+              + cluster.network().node()
               + "' on another control plane";
       if (!force) {
         throw new IOException(
-            refused.getMessage()
+            failure.getMessage()
                 + "; nothing was changed. To remove this host anyway, run 'reset --force' here, and"
                 + " then "
                 + out,
-            refused);
+            failure);
       }
       spec.commandLine()
           .getErr()
           .println(
-              "warning: " + refused.getMessage() + "; to finish removing this host, run " + out);
+              "warning: " + failure.getMessage() + "; to finish removing this host, run " + out);
       return Optional.empty();
     }
   }
 
   /** Deletes the Node object. A failure is only a warning, because the user can delete it later. */
-  private void forget(KubeConfig others, String node) {
+  private void deleteNode(KubeConfig others, String node) {
     try (ApiClient api = ApiClient.connect(others)) {
       boolean unused = api.resource(Node.class).deleteIfPresent(node, DeleteOptions.DEFAULT);
-    } catch (ApiException silent) {
+    } catch (ApiException failure) {
       spec.commandLine()
           .getErr()
           .println(
-              "warning: " + silent.getMessage() + "; run 'kubectl delete node " + node + "' later");
+              "warning: "
+                  + failure.getMessage()
+                  + "; run 'kubectl delete node "
+                  + node
+                  + "' later");
     }
   }
 
-  private static String farewell(ClusterSpec cluster, boolean hasOthers) {
+  private static String summary(ClusterSpec cluster, boolean hasOthers) {
     if (hasOthers) {
       return "This host has left the cluster, which keeps running on its other control planes.";
     }
     return cluster.hasControlPlane()
         ? "The cluster is removed. Run 'reset' on the hosts that had joined it, too."
         : "This host has left the cluster. On a control plane, run 'kubectl delete node "
-            + cluster.site().node()
+            + cluster.network().node()
             + "'.";
   }
 
-  private static String question(ClusterSpec cluster, Set<Step> wanted) throws IOException {
-    if (!wanted.contains(Step.CLEAN)) {
-      return wanted.stream().map(step -> step.description() + " ").collect(Collectors.joining())
+  private static String confirmationPrompt(ClusterSpec cluster, Set<CommandPhase> selected)
+      throws IOException {
+    if (!selected.contains(CommandPhase.CLEAN)) {
+      return selected.stream().map(phase -> phase.description() + " ").collect(Collectors.joining())
           + "Continue?";
     }
-    return cluster.hasControlPlane() && !new Departure(cluster).hasOthers()
+    return cluster.hasControlPlane() && !new ControlPlaneRemover(cluster).hasOthers()
         ? "This stops the whole cluster and deletes all its data in "
             + cluster.dataDirectory()
             + ". Continue?"
         : "This stops the pods of node "
-            + cluster.site().node()
+            + cluster.network().node()
             + " and deletes their data in "
             + cluster.dataDirectory()
             + ". Continue?";

@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import kontiki.kvstore.api.KvClient;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.bringup.MachineLock;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterLocator;
+import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.SecretKeys;
-import kontiki.node.host.plane.ServerWatch;
-import kontiki.node.host.plane.StoreMembers;
-import kontiki.node.host.secrets.KeyRotation;
-import kontiki.node.host.secrets.StoredSecrets;
-import kontiki.node.host.supervise.Kubeconfigs;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.cluster.SecretEncryptionKeys;
+import kontiki.node.host.plane.ApiServerMonitor;
+import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.secrets.EncryptionKeyRotation;
+import kontiki.node.host.secrets.SecretEncryptionScanner;
+import kontiki.node.host.supervise.KubeconfigGenerator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.PkiDirectory;
@@ -40,8 +40,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  sudo " + Called.IN_HELP + " secrets status",
-      "  sudo " + Called.IN_HELP + " secrets rotate"
+      "  sudo " + ProgramName.IN_HELP + " secrets status",
+      "  sudo " + ProgramName.IN_HELP + " secrets rotate"
     })
 public final class SecretsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -55,7 +55,7 @@ public final class SecretsCommand implements Callable<Integer> {
   }
 
   /** A picocli mixin that selects the cluster. */
-  static final class Place {
+  static final class DataDirFlag {
     @Option(
         names = "--data-dir",
         paramLabel = "DIR",
@@ -63,10 +63,10 @@ public final class SecretsCommand implements Callable<Integer> {
     private @Nullable Path dataDirectory;
 
     ClusterSpec cluster() throws IOException {
-      Path folder = Clusters.folder(dataDirectory);
-      return Clusters.in(folder)
+      Path directory = ClusterLocator.dataDirectory(dataDirectory);
+      return ClusterLocator.find(directory)
           .filter(ClusterSpec::hasControlPlane)
-          .orElseThrow(() -> new IOException("there is no control plane in " + folder));
+          .orElseThrow(() -> new IOException("there is no control plane in " + directory));
     }
   }
 
@@ -78,33 +78,37 @@ public final class SecretsCommand implements Callable<Integer> {
         "Count the stored Secrets by encryption key. Requires root.",
         "The exit code is 1 if any Secret is not encrypted."
       },
-      footer = {"", "Example:", "  sudo " + Called.IN_HELP + " secrets status"})
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " secrets status"})
   static final class Status implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private Place place = new Place();
+    @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
     @Override
     public Integer call() throws IOException {
-      ClusterSpec cluster = place.cluster();
+      ClusterSpec cluster = dataDir.cluster();
       PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
-      Optional<SecretKeys.Key> inUse = SecretKeys.read(SecretKeys.in(pki.root())).inUse();
+      Optional<SecretEncryptionKeys.Key> inUse =
+          SecretEncryptionKeys.read(SecretEncryptionKeys.path(pki.root())).writeKey();
       PrintWriter out = spec.commandLine().getOut();
       out.println(
           inUse
               .map(key -> "New secrets are encrypted with " + key.name() + ".")
               .orElse("New secrets are not encrypted."));
       Map<String, Integer> count;
-      try (KvClient store = StoreMembers.client(StoreMembers.serving(cluster), pki)) {
-        count = new StoredSecrets(store).count();
+      try (KvClient store = EtcdMembership.client(EtcdMembership.servingEndpoints(cluster), pki)) {
+        count = new SecretEncryptionScanner(store).countByKey();
       }
       count.forEach((key, secrets) ->
-          out.println((key.equals(StoredSecrets.PLAIN) ? "not encrypted" : key) + ": " + secrets));
-      boolean hasPlain = count.containsKey(StoredSecrets.PLAIN);
-      if (hasPlain) {
-        out.println("Run '" + Called.NAME + " secrets rotate' to encrypt them all.");
+          out.println(
+              (key.equals(SecretEncryptionScanner.UNENCRYPTED) ? "not encrypted" : key)
+                  + ": "
+                  + secrets));
+      boolean hasUnencrypted = count.containsKey(SecretEncryptionScanner.UNENCRYPTED);
+      if (hasUnencrypted) {
+        out.println("Run '" + ProgramName.NAME + " secrets rotate' to encrypt them all.");
       }
       out.flush();
-      return hasPlain ? Main.FAILED : 0;
+      return hasUnencrypted ? Main.FAILED : 0;
     }
   }
 
@@ -118,28 +122,28 @@ public final class SecretsCommand implements Callable<Integer> {
             + " created by an earlier release. Requires root.",
         "If it is interrupted, run it again to resume."
       },
-      footer = {"", "Example:", "  sudo " + Called.IN_HELP + " secrets rotate"})
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " secrets rotate"})
   static final class Rotate implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private Place place = new Place();
+    @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      ClusterSpec cluster = place.cluster();
+      ClusterSpec cluster = dataDir.cluster();
       PrintWriter out = spec.commandLine().getOut();
       PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
-      KubeConfig own = new Kubeconfigs(pki, cluster.site()).admin();
-      try (MachineLock lock = MachineLock.take();
-          KvClient store = StoreMembers.client(StoreMembers.serving(cluster), pki)) {
+      KubeConfig adminConfig = new KubeconfigGenerator(pki, cluster.network()).admin();
+      try (HostLock lock = HostLock.acquire();
+          KvClient store = EtcdMembership.client(EtcdMembership.servingEndpoints(cluster), pki)) {
         assert lock != null;
         String key =
-            new KeyRotation(
+            new EncryptionKeyRotation(
                     pki,
-                    own,
-                    servers(cluster, own),
-                    new StoredSecrets(store),
-                    what -> {
-                      out.println(what);
+                    adminConfig,
+                    servers(cluster, adminConfig),
+                    new SecretEncryptionScanner(store),
+                    message -> {
+                      out.println(message);
                       out.flush();
                     })
                 .run();
@@ -149,12 +153,14 @@ public final class SecretsCommand implements Callable<Integer> {
       return 0;
     }
 
-    private static List<String> servers(ClusterSpec cluster, KubeConfig own) {
-      if (!cluster.site().isMachine()) {
-        return List.of("https://127.0.0.1:" + cluster.site().serverPort());
+    private static List<String> servers(ClusterSpec cluster, KubeConfig adminConfig) {
+      if (!cluster.network().isHostNode()) {
+        return List.of("https://127.0.0.1:" + cluster.network().serverPort());
       }
-      try (ApiClient api = ApiClient.connect(own)) {
-        return ServerWatch.living(api).stream().map(server -> "https://" + server).toList();
+      try (ApiClient api = ApiClient.connect(adminConfig)) {
+        return ApiServerMonitor.liveServers(api).stream()
+            .map(server -> "https://" + server)
+            .toList();
       }
     }
   }

@@ -13,22 +13,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.cluster.Addresses;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterLocator;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Layout;
-import kontiki.node.host.cluster.SecretKeys;
-import kontiki.node.host.machine.DiskRoom;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.cluster.SecretEncryptionKeys;
+import kontiki.node.host.machine.DiskSpaceCheck;
 import kontiki.node.host.machine.ProcessIdentity;
-import kontiki.node.host.network.NetworkOutlook;
-import kontiki.node.host.network.NetworkSurvey;
-import kontiki.node.host.plane.StoreMembers;
+import kontiki.node.host.network.ConnectivityCollector;
+import kontiki.node.host.network.ConnectivityReport;
+import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.supervise.ComponentLogFile;
+import kontiki.node.host.supervise.ComponentPhase;
 import kontiki.node.host.supervise.ComponentReport;
-import kontiki.node.host.supervise.LogFile;
-import kontiki.node.host.supervise.Phase;
-import kontiki.node.host.supervise.StateFile;
-import kontiki.node.host.supervise.Topology;
+import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.node.host.supervise.SupervisorStateFile;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.pki.ca.PkiDirectory;
@@ -54,15 +54,15 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  " + Called.IN_HELP + " status",
-      "  sudo " + Called.IN_HELP + " status --network"
+      "  " + ProgramName.IN_HELP + " status",
+      "  sudo " + ProgramName.IN_HELP + " status --network"
     })
 public final class StatusCommand implements Callable<Integer> {
 
   private static final String DEAD = "dead";
 
   /** A row of the status table. */
-  private record Line(
+  private record Row(
       String name,
       String state,
       String pid,
@@ -70,9 +70,9 @@ public final class StatusCommand implements Callable<Integer> {
       int restarts,
       Path log,
       String problem,
-      String lastEnd) {
+      String lastExit) {
     boolean isHealthy() {
-      return state.equals(Phase.RUNNING.word());
+      return state.equals(ComponentPhase.RUNNING.label());
     }
 
     JsonObject toJson() {
@@ -83,7 +83,7 @@ public final class StatusCommand implements Callable<Integer> {
           "restarts", restarts,
           "log", log.toString(),
           "problem", problem,
-          "lastEnd", lastEnd);
+          "lastEnd", lastExit);
     }
   }
 
@@ -109,96 +109,96 @@ public final class StatusCommand implements Callable<Integer> {
     if (output != null && !output.equals("json")) {
       throw new ParameterException(spec.commandLine(), "-o takes json only, not '" + output + "'");
     }
-    Path folder = Clusters.folder(dataDirectory);
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
     ClusterSpec cluster =
-        Clusters.in(folder)
+        ClusterLocator.find(directory)
             .orElseThrow(() ->
                 new IOException(
                     "there is no cluster in "
-                        + folder
+                        + directory
                         + ": start one with '"
-                        + Called.NAME
+                        + ProgramName.NAME
                         + " up'"));
     if (network) {
-      NetworkOutlook outlook = new NetworkSurvey(cluster).take();
-      tell(output == null ? outlook.text() : json(outlook.toJson()));
-      return outlook.isWell() ? 0 : Main.FAILED;
+      ConnectivityReport outlook = new ConnectivityCollector(cluster).collect();
+      printText(output == null ? outlook.text() : json(outlook.toJson()));
+      return outlook.isHealthy() ? 0 : Main.FAILED;
     }
-    List<Line> lines = lines(cluster);
+    List<Row> rows = rows(cluster);
     if (output != null) {
-      tell(json(JsonObject.of("components", lines.stream().map(Line::toJson).toList())));
-      return lines.stream().allMatch(Line::isHealthy) ? 0 : Main.FAILED;
+      printText(json(JsonObject.of("components", rows.stream().map(Row::toJson).toList())));
+      return rows.stream().allMatch(Row::isHealthy) ? 0 : Main.FAILED;
     }
-    print(lines);
-    if (lines.stream().anyMatch(line -> line.name().startsWith("store-") && line.isHealthy())) {
-      printStore(cluster);
+    print(rows);
+    if (rows.stream().anyMatch(row -> row.name().startsWith("store-") && row.isHealthy())) {
+      printEtcdStatus(cluster);
     }
     printDisks(cluster);
-    return lines.stream().allMatch(Line::isHealthy) ? 0 : Main.FAILED;
+    return rows.stream().allMatch(Row::isHealthy) ? 0 : Main.FAILED;
   }
 
   private static String json(JsonObject object) {
     return new String(Json.writeIndented(object), StandardCharsets.UTF_8);
   }
 
-  private void tell(String text) {
+  private void printText(String text) {
     PrintWriter out = spec.commandLine().getOut();
     out.println(text.stripTrailing());
     out.flush();
   }
 
-  private void printStore(ClusterSpec cluster) {
+  private void printEtcdStatus(ClusterSpec cluster) {
     PrintWriter out = spec.commandLine().getOut();
     out.println();
     try {
       out.println(
-          StoreMembers.outlook(
-                  Addresses.storeEndpoints(cluster.members()),
+          EtcdMembership.quorumStatus(
+                  NetworkDefaults.etcdEndpoints(cluster.members()),
                   PkiDirectory.open(cluster.layout().pki()))
               .text());
-      if (SecretKeys.arePlain(cluster.layout().pki())) {
-        out.println("Warning: " + SecretKeys.PLAIN_HINT + ".");
+      if (SecretEncryptionKeys.isEncryptionOff(cluster.layout().pki())) {
+        out.println("Warning: " + SecretEncryptionKeys.UNENCRYPTED_HINT + ".");
       }
-    } catch (IOException | PkiException silent) {
-      out.println("Store: " + silent.getMessage());
+    } catch (IOException | PkiException failure) {
+      out.println("Store: " + failure.getMessage());
     }
     out.flush();
   }
 
   private void printDisks(ClusterSpec cluster) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    DiskRoom.warnings(cluster).forEach(warning -> out.println("Warning: " + warning + "."));
+    DiskSpaceCheck.warnings(cluster).forEach(warning -> out.println("Warning: " + warning + "."));
     out.flush();
   }
 
-  private static List<Line> lines(ClusterSpec cluster) throws IOException {
-    Layout layout = cluster.layout();
-    List<Line> lines = new ArrayList<>();
+  private static List<Row> rows(ClusterSpec cluster) throws IOException {
+    DataDirLayout layout = cluster.layout();
+    List<Row> rows = new ArrayList<>();
     Optional<ProcessIdentity> supervisor =
-        StateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive);
-    lines.add(
-        new Line(
-            Topology.SUPERVISOR,
-            supervisor.isPresent() ? Phase.RUNNING.word() : DEAD,
+        SupervisorStateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive);
+    rows.add(
+        new Row(
+            ProcessTopology.SUPERVISOR,
+            supervisor.isPresent() ? ComponentPhase.RUNNING.label() : DEAD,
             supervisor.map(one -> Long.toString(one.pid())).orElse("-"),
             supervisor.map(StatusCommand::uptime).orElse("-"),
             0,
-            layout.log(Topology.SUPERVISOR),
-            supervisor.isPresent() ? "" : "not running: '" + Called.NAME + " up' restarts it",
+            layout.log(ProcessTopology.SUPERVISOR),
+            supervisor.isPresent() ? "" : "not running: '" + ProgramName.NAME + " up' restarts it",
             ""));
-    for (ComponentReport report : StateFile.read(layout.state())) {
-      lines.add(line(report, layout.log(report.processName()), supervisor.isPresent()));
+    for (ComponentReport report : SupervisorStateFile.read(layout.state())) {
+      rows.add(row(report, layout.log(report.processName()), supervisor.isPresent()));
     }
-    return lines;
+    return rows;
   }
 
-  private static Line line(ComponentReport report, Path log, boolean isSupervised) {
+  private static Row row(ComponentReport report, Path log, boolean isSupervised) {
     Optional<ProcessIdentity> process = report.process().filter(ProcessIdentity::isAlive);
-    String state = report.phase().word();
+    String state = report.phase().label();
     if (report.process().isPresent() && process.isEmpty()) {
-      state = isSupervised ? Phase.RESTARTING.word() : DEAD;
+      state = isSupervised ? ComponentPhase.RESTARTING.label() : DEAD;
     }
-    return new Line(
+    return new Row(
         report.name(),
         state,
         process.map(one -> Long.toString(one.pid())).orElse("-"),
@@ -206,18 +206,18 @@ public final class StatusCommand implements Callable<Integer> {
         report.restarts(),
         log,
         report.problem(),
-        report.lastEnd());
+        report.lastExitReason());
   }
 
   private static String uptime(ProcessIdentity process) {
     return ProcessHandle.of(process.pid())
         .flatMap(handle -> handle.info().startInstant())
-        .map(start -> words(Duration.between(start, Instant.now())))
+        .map(start -> formatAge(Duration.between(start, Instant.now())))
         .orElse("-");
   }
 
   /** Formats an age as kubectl does, with the two largest units. */
-  static String words(Duration age) {
+  static String formatAge(Duration age) {
     long seconds = Math.max(0, age.toSeconds());
     if (seconds < 120) {
       return seconds + "s";
@@ -230,44 +230,44 @@ public final class StatusCommand implements Callable<Integer> {
         : seconds / 86_400 + "d" + seconds % 86_400 / 3600 + "h";
   }
 
-  private void print(List<Line> lines) {
+  private void print(List<Row> rows) {
     PrintWriter out = spec.commandLine().getOut();
     String format = "%-16s %-11s %-8s %-8s %-8s %s";
     out.println(format.formatted("COMPONENT", "STATE", "PID", "UPTIME", "RESTARTS", "LOG"));
-    for (Line line : lines) {
+    for (Row row : rows) {
       out.println(
           format.formatted(
-              line.name(), line.state(), line.pid(), line.uptime(), line.restarts(), line.log()));
+              row.name(), row.state(), row.pid(), row.uptime(), row.restarts(), row.log()));
     }
-    lines.stream().filter(line -> !line.isHealthy()).forEach(line -> explain(line, out));
-    tellRestarts(lines, out);
+    rows.stream().filter(row -> !row.isHealthy()).forEach(row -> explain(row, out));
+    printRestarts(rows, out);
     out.flush();
   }
 
-  private static void explain(Line line, PrintWriter out) {
+  private static void explain(Row row, PrintWriter out) {
     out.println();
-    out.println(line.name() + ": " + (line.problem().isEmpty() ? line.state() : line.problem()));
-    String last = LogFile.lastWords(line.log());
+    out.println(row.name() + ": " + (row.problem().isEmpty() ? row.state() : row.problem()));
+    String last = ComponentLogFile.lastRelevantLine(row.log());
     if (!last.isEmpty()) {
       out.println("  " + last);
     }
   }
 
   /** Prints why each restarted process last exited, once for components that share a process. */
-  private static void tellRestarts(List<Line> lines, PrintWriter out) {
-    Map<String, List<Line>> again =
-        lines.stream()
-            .filter(line -> line.isHealthy() && !line.lastEnd().isEmpty())
-            .collect(Collectors.groupingBy(Line::pid, LinkedHashMap::new, Collectors.toList()));
-    if (!again.isEmpty()) {
+  private static void printRestarts(List<Row> rows, PrintWriter out) {
+    Map<String, List<Row>> restarted =
+        rows.stream()
+            .filter(row -> row.isHealthy() && !row.lastExit().isEmpty())
+            .collect(Collectors.groupingBy(Row::pid, LinkedHashMap::new, Collectors.toList()));
+    if (!restarted.isEmpty()) {
       out.println();
     }
-    again
+    restarted
         .values()
-        .forEach(together -> {
-          String names = together.stream().map(Line::name).collect(Collectors.joining(", "));
-          Line one = together.getFirst();
-          out.println(names + ": restarted " + one.uptime() + " ago: " + one.lastEnd());
+        .forEach(sameProcess -> {
+          String names = sameProcess.stream().map(Row::name).collect(Collectors.joining(", "));
+          Row one = sameProcess.getFirst();
+          out.println(names + ": restarted " + one.uptime() + " ago: " + one.lastExit());
         });
   }
 }

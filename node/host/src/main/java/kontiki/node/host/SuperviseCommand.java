@@ -12,18 +12,18 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Layout;
-import kontiki.node.host.cluster.Site;
-import kontiki.node.host.images.RuntimeWatch;
-import kontiki.node.host.join.RequestedRenewal;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.images.RuntimeConfigSync;
+import kontiki.node.host.join.CsrCertificateRenewer;
 import kontiki.node.host.outbound.HostNetworkSync;
-import kontiki.node.host.plane.ServerWatch;
-import kontiki.node.host.supervise.CertificateKeeper;
-import kontiki.node.host.supervise.CertificateRenewal;
-import kontiki.node.host.supervise.PlanWatch;
+import kontiki.node.host.plane.ApiServerMonitor;
+import kontiki.node.host.supervise.CertificateRenewer;
+import kontiki.node.host.supervise.ClusterSpecWatcher;
+import kontiki.node.host.supervise.LocalCertificateRenewer;
+import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.host.supervise.Supervisor;
-import kontiki.node.host.supervise.Topology;
-import kontiki.node.host.trust.AuthorityWatch;
+import kontiki.node.host.trust.CaSyncLoop;
 import kontiki.pki.ca.PkiDirectory;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -44,7 +44,7 @@ public final class SuperviseCommand implements Callable<Integer> {
       required = true,
       paramLabel = "DIR",
       description = "The data directory.")
-  private Path dataDirectory = Layout.DEFAULT_ROOT;
+  private Path dataDirectory = DataDirLayout.DEFAULT_ROOT;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -52,7 +52,7 @@ public final class SuperviseCommand implements Callable<Integer> {
       throw new IOException(
           "no start signal on standard input: start the cluster with 'kontiki up'");
     }
-    Layout layout = new Layout(dataDirectory.toAbsolutePath().normalize());
+    DataDirLayout layout = new DataDirLayout(dataDirectory.toAbsolutePath().normalize());
     ClusterSpec spec =
         ClusterSpec.read(layout.spec())
             .orElseThrow(() ->
@@ -68,34 +68,34 @@ public final class SuperviseCommand implements Callable<Integer> {
       }
       PkiDirectory pki = PkiDirectory.open(layout.pki());
       InstantSource clock = InstantSource.system();
-      Site site = spec.site();
-      CertificateKeeper renewal =
+      NetworkSpec networkSpec = spec.network();
+      CertificateRenewer renewal =
           spec.hasControlPlane()
-              ? new CertificateRenewal(layout, pki, clock)
-              : new RequestedRenewal(
-                  layout.kubeconfig(site.node() + "-kubelet"),
+              ? new LocalCertificateRenewer(layout, pki, clock)
+              : new CsrCertificateRenewer(
+                  layout.kubeconfig(networkSpec.node() + "-kubelet"),
                   pki,
-                  site.node(),
-                  site.addresses(),
+                  networkSpec.node(),
+                  networkSpec.addresses(),
                   clock);
-      RuntimeWatch.start(spec);
+      RuntimeConfigSync.start(spec);
       Supervisor supervisor =
-          new Supervisor(spec, new Topology(spec, pki).processes(), renewal, clock);
+          new Supervisor(spec, new ProcessTopology(spec, pki).processes(), renewal, clock);
       AtomicReference<ClusterSpec> current = new AtomicReference<>(spec);
       HostNetworkSync network = new HostNetworkSync(() -> Objects.requireNonNull(current.get()));
-      Consumer<ClusterSpec> follow =
+      Consumer<ClusterSpec> onSpecChange =
           changed -> {
             current.set(changed);
             network.wake();
-            supervisor.replan(new Topology(changed, pki).processes());
+            supervisor.updateProcesses(new ProcessTopology(changed, pki).processes());
           };
       Thread.ofVirtual().name("host-network").start(network::run);
-      Thread.ofVirtual().name("settings").start(new PlanWatch(spec, follow)::run);
-      if (site.isMachine()) {
-        ServerWatch watch = new ServerWatch(spec, pki, clock, follow);
+      Thread.ofVirtual().name("settings").start(new ClusterSpecWatcher(spec, onSpecChange)::run);
+      if (networkSpec.isHostNode()) {
+        ApiServerMonitor watch = new ApiServerMonitor(spec, pki, clock, onSpecChange);
         Thread.ofVirtual().name("servers").start(watch::run);
-        AuthorityWatch authorities = new AuthorityWatch(spec, pki, renewal, clock);
-        Thread.ofVirtual().name("authorities").start(authorities::run);
+        CaSyncLoop caWatch = new CaSyncLoop(spec, pki, renewal, clock);
+        Thread.ofVirtual().name("authorities").start(caWatch::run);
       }
       supervisor.run();
     }
@@ -106,9 +106,9 @@ public final class SuperviseCommand implements Callable<Integer> {
   private static void protectFromOomKiller() {
     try {
       Files.writeString(Path.of("/proc/self/oom_score_adj"), "-999", StandardOpenOption.WRITE);
-    } catch (IOException refused) {
+    } catch (IOException failure) {
       LoggerFactory.getLogger(SuperviseCommand.class)
-          .warn("components are not protected from the OOM killer: reason={}", refused.toString());
+          .warn("components are not protected from the OOM killer: reason={}", failure.toString());
     }
   }
 }

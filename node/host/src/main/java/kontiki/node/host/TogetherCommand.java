@@ -9,7 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import kontiki.node.host.supervise.Launcher;
+import kontiki.node.host.supervise.ComponentLauncher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
  * a message that names it, and the supervisor restarts them all.
  */
 @Command(
-    name = Launcher.TOGETHER,
+    name = ComponentLauncher.TOGETHER,
     mixinStandardHelpOptions = true,
     description = {
       "Run several components in one process, which uses less memory and starts faster.",
@@ -40,7 +40,7 @@ public final class TogetherCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(TogetherCommand.class);
 
   /** The reason a component exited. */
-  private record End(String role, String reason) {}
+  private record Exit(String component, String reason) {}
 
   private CommandSpec spec = CommandSpec.create();
 
@@ -48,77 +48,81 @@ public final class TogetherCommand implements Callable<Integer> {
       arity = "1..*",
       paramLabel = "ROLE [FLAG...] [+ ROLE...]",
       description = "Components with their flags, separated by +.")
-  private List<String> words = List.of();
+  private List<String> arguments = List.of();
 
   /** Stops option parsing at the first component, because later flags belong to the components. */
   @Spec
-  void in(CommandSpec itself) {
-    spec = itself;
-    itself.parser().stopAtPositional(true);
+  void setSpec(CommandSpec commandSpec) {
+    spec = commandSpec;
+    commandSpec.parser().stopAtPositional(true);
   }
 
   @Override
   public Integer call() {
-    List<List<String>> roles = roles();
+    List<List<String>> components = components();
     // Also initializes logging before several threads use it.
-    LOG.info("one process for {}", roles.stream().map(List::getFirst).toList());
-    AtomicBoolean isToldToEnd = new AtomicBoolean();
+    LOG.info("one process for {}", components.stream().map(List::getFirst).toList());
+    AtomicBoolean isShuttingDown = new AtomicBoolean();
     Runtime.getRuntime()
-        .addShutdownHook(Thread.ofPlatform().unstarted(() -> isToldToEnd.set(true)));
-    End first =
-        (End)
+        .addShutdownHook(Thread.ofPlatform().unstarted(() -> isShuttingDown.set(true)));
+    Exit first =
+        (Exit)
             CompletableFuture.anyOf(
-                    roles.stream().map(TogetherCommand::start).toArray(CompletableFuture[]::new))
+                    components.stream()
+                        .map(TogetherCommand::start)
+                        .toArray(CompletableFuture[]::new))
                 .join();
-    if (isToldToEnd.get()) {
+    if (isShuttingDown.get()) {
       return 0;
     }
     throw new IllegalStateException(
-        first.role() + " exited, stopping this process: " + first.reason());
+        first.component() + " exited, stopping this process: " + first.reason());
   }
 
-  private List<List<String>> roles() {
-    List<List<String>> roles = new ArrayList<>();
-    roles.add(new ArrayList<>());
-    for (String word : words) {
-      if (word.equals(Launcher.AND)) {
-        roles.add(new ArrayList<>());
+  private List<List<String>> components() {
+    List<List<String>> components = new ArrayList<>();
+    components.add(new ArrayList<>());
+    for (String argument : arguments) {
+      if (argument.equals(ComponentLauncher.SEPARATOR)) {
+        components.add(new ArrayList<>());
       } else {
-        roles.getLast().add(word);
+        components.getLast().add(argument);
       }
     }
-    for (List<String> role : roles) {
-      String name = role.isEmpty() ? "" : role.getFirst();
-      if (!Commands.isRole(name)) {
+    for (List<String> component : components) {
+      String name = component.isEmpty() ? "" : component.getFirst();
+      if (!CommandTable.isComponent(name)) {
         throw new ParameterException(
             spec.commandLine(), "'" + name + "' is not a component: use ROLE FLAGS + ROLE FLAGS");
       }
     }
-    return roles;
+    return components;
   }
 
-  private static CompletableFuture<End> start(List<String> role) {
-    String name = role.getFirst();
+  private static CompletableFuture<Exit> start(List<String> component) {
+    String name = component.getFirst();
     return CompletableFuture.supplyAsync(
-            () -> run(role.toArray(String[]::new)),
+            () -> run(component.toArray(String[]::new)),
             work -> Thread.ofPlatform().daemon().name(name).start(work))
-        .handle((said, fault) -> new End(name, fault == null ? said : describe(fault)));
+        .handle((errorOutput, failure) ->
+            new Exit(name, failure == null ? errorOutput : describe(failure)));
   }
 
   /** Runs a component until it exits, and returns its error message or exit code. */
-  private static String run(String... role) {
-    StringWriter said = new StringWriter();
+  private static String run(String... component) {
+    StringWriter errorOutput = new StringWriter();
     int code =
         Main.run(
             new PrintWriter(System.out, true, StandardCharsets.UTF_8),
-            new PrintWriter(said, true),
-            role);
-    String line = said.toString().strip();
+            new PrintWriter(errorOutput, true),
+            component);
+    String line = errorOutput.toString().strip();
     return line.isEmpty() ? "exit code " + code : line.replaceFirst("^error: ", "");
   }
 
-  private static String describe(Throwable fault) {
-    Throwable cause = fault.getCause();
-    return String.valueOf(fault instanceof CompletionException && cause != null ? cause : fault);
+  private static String describe(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return String.valueOf(
+        failure instanceof CompletionException && cause != null ? cause : failure);
   }
 }

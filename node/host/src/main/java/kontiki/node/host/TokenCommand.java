@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterLocator;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.join.Introduction;
-import kontiki.node.host.join.JoinTarget;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.join.BootstrapResourceWriter;
+import kontiki.node.host.join.DiscoveredCluster;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -52,15 +52,19 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description =
         "Create, list and delete the bootstrap tokens that nodes use to join this cluster.",
-    subcommands = {TokenCommand.Create.class, TokenCommand.Show.class, TokenCommand.Delete.class},
+    subcommands = {
+      TokenCommand.Create.class,
+      TokenCommand.ListTokens.class,
+      TokenCommand.Delete.class
+    },
     footer = {
       "",
       "Examples:",
       "  sudo "
-          + Called.IN_HELP
+          + ProgramName.IN_HELP
           + " token create --print-join-command   run its output on the new node",
-      "  sudo " + Called.IN_HELP + " token list",
-      "  sudo " + Called.IN_HELP + " token delete abcdef"
+      "  sudo " + ProgramName.IN_HELP + " token list",
+      "  sudo " + ProgramName.IN_HELP + " token delete abcdef"
     })
 public final class TokenCommand implements Callable<Integer> {
   private static final String CHARACTERS = "abcdefghijklmnopqrstuvwxyz0123456789";
@@ -78,7 +82,7 @@ public final class TokenCommand implements Callable<Integer> {
   }
 
   /** Generates a token with a random ID and secret. */
-  static BootstrapToken random(
+  static BootstrapToken generate(
       String description, List<String> usages, List<String> groups, Optional<Instant> expiration) {
     SecureRandom random = new SecureRandom();
     return new BootstrapToken(
@@ -104,17 +108,17 @@ public final class TokenCommand implements Callable<Integer> {
   private static KubeConfig config(CommandSpec command, KubeconfigOptions options)
       throws IOException {
     String named = System.getenv("KUBECONFIG");
-    boolean isNamed =
+    boolean isExplicit =
         named != null && !named.isEmpty()
             || command.commandLine().getParseResult().hasMatchedOption("--kubeconfig");
-    Optional<Path> own =
+    Optional<Path> local =
         controlPlane().map(cluster -> cluster.layout().adminKubeconfig()).filter(Files::isReadable);
-    return isNamed || own.isEmpty() ? options.load() : KubeConfig.load(own.get());
+    return isExplicit || local.isEmpty() ? options.load() : KubeConfig.load(local.get());
   }
 
   /** Returns the running cluster, if this host is one of its control planes. */
   private static Optional<ClusterSpec> controlPlane() throws IOException {
-    return Clusters.running().filter(ClusterSpec::hasControlPlane);
+    return ClusterLocator.running().filter(ClusterSpec::hasControlPlane);
   }
 
   private static Resource<Secret> secrets(ApiClient api) {
@@ -129,7 +133,7 @@ public final class TokenCommand implements Callable<Integer> {
       footer = {
         "",
         "Example:",
-        "  sudo " + Called.IN_HELP + " token create --ttl 2h --print-join-command"
+        "  sudo " + ProgramName.IN_HELP + " token create --ttl 2h --print-join-command"
       })
   static final class Create implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
@@ -147,7 +151,7 @@ public final class TokenCommand implements Callable<Integer> {
         paramLabel = "DURATION",
         converter = DurationFlag.class,
         description = "How long the token is valid; 0s never expires (default: 24h).")
-    private Duration life = Duration.ofHours(24);
+    private Duration ttl = Duration.ofHours(24);
 
     @Option(
         names = "--usages",
@@ -162,9 +166,9 @@ public final class TokenCommand implements Callable<Integer> {
         paramLabel = "GROUP",
         description =
             "Extra groups that the token authenticates as (default: "
-                + Introduction.NEWCOMERS
+                + BootstrapResourceWriter.BOOTSTRAP_GROUP
                 + ").")
-    private List<String> groups = List.of(Introduction.NEWCOMERS);
+    private List<String> groups = List.of(BootstrapResourceWriter.BOOTSTRAP_GROUP);
 
     @Option(
         names = "--description",
@@ -187,23 +191,26 @@ public final class TokenCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
       check();
-      Optional<Instant> end =
-          life.isZero() ? Optional.empty() : Optional.of(Instant.now().plus(life));
-      BootstrapToken made = random(description, usages, groups, end);
+      Optional<Instant> expiry =
+          ttl.isZero() ? Optional.empty() : Optional.of(Instant.now().plus(ttl));
+      BootstrapToken created = generate(description, usages, groups, expiry);
       if (token != null) {
-        BootstrapToken wanted = BootstrapToken.parse(token);
-        made = new BootstrapToken(wanted.id(), wanted.secret(), description, usages, groups, end);
+        BootstrapToken parsed = BootstrapToken.parse(token);
+        created =
+            new BootstrapToken(parsed.id(), parsed.secret(), description, usages, groups, expiry);
       }
       try (ApiClient api = ApiClient.connect(config(spec, kubeconfig))) {
-        String line = printCommand ? command(target(api), made) : made.text();
-        Secret unused = create(api, made);
+        String line = printCommand ? command(target(api), created) : created.text();
+        Secret unused = create(api, created);
         spec.commandLine().getOut().println(line);
       }
       return 0;
     }
 
-    private String command(JoinTarget target, BootstrapToken made) {
-      return certificateKey == null ? target.command(made) : target.command(made, certificateKey);
+    private String command(DiscoveredCluster target, BootstrapToken created) {
+      return certificateKey == null
+          ? target.joinCommand(created)
+          : target.joinCommand(created, certificateKey);
     }
 
     private void check() {
@@ -227,7 +234,7 @@ public final class TokenCommand implements Callable<Integer> {
       }
     }
 
-    private static JoinTarget target(ApiClient api) throws IOException {
+    private static DiscoveredCluster target(ApiClient api) throws IOException {
       ConfigMap info =
           api.resource(ConfigMap.class)
               .inNamespace(ClusterInfo.NAMESPACE)
@@ -235,16 +242,18 @@ public final class TokenCommand implements Callable<Integer> {
               .orElseThrow(() ->
                   new IOException(
                       "nodes cannot join this cluster: create a multi-node cluster with '"
-                          + Called.NAME
+                          + ProgramName.NAME
                           + " init'"));
-      JoinTarget target = JoinTarget.of(info.getData().getOrDefault(ClusterInfo.KUBECONFIG, ""));
-      Optional<ClusterSpec> own = controlPlane().filter(one -> one.site().isMachine());
-      if (own.isPresent()
+      DiscoveredCluster target =
+          DiscoveredCluster.of(info.getData().getOrDefault(ClusterInfo.KUBECONFIG, ""));
+      Optional<ClusterSpec> local = controlPlane().filter(one -> one.network().isHostNode());
+      if (local.isPresent()
           && Files.readString(
-                  PkiDirectory.open(own.get().layout().pki()).authority(CertificateSet.API_SERVER))
-              .equals(target.authority())) {
+                  PkiDirectory.open(local.get().layout().pki())
+                      .authority(CertificateSet.API_SERVER))
+              .equals(target.caPem())) {
         // The API server in cluster-info may be down, but the local one is up.
-        return new JoinTarget(own.get().site().published(), target.authority());
+        return new DiscoveredCluster(local.get().network().publicEndpoint(), target.caPem());
       }
       return target;
     }
@@ -253,15 +262,15 @@ public final class TokenCommand implements Callable<Integer> {
   /** Stores a new token in the cluster. */
   static Secret create(ApiClient api, BootstrapToken token) throws IOException {
     try {
-      Secret made = secrets(api).create(token.toSecret());
+      Secret created = secrets(api).create(token.toSecret());
       sign(api, token);
-      return made;
-    } catch (ApiException refused) {
-      if (refused.isAlreadyExists()) {
+      return created;
+    } catch (ApiException failure) {
+      if (failure.isAlreadyExists()) {
         throw new IOException(
-            "token " + token.id() + " already exists: delete it, or choose another ID", refused);
+            "token " + token.id() + " already exists: delete it, or choose another ID", failure);
       }
-      throw refused;
+      throw failure;
     }
   }
 
@@ -287,9 +296,9 @@ public final class TokenCommand implements Callable<Integer> {
       name = "list",
       mixinStandardHelpOptions = true,
       description = "List the tokens and their remaining TTL.",
-      footer = {"", "Example:", "  sudo " + Called.IN_HELP + " token list"})
-  static final class Show implements Callable<Integer> {
-    private static final int GAP = 3;
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " token list"})
+  static final class ListTokens implements Callable<Integer> {
+    private static final int COLUMN_GAP = 3;
 
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
@@ -315,7 +324,10 @@ public final class TokenCommand implements Callable<Integer> {
     static List<String> line(BootstrapToken token, Instant now) {
       return List.of(
           token.text(),
-          token.expiration().map(end -> age(Duration.between(now, end))).orElse("<forever>"),
+          token
+              .expiration()
+              .map(expiry -> formatTtl(Duration.between(now, expiry)))
+              .orElse("<forever>"),
           token.expiration().map(Timestamps::format).orElse("<never>"),
           orNone(String.join(",", token.usages())),
           orNone(token.description()),
@@ -327,7 +339,7 @@ public final class TokenCommand implements Callable<Integer> {
     }
 
     /** Formats a duration as kubeadm does, with only the largest unit. */
-    static String age(Duration left) {
+    static String formatTtl(Duration left) {
       if (left.isNegative()) {
         return "<invalid>";
       }
@@ -349,7 +361,7 @@ public final class TokenCommand implements Callable<Integer> {
           int width = lines.stream().mapToInt(each -> each.get(at).length()).max().orElse(0);
           text.append(cell);
           if (column < line.size() - 1) {
-            text.append(" ".repeat(width - cell.length() + GAP));
+            text.append(" ".repeat(width - cell.length() + COLUMN_GAP));
           }
         }
         text.append('\n');
@@ -363,7 +375,7 @@ public final class TokenCommand implements Callable<Integer> {
       name = "delete",
       mixinStandardHelpOptions = true,
       description = "Delete tokens. Nodes that joined with them are not affected.",
-      footer = {"", "Example:", "  sudo " + Called.IN_HELP + " token delete abcdef"})
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " token delete abcdef"})
   static final class Delete implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();

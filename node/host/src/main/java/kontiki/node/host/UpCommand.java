@@ -7,22 +7,22 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import kontiki.node.host.bringup.ApiServerLateException;
-import kontiki.node.host.bringup.Bringup;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.bringup.MachineLock;
-import kontiki.node.host.bringup.Timeline;
-import kontiki.node.host.cluster.Addresses;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ApiServerTimeoutException;
+import kontiki.node.host.bringup.ClusterBootstrapper;
+import kontiki.node.host.bringup.ClusterLocator;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Processes;
-import kontiki.node.host.cluster.Site;
+import kontiki.node.host.cluster.IngressConfig;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.UserKubeconfig;
-import kontiki.node.host.cluster.WaysIn;
-import kontiki.node.host.machine.Cgroups;
-import kontiki.node.host.machine.Preflight;
-import kontiki.node.host.service.ServiceControl;
-import kontiki.node.host.supervise.Kubeconfigs;
+import kontiki.node.host.machine.ClusterCgroups;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.service.SystemdServiceControl;
+import kontiki.node.host.supervise.KubeconfigGenerator;
 import kontiki.node.host.supervise.SupervisorProcess;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkModeWatcher;
@@ -49,20 +49,20 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  sudo " + Called.IN_HELP + " up                        one node, one etcd member",
-      "  sudo " + Called.IN_HELP + " up --nodes 3 --members 3  three of each",
-      "  sudo " + Called.IN_HELP + " up --processes separate   one process per component",
-      "  sudo " + Called.IN_HELP + " up --gateway              serve Ingresses at 10.200.0.11",
-      "  sudo " + Called.IN_HELP + " up --isolated             no outbound network access",
-      "  sudo " + Called.IN_HELP + " up --kubelet-arg system-reserved=memory=1Gi",
+      "  sudo " + ProgramName.IN_HELP + " up                        one node, one etcd member",
+      "  sudo " + ProgramName.IN_HELP + " up --nodes 3 --members 3  three of each",
+      "  sudo " + ProgramName.IN_HELP + " up --processes separate   one process per component",
+      "  sudo " + ProgramName.IN_HELP + " up --gateway              serve Ingresses at 10.200.0.11",
+      "  sudo " + ProgramName.IN_HELP + " up --isolated             no outbound network access",
+      "  sudo " + ProgramName.IN_HELP + " up --kubelet-arg system-reserved=memory=1Gi",
       "  sudo "
-          + Called.IN_HELP
+          + ProgramName.IN_HELP
           + " up --yes                  install missing packages without asking",
       "",
       "'"
-          + Called.IN_HELP
+          + ProgramName.IN_HELP
           + " status' shows the components; 'sudo "
-          + Called.IN_HELP
+          + ProgramName.IN_HELP
           + " down' removes the cluster."
     })
 public final class UpCommand implements Callable<Integer> {
@@ -121,23 +121,23 @@ public final class UpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     checkOptions();
-    Timeline timeline = new Timeline(out());
-    Start start = new Start(spec, timeline, yes);
-    Path folder = Clusters.folder(dataDirectory);
-    if (start.report(Preflight.basics(folder))) {
+    StepPrinter printer = new StepPrinter(out());
+    ClusterStarter starter = new ClusterStarter(spec, printer, yes);
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    if (starter.reportProblems(PreflightChecks.basicProblems(directory))) {
       return Main.FAILED;
     }
-    if (ServiceControl.isInside() && ServiceControl.isHandedOver()) {
+    if (SystemdServiceControl.isInsideUnit() && SystemdServiceControl.isHandedOver()) {
       ClusterSpec prepared =
-          Clusters.in(folder)
-              .orElseThrow(() -> new IOException("there is no cluster in " + folder));
+          ClusterLocator.find(directory)
+              .orElseThrow(() -> new IOException("there is no cluster in " + directory));
       boolean unused = registries.save(prepared);
       SupervisorProcess.replace(prepared);
       return 0;
     }
-    try (MachineLock lock = MachineLock.take()) {
+    try (HostLock lock = HostLock.acquire()) {
       assert lock != null;
-      return start(folder, start, timeline);
+      return start(directory, starter, printer);
     }
   }
 
@@ -145,79 +145,81 @@ public final class UpCommand implements Callable<Integer> {
     Optional<PodNetworkMode> unusedMode = podNetwork.mode();
     proxyMode.check();
     registries.check();
-    Site unusedSite = ipFamily.site();
-    if (nodes != null && (nodes < 1 || nodes > Addresses.NODES_LIMIT)) {
-      throw wrong("--nodes " + nodes + ": use 1 to " + Addresses.NODES_LIMIT);
+    NetworkSpec unusedSite = ipFamily.networkSpec();
+    if (nodes != null && (nodes < 1 || nodes > NetworkDefaults.MAX_NODES)) {
+      throw usageError("--nodes " + nodes + ": use 1 to " + NetworkDefaults.MAX_NODES);
     }
     if (members != null && members != 1 && members != 3) {
-      throw wrong("--members " + members + ": use 1 or 3");
+      throw usageError("--members " + members + ": use 1 or 3");
     }
     if (processes != null && !processes.equals("shared") && !processes.equals("separate")) {
-      throw wrong("--processes " + processes + ": use shared or separate");
+      throw usageError("--processes " + processes + ": use shared or separate");
     }
   }
 
-  private ParameterException wrong(String what) {
-    return new ParameterException(spec.commandLine(), what);
+  private ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
   }
 
-  private int start(Path folder, Start start, Timeline timeline)
+  private int start(Path directory, ClusterStarter starter, StepPrinter printer)
       throws IOException, InterruptedException {
-    Clusters.checkFolder(folder);
-    Clusters.checkOnlyHere(folder);
-    Optional<ClusterSpec> known = Clusters.in(folder);
-    if (known.isPresent()) {
-      checkSame(known.get());
-      ipFamily.check(known.get());
+    ClusterLocator.checkDataDirectory(directory);
+    ClusterLocator.checkNoOtherCluster(directory);
+    Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+    if (existing.isPresent()) {
+      checkMatchesExisting(existing.get());
+      ipFamily.check(existing.get());
     }
     ClusterSpec cluster =
-        components.choose(
-            withMode(
-                proxyMode.choose(
-                    known.isPresent() ? withChoices(known.get()) : newCluster(folder))));
-    if (known.isPresent() && start.isUnneeded(cluster, registries.save(cluster))) {
-      if (ServiceControl.isInside()) {
+        components.applyTo(
+            withIsolation(
+                proxyMode.applyTo(
+                    existing.isPresent()
+                        ? withStartOptions(existing.get())
+                        : newCluster(directory))));
+    if (existing.isPresent() && starter.updateIfRunning(cluster, registries.save(cluster))) {
+      if (SystemdServiceControl.isInsideUnit()) {
         SupervisorProcess.replace(cluster);
       }
       changePodNetwork(cluster);
       return 0;
     }
-    if (!cluster.site().isMachine()) {
+    if (!cluster.network().isHostNode()) {
       new UserKubeconfig(UserKubeconfig.locate()).check();
     }
-    if (!start.isPossible(cluster, known.isPresent())) {
+    if (!starter.runPreflight(cluster, existing.isPresent())) {
       return Main.FAILED;
     }
-    if (known.isEmpty()) {
+    if (existing.isEmpty()) {
       registries.save(cluster);
     }
-    timeline.step(
-        (known.isPresent() ? "found" : "starting")
+    printer.step(
+        (existing.isPresent() ? "found" : "starting")
             + " a cluster in "
-            + folder
+            + directory
             + ": "
             + cluster.members()
             + (cluster.members() == 1 ? " etcd member, " : " etcd members, ")
             + cluster.nodes()
             + (cluster.nodes() == 1 ? " node" : " nodes")
             + " (cgroup "
-            + Cgroups.version().name().toLowerCase(Locale.ROOT)
+            + ClusterCgroups.version().name().toLowerCase(Locale.ROOT)
             + ")");
     try {
-      new Bringup(cluster, timeline).run(failure -> tolerateInService(failure, start));
-    } catch (ApiServerLateException late) {
-      start.warn(String.valueOf(late.getMessage()));
+      new ClusterBootstrapper(cluster, printer).run(failure -> tolerateInService(failure, starter));
+    } catch (ApiServerTimeoutException timeout) {
+      starter.warn(String.valueOf(timeout.getMessage()));
       return 0;
     }
-    if (ServiceControl.isInside()) {
+    if (SystemdServiceControl.isInsideUnit()) {
       return 0;
     }
     changePodNetwork(cluster);
-    if (cluster.site().isMachine()) {
-      out().println("This host has rejoined its cluster as node " + cluster.site().node() + ".");
+    if (cluster.network().isHostNode()) {
+      out().println("This host has rejoined its cluster as node " + cluster.network().node() + ".");
       return 0;
     }
-    farewell(cluster, timeline);
+    printNextSteps(cluster, printer);
     return 0;
   }
 
@@ -225,11 +227,12 @@ public final class UpCommand implements Callable<Integer> {
    * Under systemd, only warns: if this command failed, systemd would stop the supervisor, which is
    * still retrying.
    */
-  private static void tolerateInService(IOException failure, Start start) throws IOException {
-    if (!ServiceControl.isInside()) {
+  private static void tolerateInService(IOException failure, ClusterStarter starter)
+      throws IOException {
+    if (!SystemdServiceControl.isInsideUnit()) {
       throw failure;
     }
-    start.warn("not ready yet: " + failure.getMessage());
+    starter.warn("not ready yet: " + failure.getMessage());
   }
 
   /** Applies {@code --pod-network}. All nodes pick up the change within seconds. */
@@ -239,34 +242,35 @@ public final class UpCommand implements Callable<Integer> {
       return;
     }
     PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
-    try (ApiClient api = ApiClient.connect(new Kubeconfigs(pki, cluster.site()).followed())) {
+    try (ApiClient api =
+        ApiClient.connect(new KubeconfigGenerator(pki, cluster.network()).reloadingAdmin())) {
       PodNetworkModeWatcher.write(api, mode.get());
       out().println("Pod network mode: " + mode.get().flagValue());
     }
   }
 
-  private ClusterSpec newCluster(Path folder) throws IOException {
-    ClusterSpec made =
+  private ClusterSpec newCluster(Path directory) throws IOException {
+    ClusterSpec created =
         new ClusterSpec(
             UUID.randomUUID().toString(),
-            ClusterSpec.thisMachine(),
-            folder,
+            ClusterSpec.localMachineId(),
+            directory,
             members == null ? 1 : members,
             nodes == null ? 1 : nodes,
-            processes == null ? Processes.SHARED : Processes.of(processes),
+            processes == null ? ProcessMode.SHARED : ProcessMode.of(processes),
             Optional.empty(),
-            ipFamily.site(),
-            WaysIn.development(ipFamily.site().families()),
+            ipFamily.networkSpec(),
+            IngressConfig.development(ipFamily.networkSpec().families()),
             Optional.empty());
-    return (gateway ? made.withGateway() : made).withOutbound(true);
+    return (gateway ? created.withGateway() : created).withOutbound(true);
   }
 
-  private ClusterSpec withMode(ClusterSpec cluster) {
+  private ClusterSpec withIsolation(ClusterSpec cluster) {
     if (isolated == null) {
       return cluster;
     }
-    if (cluster.site().isMachine()) {
-      throw wrong(
+    if (cluster.network().isHostNode()) {
+      throw usageError(
           "--isolated does not apply to a node set up by 'init' or 'join', which uses the host's"
               + " network");
     }
@@ -277,67 +281,74 @@ public final class UpCommand implements Callable<Integer> {
    * Applies {@code --processes} and {@code --gateway}, which can change only while the cluster is
    * stopped.
    */
-  private ClusterSpec withChoices(ClusterSpec known) {
-    if (Start.runs(known)) {
-      return known;
+  private ClusterSpec withStartOptions(ClusterSpec existing) {
+    if (ClusterStarter.isRunning(existing)) {
+      return existing;
     }
-    ClusterSpec chosen = withProcesses(known);
-    return gateway ? chosen.withGateway() : chosen;
+    ClusterSpec updated = withProcesses(existing);
+    return gateway ? updated.withGateway() : updated;
   }
 
-  private ClusterSpec withProcesses(ClusterSpec known) {
+  private ClusterSpec withProcesses(ClusterSpec existing) {
     if (processes != null) {
-      return known.withProcesses(Processes.of(processes));
+      return existing.withProcesses(ProcessMode.of(processes));
     }
-    return known.processes() == Processes.UNCHOSEN ? known.withProcesses(Processes.SHARED) : known;
+    return existing.processes() == ProcessMode.UNSPECIFIED
+        ? existing.withProcesses(ProcessMode.SHARED)
+        : existing;
   }
 
-  private void checkSame(ClusterSpec known) throws IOException {
-    if (podNetwork.mode().isPresent() && !known.hasControlPlane()) {
+  private void checkMatchesExisting(ClusterSpec existing) throws IOException {
+    if (podNetwork.mode().isPresent() && !existing.hasControlPlane()) {
       throw new IOException(
           "--pod-network applies to the whole cluster: set it on a control plane");
     }
-    if (members != null && members != known.members() || nodes != null && nodes != known.nodes()) {
+    if (members != null && members != existing.members()
+        || nodes != null && nodes != existing.nodes()) {
       throw new IOException(
           "the cluster in "
-              + known.dataDirectory()
+              + existing.dataDirectory()
               + " has --members "
-              + known.members()
+              + existing.members()
               + " --nodes "
-              + known.nodes()
+              + existing.nodes()
               + ": remove it with '"
-              + Called.NAME
+              + ProgramName.NAME
               + " "
-              + known.ending()
+              + existing.teardownCommand()
               + "' before you start another one");
     }
-    Processes now =
-        known.processes() == Processes.UNCHOSEN ? Processes.SEPARATE : known.processes();
-    if (processes != null && now != Processes.of(processes) && Start.runs(known)) {
+    ProcessMode current =
+        existing.processes() == ProcessMode.UNSPECIFIED
+            ? ProcessMode.SEPARATE
+            : existing.processes();
+    if (processes != null
+        && current != ProcessMode.of(processes)
+        && ClusterStarter.isRunning(existing)) {
       throw new IOException(
           "the cluster in "
-              + known.dataDirectory()
+              + existing.dataDirectory()
               + " is running with --processes "
-              + now.word().orElse("")
+              + current.flagValue().orElse("")
               + ": stop it with '"
-              + Called.NAME
+              + ProgramName.NAME
               + " down --keep-data' first");
     }
-    if (gateway && !known.waysIn().gateway() && Start.runs(known)) {
+    if (gateway && !existing.ingress().gateway() && ClusterStarter.isRunning(existing)) {
       throw new IOException(
           "the cluster in "
-              + known.dataDirectory()
+              + existing.dataDirectory()
               + " is running without a gateway: stop it with '"
-              + Called.NAME
+              + ProgramName.NAME
               + " down --keep-data' first");
     }
   }
 
-  private void farewell(ClusterSpec cluster, Timeline timeline) {
+  private void printNextSteps(ClusterSpec cluster, StepPrinter printer) {
     String ready = cluster.nodes() == 1 ? "node ready" : cluster.nodes() + " nodes ready";
     out()
         .println(
-            String.format(Locale.ROOT, "%n%s after %.1f s. Now try:", ready, timeline.seconds()));
+            String.format(Locale.ROOT, "%n%s after %.1f s. Now try:", ready, printer.seconds()));
     out()
         .println(
             """
@@ -352,8 +363,8 @@ public final class UpCommand implements Callable<Integer> {
                 .formatted(
                     cluster.outbound() ? "nginx" : "kontiki/kubia",
                     cluster.outbound() ? 80 : 8080,
-                    IpAddresses.inUrl(cluster.places().getFirst().address()))
-                .replace("./kontiki", Called.NAME));
+                    IpAddresses.inUrl(cluster.localNodes().getFirst().address()))
+                .replace("./kontiki", ProgramName.NAME));
   }
 
   private PrintWriter out() {

@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import kontiki.node.host.bringup.Bringup;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.bringup.MachineLock;
-import kontiki.node.host.bringup.Timeline;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterBootstrapper;
+import kontiki.node.host.bringup.ClusterLocator;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.machine.Preflight;
-import kontiki.node.host.supervise.Topology;
-import kontiki.node.host.upgrade.Upgrade;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.node.host.upgrade.RollingUpgrade;
 import kontiki.node.host.upgrade.UpgradePlan;
 import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +38,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples (upgrade one host at a time, control planes first):",
-      "  sudo " + Called.IN_HELP + " upgrade plan",
-      "  sudo " + Called.IN_HELP + " upgrade apply"
+      "  sudo " + ProgramName.IN_HELP + " upgrade plan",
+      "  sudo " + ProgramName.IN_HELP + " upgrade apply"
     })
 public final class UpgradeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -53,7 +53,7 @@ public final class UpgradeCommand implements Callable<Integer> {
   }
 
   /** A picocli mixin that selects the cluster. */
-  static final class Place {
+  static final class DataDirFlag {
     @Option(
         names = "--data-dir",
         paramLabel = "DIR",
@@ -61,16 +61,16 @@ public final class UpgradeCommand implements Callable<Integer> {
     private @Nullable Path dataDirectory;
 
     ClusterSpec cluster() throws IOException {
-      Path folder = Clusters.folder(dataDirectory);
+      Path directory = ClusterLocator.dataDirectory(dataDirectory);
       ClusterSpec cluster =
-          Clusters.in(folder)
-              .orElseThrow(() -> new IOException("there is no cluster in " + folder));
-      if (Clusters.supervisor(cluster).isEmpty()) {
+          ClusterLocator.find(directory)
+              .orElseThrow(() -> new IOException("there is no cluster in " + directory));
+      if (ClusterLocator.supervisor(cluster).isEmpty()) {
         throw new IOException(
             "the cluster in "
-                + folder
+                + directory
                 + " is not running: '"
-                + Called.NAME
+                + ProgramName.NAME
                 + " up' starts it on the installed release");
       }
       return cluster;
@@ -79,10 +79,10 @@ public final class UpgradeCommand implements Callable<Integer> {
 
   private static UpgradePlan plan(ClusterSpec cluster) {
     PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
-    return UpgradePlan.of(cluster, new Topology(cluster, pki).processes());
+    return UpgradePlan.of(cluster, new ProcessTopology(cluster, pki).processes());
   }
 
-  private static void tellNothing(UpgradePlan plan, PrintWriter out) {
+  private static void printUpToDate(UpgradePlan plan, PrintWriter out) {
     out.println(
         "All components on this host already run " + plan.installed() + "; nothing was changed.");
     out.flush();
@@ -94,19 +94,19 @@ public final class UpgradeCommand implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description =
           "Show which processes would restart, and the release each one runs. Requires root.",
-      footer = {"", "Example:", "  sudo " + Called.IN_HELP + " upgrade plan"})
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " upgrade plan"})
   static final class Plan implements Callable<Integer> {
     private static final String FORMAT = "%-16s %-32s %s";
 
     @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private Place place = new Place();
+    @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
     @Override
     public Integer call() throws IOException {
-      UpgradePlan plan = plan(place.cluster());
+      UpgradePlan plan = plan(dataDir.cluster());
       PrintWriter out = spec.commandLine().getOut();
-      if (plan.due().isEmpty()) {
-        tellNothing(plan, out);
+      if (plan.outdated().isEmpty()) {
+        printUpToDate(plan, out);
         return 0;
       }
       out.println(
@@ -115,11 +115,12 @@ public final class UpgradeCommand implements Callable<Integer> {
               + ". These processes will restart, one at a time:");
       out.println();
       out.println(FORMAT.formatted("PROCESS", "RUNS", "ROLES"));
-      for (UpgradePlan.Part part : plan.due()) {
-        out.println(FORMAT.formatted(part.name(), part.release(), String.join(", ", part.roles())));
+      for (UpgradePlan.RunningProcess part : plan.outdated()) {
+        out.println(
+            FORMAT.formatted(part.name(), part.release(), String.join(", ", part.components())));
       }
       out.println();
-      out.println("Pods keep running. To upgrade, run '" + Called.NAME + " upgrade apply'.");
+      out.println("Pods keep running. To upgrade, run '" + ProgramName.NAME + " upgrade apply'.");
       out.flush();
       return 0;
     }
@@ -129,7 +130,7 @@ public final class UpgradeCommand implements Callable<Integer> {
   @Command(
       name = "apply",
       aliases = "node",
-      subcommands = StepCommand.class,
+      subcommands = PhaseSubcommand.class,
       mixinStandardHelpOptions = true,
       description = {
         "Restart the processes that do not run the installed release: the supervisor, then the"
@@ -139,13 +140,13 @@ public final class UpgradeCommand implements Callable<Integer> {
       footer = {
         "",
         "Example:",
-        "  sudo " + Called.IN_HELP + " upgrade apply",
+        "  sudo " + ProgramName.IN_HELP + " upgrade apply",
         "",
         "Running it again changes nothing, or resumes a failed upgrade."
       })
   static final class Apply implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private Place place = new Place();
+    @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
     @Parameters(
         arity = "0..1",
@@ -158,45 +159,52 @@ public final class UpgradeCommand implements Callable<Integer> {
         description = "Do not ask before making the API unavailable for a few seconds.")
     private boolean yes;
 
-    @Mixin private Steps steps = new Steps();
+    @Mixin private PhaseFlags phases = new PhaseFlags();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
       PrintWriter out = spec.commandLine().getOut();
-      Set<Step> wanted = steps.wanted();
-      Timeline timeline = new Timeline(out);
-      ClusterSpec cluster = place.cluster();
-      if (new Start(spec, timeline, true).report(Preflight.basics(cluster.dataDirectory()))) {
+      Set<CommandPhase> selected = phases.selected();
+      StepPrinter printer = new StepPrinter(out);
+      ClusterSpec cluster = dataDir.cluster();
+      if (new ClusterStarter(spec, printer, true)
+          .reportProblems(PreflightChecks.basicProblems(cluster.dataDirectory()))) {
         return Main.FAILED;
       }
-      try (MachineLock lock = MachineLock.take()) {
+      try (HostLock lock = HostLock.acquire()) {
         assert lock != null;
         UpgradePlan plan = plan(cluster);
         checkVersion(plan.installed().version());
-        if (plan.due().isEmpty()) {
-          tellNothing(plan, out);
+        if (plan.outdated().isEmpty()) {
+          printUpToDate(plan, out);
           return 0;
         }
-        List<String> others = Upgrade.others(cluster);
-        boolean isAway =
-            cluster.hasControlPlane() && others.isEmpty() && wanted.contains(Step.CONTROL_PLANE);
-        if (isAway
+        List<String> otherServers = RollingUpgrade.otherApiServers(cluster);
+        boolean interruptsApi =
+            cluster.hasControlPlane()
+                && otherServers.isEmpty()
+                && selected.contains(CommandPhase.CONTROL_PLANE);
+        if (interruptsApi
             && !yes
-            && !Consent.given(
+            && !ConfirmationPrompt.confirm(
                 "The API will be unavailable for a few seconds; pods keep running. Continue?")) {
           throw new IOException("nothing was changed: confirm the prompt, or use --yes");
         }
-        PkiDirectory pki = new Bringup(cluster, timeline).issue();
-        UpgradePlan chosen =
-            plan.limitedTo(wanted.contains(Step.CONTROL_PLANE), wanted.contains(Step.KUBELET));
-        new Upgrade(cluster, pki, timeline::step).run(chosen);
-        if (!chosen.due().equals(plan.due())) {
+        PkiDirectory pki = new ClusterBootstrapper(cluster, printer).prepareCredentials();
+        UpgradePlan selectedPlan =
+            plan.limitedTo(
+                selected.contains(CommandPhase.CONTROL_PLANE),
+                selected.contains(CommandPhase.KUBELET));
+        new RollingUpgrade(cluster, pki, printer::step).run(selectedPlan);
+        if (!selectedPlan.outdated().equals(plan.outdated())) {
           out.println(
-              "'" + Called.NAME + " upgrade plan' shows what is left to upgrade on this host.");
+              "'"
+                  + ProgramName.NAME
+                  + " upgrade plan' shows what is left to upgrade on this host.");
           return 0;
         }
         out.println("This host runs " + plan.installed() + ".");
-        if (!others.isEmpty()) {
+        if (!otherServers.isEmpty()) {
           out.println("Upgrade the remaining control planes next, and then the other nodes.");
         }
         out.flush();

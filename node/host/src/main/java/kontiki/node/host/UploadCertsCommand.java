@@ -9,14 +9,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import kontiki.node.host.bringup.Clusters;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.bringup.ClusterLocator;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Site;
-import kontiki.node.host.join.Introduction;
-import kontiki.node.host.plane.SealedAuthorities;
-import kontiki.node.host.plane.StoreMembers;
-import kontiki.node.host.supervise.Kubeconfigs;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.join.BootstrapResourceWriter;
+import kontiki.node.host.plane.ControlPlaneCertBundle;
+import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.supervise.KubeconfigGenerator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
@@ -42,11 +42,11 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Example that prints the full join command for another control plane:",
-      "  key=$(sudo " + Called.IN_HELP + " init phase upload-certs | tail -n 1)",
-      "  sudo " + Called.IN_HELP + " token create --print-join-command --certificate-key $key"
+      "  key=$(sudo " + ProgramName.IN_HELP + " init phase upload-certs | tail -n 1)",
+      "  sudo " + ProgramName.IN_HELP + " token create --print-join-command --certificate-key $key"
     })
 final class UploadCertsCommand implements Callable<Integer> {
-  private static final Duration LIFE = Duration.ofHours(2);
+  private static final Duration TTL = Duration.ofHours(2);
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -71,23 +71,24 @@ final class UploadCertsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     check(spec, key);
-    Path folder = Clusters.folder(dataDirectory);
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
     ClusterSpec cluster =
-        Clusters.in(folder)
-            .filter(one -> one.hasControlPlane() && one.site().isMachine())
+        ClusterLocator.find(directory)
+            .filter(one -> one.hasControlPlane() && one.network().isHostNode())
             .orElseThrow(() ->
                 new IOException(
                     "this host is not a control plane created by '"
-                        + Called.NAME
+                        + ProgramName.NAME
                         + " init': run this command on one"));
     PrintWriter out = spec.commandLine().getOut();
-    try (ApiClient api = ApiClient.connect(KubeConfig.load(Kubeconfigs.ownOf(cluster)))) {
-      new Introduction(api)
-          .write(cluster.site(), cluster.waysIn(), PkiDirectory.open(cluster.layout().pki()));
-      String made = share(cluster, api, key);
+    try (ApiClient api =
+        ApiClient.connect(KubeConfig.load(KubeconfigGenerator.hostKubeconfig(cluster)))) {
+      new BootstrapResourceWriter(api)
+          .write(cluster.network(), cluster.ingress(), PkiDirectory.open(cluster.layout().pki()));
+      String certificateKey = uploadCertificates(cluster, api, key);
       out.println(
           "Certificate key for joining control planes (valid for 2 hours; keep it secret):");
-      out.println(made);
+      out.println(certificateKey);
       out.flush();
     }
     return 0;
@@ -95,38 +96,43 @@ final class UploadCertsCommand implements Callable<Integer> {
 
   /** Rejects a malformed certificate key. */
   static void check(CommandSpec command, @Nullable String key) {
-    if (key != null && !SealedAuthorities.isKey(key)) {
+    if (key != null && !ControlPlaneCertBundle.isKey(key)) {
       throw new ParameterException(
           command.commandLine(),
-          "--certificate-key must be 64 hexadecimal digits; " + SealedAuthorities.NEW_KEY);
+          "--certificate-key must be 64 hexadecimal digits; "
+              + ControlPlaneCertBundle.NEW_KEY_HINT);
     }
   }
 
   /**
    * Encrypts and uploads the certificates.
    *
-   * @param wanted the encryption key; null for a random one
+   * @param requestedKey the encryption key; null for a random one
    * @return the key used
    */
-  static String share(ClusterSpec cluster, ApiClient api, @Nullable String wanted)
+  static String uploadCertificates(
+      ClusterSpec cluster, ApiClient api, @Nullable String requestedKey)
       throws IOException, InterruptedException {
     PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
-    Site site = cluster.site();
-    try (StoreMembers members =
-        StoreMembers.connect(List.of(StoreMembers.clientUrl(site.address())), pki)) {
-      members.move(StoreMembers.peerUrl("127.0.0.1"), StoreMembers.peerUrl(site.address()));
+    NetworkSpec network = cluster.network();
+    try (EtcdMembership members =
+        EtcdMembership.connect(List.of(EtcdMembership.clientUrl(network.address())), pki)) {
+      members.updatePeerUrl(
+          EtcdMembership.peerUrl("127.0.0.1"), EtcdMembership.peerUrl(network.address()));
     }
-    String key = wanted == null ? SealedAuthorities.newKey() : wanted;
+    String key = requestedKey == null ? ControlPlaneCertBundle.newKey() : requestedKey;
     // This token grants no access. It owns the Secret, which is garbage-collected when the token
     // expires.
-    BootstrapToken clock =
-        TokenCommand.random(
+    BootstrapToken ttlToken =
+        TokenCommand.generate(
             "Proxy for managing TTL for the kubeadm-certs secret",
             List.of(),
             List.of(),
-            Optional.of(Instant.now().plus(LIFE)));
-    Secret owner = TokenCommand.create(api, clock);
-    new Introduction(api).share(SealedAuthorities.seal(SealedAuthorities.read(pki), key), owner);
+            Optional.of(Instant.now().plus(TTL)));
+    Secret owner = TokenCommand.create(api, ttlToken);
+    new BootstrapResourceWriter(api)
+        .uploadCertificates(
+            ControlPlaneCertBundle.encrypt(ControlPlaneCertBundle.read(pki), key), owner);
     return key;
   }
 }

@@ -58,7 +58,7 @@ public final class WhyCommand implements Callable<Integer> {
   private @Nullable Path schedulerConfig;
 
   @Parameters(arity = "1..2", paramLabel = "pod/NAME")
-  private List<String> words = List.of();
+  private List<String> arguments = List.of();
 
   public WhyCommand() {}
 
@@ -73,13 +73,13 @@ public final class WhyCommand implements Callable<Integer> {
             : SchedulerConfiguration.load(schedulerConfig);
     KubeConfig config = cluster.load();
     try (ApiClient client = ApiClient.connect(config)) {
-      SchedulingExplanation why =
+      SchedulingExplanation explanation =
           SchedulingExplainer.explain(client, cluster.namespace(config), pod(), settings);
       PrintWriter out = spec.commandLine().getOut();
       if (output == null) {
-        print(out, why);
+        print(out, explanation);
       } else {
-        out.println(Json.text(why));
+        out.println(Json.text(explanation));
       }
       out.flush();
       return 0;
@@ -87,7 +87,7 @@ public final class WhyCommand implements Callable<Integer> {
   }
 
   private String pod() {
-    String all = String.join("/", words);
+    String all = String.join("/", arguments);
     int slash = all.indexOf('/');
     if (slash < 0 || !List.of("pod", "pods", "po").contains(all.substring(0, slash))) {
       throw new IllegalArgumentException("only pods are scheduled: use pod/NAME");
@@ -95,17 +95,17 @@ public final class WhyCommand implements Callable<Integer> {
     return all.substring(slash + 1);
   }
 
-  private static void print(PrintWriter out, SchedulingExplanation why) {
-    out.println("pod " + why.pod() + " " + why.state() + ".");
-    if (!why.fitting().isEmpty()) {
+  private static void print(PrintWriter out, SchedulingExplanation explanation) {
+    out.println("pod " + explanation.pod() + " " + explanation.state() + ".");
+    if (!explanation.fitting().isEmpty()) {
       out.println();
       out.println("Feasible nodes and their scores:");
-      why.fitting().forEach(place -> out.println("  " + line(place)));
+      explanation.fitting().forEach(candidate -> out.println("  " + line(candidate)));
     }
-    if (!why.refusing().isEmpty()) {
+    if (!explanation.refusing().isEmpty()) {
       out.println();
       out.println("Infeasible nodes:");
-      for (SchedulingExplanation.RejectedNodes group : why.refusing()) {
+      for (SchedulingExplanation.RejectedNodes group : explanation.refusing()) {
         String reasons =
             group.reasons().stream()
                 .map(reason -> reason.text() + " (" + reason.plugin() + ")")
@@ -114,19 +114,19 @@ public final class WhyCommand implements Callable<Integer> {
       }
       out.println();
       out.println("What would help:");
-      why.help().forEach(help -> out.println("  " + help));
+      explanation.help().forEach(help -> out.println("  " + help));
     }
   }
 
-  private static String line(SchedulingExplanation.NodeScore place) {
-    Map<String, Long> points = new LinkedHashMap<>();
-    new TreeSet<>(place.points().keySet())
-        .forEach(plugin -> points.put(plugin, place.points().getOrDefault(plugin, 0L)));
-    return place.node()
+  private static String line(SchedulingExplanation.NodeScore candidate) {
+    Map<String, Long> scores = new LinkedHashMap<>();
+    new TreeSet<>(candidate.points().keySet())
+        .forEach(plugin -> scores.put(plugin, candidate.points().getOrDefault(plugin, 0L)));
+    return candidate.node()
         + "  "
-        + place.total()
+        + candidate.total()
         + " = "
-        + points.entrySet().stream()
+        + scores.entrySet().stream()
             .filter(one -> one.getValue() != 0)
             .map(one -> one.getKey() + " " + one.getValue())
             .collect(Collectors.joining(" + "));

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ComponentArguments;
-import kontiki.node.host.cluster.Processes;
-import kontiki.node.host.configuration.ComponentArgumentCheck;
-import kontiki.node.host.configuration.ComponentRole;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.configuration.ComponentFlagValidator;
+import kontiki.node.host.configuration.ConfigurableComponent;
 import kontiki.node.host.supervise.ProcessSpec;
-import kontiki.node.host.supervise.Topology;
+import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParameterException;
 
 class ComponentFlagsTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Command
   private static final class Up {
@@ -35,15 +35,15 @@ class ComponentFlagsTest {
   }
 
   private ClusterSpec cluster() {
-    return new ClusterSpec("i", "m", folder, 1, 1, Processes.SEPARATE, Optional.empty());
+    return new ClusterSpec("i", "m", directory, 1, 1, ProcessMode.SEPARATE, Optional.empty());
   }
 
   private static ClusterSpec choose(ClusterSpec cluster, String... words) {
-    return CommandLine.populateCommand(new Up(), words).flags.choose(cluster);
+    return CommandLine.populateCommand(new Up(), words).flags.applyTo(cluster);
   }
 
   private List<String> command(ClusterSpec cluster, String process) {
-    return new Topology(cluster, PkiDirectory.empty(folder.resolve("pki")))
+    return new ProcessTopology(cluster, PkiDirectory.empty(directory.resolve("pki")))
         .processes().stream()
             .filter(one -> one.name().equals(process))
             .findFirst()
@@ -52,7 +52,7 @@ class ComponentFlagsTest {
   }
 
   @Test
-  void aFlagReplacesKontikisDefaultAndPersists() throws IOException {
+  void flagReplacesDefaultAndPersists() throws IOException {
     choose(
             cluster(),
             "--apiserver-arg=--service-node-port-range=80-32767",
@@ -68,7 +68,7 @@ class ComponentFlagsTest {
   }
 
   @Test
-  void laterFlagsChangeOrRemoveEarlierOnesByName() {
+  void laterFlagsChangeOrRemoveEarlierOnes() {
     ClusterSpec first =
         choose(
             cluster(), "--kubelet-arg=pod-max-pids=100", "--kubelet-arg=container-log-max-files=3");
@@ -81,9 +81,10 @@ class ComponentFlagsTest {
   }
 
   @Test
-  void aRelativePathIsThatOfTheCaller() {
+  void resolvesRelativePathAgainstWorkingDirectory() {
     assertThat(
-            ComponentArgumentCheck.normalize(ComponentRole.APISERVER, "audit-log-path=audit.log"))
+            ComponentFlagValidator.normalize(
+                ConfigurableComponent.APISERVER, "audit-log-path=audit.log"))
         .isEqualTo("audit-log-path=" + Path.of("audit.log").toAbsolutePath());
   }
 
@@ -104,16 +105,16 @@ class ComponentFlagsTest {
           --proxy-arg=@/etc/passwd                        | use NAME=VALUE
           --proxy-arg=cleanup                             | Kontiki sets --cleanup itself
           """)
-  void whatWouldNotStartIsRefused(String flag, String message) {
+  void rejectsFlagsThatWouldPreventStartup(String flag, String message) {
     assertThatThrownBy(() -> choose(cluster(), flag))
         .isInstanceOf(ParameterException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void aBrokenAuditPolicyIsRefused() throws IOException {
+  void rejectsInvalidAuditPolicy() throws IOException {
     Path policy =
-        Files.writeString(folder.resolve("audit.yaml"), "kind: Policy\nrules: [{level: All}]\n");
+        Files.writeString(directory.resolve("audit.yaml"), "kind: Policy\nrules: [{level: All}]\n");
     assertThatThrownBy(() ->
             choose(
                 cluster(),
@@ -124,25 +125,25 @@ class ComponentFlagsTest {
   }
 
   @Test
-  void aWorkerTakesNoFlagsOfTheControlPlane() {
+  void workerRejectsControlPlaneFlags() {
     ClusterSpec worker =
-        new ClusterSpec("i", "m", folder, 0, 1, Processes.SHARED, Optional.empty());
+        new ClusterSpec("i", "m", directory, 0, 1, ProcessMode.SHARED, Optional.empty());
     assertThatThrownBy(() -> choose(worker, "--apiserver-arg=anonymous-auth=false"))
         .hasMessageContaining("not a control plane");
   }
 
   /** A flag that is added to the topology must be reserved, or be listed here as safe to change. */
   @Test
-  void onlyTuningFlagsOfKontikisOwnCanBeReplaced() {
+  void onlyTuningFlagsCanBeOverridden() {
     List<String> replaceable = new ArrayList<>();
     for (ProcessSpec process :
-        new Topology(cluster(), PkiDirectory.empty(folder.resolve("pki"))).processes()) {
-      for (ComponentRole role : ComponentRole.values()) {
+        new ProcessTopology(cluster(), PkiDirectory.empty(directory.resolve("pki"))).processes()) {
+      for (ConfigurableComponent role : ConfigurableComponent.values()) {
         process.command().stream()
-            .dropWhile(word -> !word.equals(role.word()))
+            .dropWhile(word -> !word.equals(role.commandName()))
             .skip(1)
             .map(ComponentArguments::name)
-            .filter(name -> !role.reserves(name))
+            .filter(name -> !role.isReserved(name))
             .forEach(replaceable::add);
       }
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConfigCommandTest {
   private final StringWriter out = new StringWriter();
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private int run(String... arguments) {
     out.getBuffer().setLength(0);
@@ -25,11 +25,11 @@ class ConfigCommandTest {
   }
 
   private Path file(String text) throws IOException {
-    return Files.writeString(folder.resolve("file.yaml"), text);
+    return Files.writeString(directory.resolve("file.yaml"), text);
   }
 
   @Test
-  void whatIsPrintedIsGood() throws IOException {
+  void printedConfigurationIsValid() throws IOException {
     for (String command : new String[] {"init", "join"}) {
       assertThat(run("config", "print", command + "-defaults")).isZero();
       Path file = file(out.toString());
@@ -40,7 +40,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void aWrongFileIsRefusedWithItsReason() throws IOException {
+  void rejectsInvalidFileWithReason() throws IOException {
     Path file =
         file(
             """
@@ -58,7 +58,7 @@ class ConfigCommandTest {
 
   /** The output of 'kubeadm config print join-defaults', which skips CA verification. */
   @Test
-  void whatAFileLacksIsNamed() throws IOException {
+  void reportsMissingFields() throws IOException {
     Path file =
         file(
             """
@@ -78,7 +78,7 @@ class ConfigCommandTest {
 
   /** Flags from the file and the command line are merged, and the command line wins. */
   @Test
-  void aCommandReadsItsFile() throws IOException {
+  void commandReadsConfigFile() throws IOException {
     Path file =
         file(
             """
@@ -100,7 +100,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void phasesAreListedAndCheckedBeforeAnythingIsDone() {
+  void listsAndValidatesPhasesBeforeRunning() {
     assertThat(run("init", "phase", "--help")).isZero();
     assertThat(out.toString())
         .containsSubsequence(
@@ -124,18 +124,18 @@ class ConfigCommandTest {
   }
 
   @Test
-  void joinResetAndUpgradeHavePhasesToo() {
+  void joinResetAndUpgradeHavePhases() {
     assertThat(run("join", "phase", "--help")).isZero();
     assertThat(out.toString())
         .containsSubsequence("preflight", "certs", "kubelet-start", "service");
     assertThat(run("reset", "phase")).isZero();
     assertThat(out.toString()).containsSubsequence("remove-etcd-member", "service", "cleanup-node");
-    String here = "--data-dir=" + folder;
+    String here = "--data-dir=" + directory;
     assertThat(run("upgrade", "node", "phase", "certs", here)).isEqualTo(2);
     assertThat(out.toString())
         .contains("unknown phase certs; the phases are: control-plane, kubelet");
     assertThat(run("upgrade", "apply", here, "phase", "kubelet")).isOne();
-    assertThat(out.toString()).contains("there is no cluster in " + folder);
+    assertThat(out.toString()).contains("there is no cluster in " + directory);
     assertThat(run("reset", "--skip-phases", "certs", here)).isEqualTo(2);
     assertThat(out.toString()).contains("no such phase; these can be skipped: remove-etcd-member");
     assertThat(run("join", "phase", "certs", "--control-plane", here)).isEqualTo(2);
@@ -158,7 +158,7 @@ class ConfigCommandTest {
           Init | nodeRegistration: {name: My_Host} | My_Host
           Join | discovery: {bootstrapToken: {caCertHashes: [abc]}} | sha256
           """)
-  void wrongValuesAreRefused(String kind, String fields, String message) throws IOException {
+  void rejectsInvalidValues(String kind, String fields, String message) throws IOException {
     Path file =
         file("apiVersion: kubeadm.k8s.io/v1beta4\nkind: " + kind + "Configuration\n" + fields);
     assertThat(run("config", "validate", "--config", file.toString())).isOne();

@@ -36,7 +36,7 @@ class CtlSafetyTest {
   private static final String SECRET = "correct-horse";
   private static final String ENCODED = Base64.getEncoder().encodeToString(SECRET.getBytes(UTF_8));
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
   private static TestApiServer server;
   private static Path kubeconfig;
 
@@ -44,7 +44,7 @@ class CtlSafetyTest {
 
   @BeforeAll
   static void start() throws IOException {
-    server = TestApiServer.start(folder, EtcdProcess.createPki(folder), new MemoryStorage());
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
     kubeconfig = server.kubeconfig(CertificateSet.API_SERVER, "admin");
   }
 
@@ -67,7 +67,7 @@ class CtlSafetyTest {
   }
 
   private static Path file(String text, Charset charset) throws IOException {
-    return Files.writeString(Files.createTempFile(folder, "file", ".yaml"), text, charset);
+    return Files.writeString(Files.createTempFile(directory, "file", ".yaml"), text, charset);
   }
 
   private static Path file(String text) throws IOException {
@@ -75,7 +75,7 @@ class CtlSafetyTest {
   }
 
   @Test
-  void noVerbPrintsASecretValueUnasked() throws IOException {
+  void printsSecretValuesOnlyOnRequest() throws IOException {
     String secret =
         """
         {apiVersion: v1, kind: Secret, stringData: {password: %s}, metadata: {name: s, annotations: {copy: %1$s,
@@ -117,7 +117,7 @@ class CtlSafetyTest {
 
   /** CVE-2021-25743. */
   @Test
-  void controlCharactersOfObjectsDoNotReachTheTerminal() throws IOException {
+  void escapesControlCharactersInOutput() throws IOException {
     String text = "a\\e[2J\\x9b\\r\\u202eb";
     ok(
         "create -f "
@@ -150,7 +150,7 @@ class CtlSafetyTest {
   /** CVE-2019-11250 and CVE-2020-8565. */
   @ParameterizedTest
   @ValueSource(strings = {"TOKEN", "\"TOKEN\\nmore\"", "'TOKEN"})
-  void aTokenIsInNoLogOrError(String token) throws IOException {
+  void tokenNeverAppearsInLogsOrErrors(String token) throws IOException {
     Path config =
         file(
             """
@@ -186,14 +186,14 @@ class CtlSafetyTest {
 
   /** The advisories about kubectl cp need a command that unpacks a container's archive. */
   @Test
-  void thereIsNoCpCommand() {
-    Result result = ctl(kubeconfig, "cp web:/etc " + folder.resolve("copy"));
+  void hasNoCpCommand() {
+    Result result = ctl(kubeconfig, "cp web:/etc " + directory.resolve("copy"));
     assertThat(result.code()).isNotZero();
     assertThat(result.text()).contains("kubectl");
   }
 
   @Test
-  void manifestsAreReadHoweverTheyWereSaved() throws IOException {
+  void readsManifestsInAnyEncoding() throws IOException {
     String yaml = "\uFEFFapiVersion: v1\r\nkind: ConfigMap\r\nmetadata: {name: %s}\r\n---\r\n";
     String json =
         "{\n\t\"apiVersion\": \"v1\", \"kind\": \"ConfigMap\", \"metadata\": {\"name\": \"%s\"}}";
@@ -211,7 +211,7 @@ class CtlSafetyTest {
   }
 
   @Test
-  void kubeconfigsAreReadHoweverTheyWereSaved() throws IOException {
+  void readsKubeconfigsInAnyEncoding() throws IOException {
     String text = Files.readString(kubeconfig);
     for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
       Path saved =

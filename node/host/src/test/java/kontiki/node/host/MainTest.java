@@ -24,7 +24,7 @@ class MainTest {
   }
 
   @Test
-  void helpShowsEveryCommandAndASession() {
+  void helpListsCommandsAndExample() {
     assertThat(run("--help")).isZero();
     assertThat(out.toString())
         .contains("Usage: kontiki")
@@ -35,21 +35,21 @@ class MainTest {
   }
 
   @Test
-  void withoutACommandTheHelpIsShown() {
+  void showsHelpWithoutCommand() {
     assertThat(run()).isZero();
     assertThat(out.toString()).contains("Local cluster:");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"--version", "version"})
-  void versionIsTheBuilds(String asked) {
+  void printsBuildVersion(String asked) {
     assertThat(run(asked)).isZero();
     assertThat(out.toString().strip())
         .matches("kontiki \\d+\\.\\d+\\.\\d+ \\(commit [0-9a-z]+(-dirty)?, Java .+\\)");
   }
 
   @Test
-  void anUnknownCommandIsOneLineWithTheNearestName() {
+  void unknownCommandSuggestsNearestName() {
     assertThat(run("staus")).isEqualTo(2);
     assertThat(err.toString())
         .isEqualToIgnoringNewLines(
@@ -57,7 +57,7 @@ class MainTest {
   }
 
   @Test
-  void snapshotsAreRestoredBesideWhereTheyAreSaved(@TempDir Path directory) throws IOException {
+  void snapshotCommandHasSaveAndRestore(@TempDir Path directory) throws IOException {
     assertThat(run("kv", "snapshot", "--help")).isZero();
     assertThat(out.toString()).contains("save", "status", "restore");
     Path file = Files.write(directory.resolve("none.db"), new byte[100_000]);
@@ -71,7 +71,7 @@ class MainTest {
   }
 
   @Test
-  void theCommandsOfTheStoreKnowItsDataDirectories(@TempDir Path directory) {
+  void kvCommandsAcceptDataDirectories(@TempDir Path directory) {
     assertThat(run("kv", "hashkv", directory.toString())).isEqualTo(1);
     assertThat(err.toString())
         .startsWith("error: " + directory + " is not the data directory of a member")
@@ -79,17 +79,18 @@ class MainTest {
   }
 
   @Test
-  void anUnknownOptionIsOneLine() {
+  void unknownOptionPrintsOneLine() {
     assertThat(run("completion", "--colour", "bash")).isEqualTo(2);
     assertThat(err.toString().strip().lines()).hasSize(1);
     assertThat(err.toString()).startsWith("error: ").contains("kontiki completion --help");
   }
 
   @Test
-  void errorsAreOneLineThatSaysWhat() {
-    assertThat(ErrorLine.of(new UncheckedIOException(new NoSuchFileException("a/b"))))
+  void errorsAreOneDescriptiveLine() {
+    assertThat(ErrorFormatter.format(new UncheckedIOException(new NoSuchFileException("a/b"))))
         .isEqualTo("error: there is no file a/b");
-    assertThat(ErrorLine.of(new IOException("one\n  two"))).isEqualTo("error: one | two");
-    assertThat(ErrorLine.of(new IllegalStateException())).isEqualTo("error: IllegalStateException");
+    assertThat(ErrorFormatter.format(new IOException("one\n  two"))).isEqualTo("error: one | two");
+    assertThat(ErrorFormatter.format(new IllegalStateException()))
+        .isEqualTo("error: IllegalStateException");
   }
 }

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Processes;
-import kontiki.node.host.machine.Engine;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.machine.ContainerdSetup;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +27,7 @@ class RegistryCommandTest {
   @BeforeEach
   void writeCluster() throws IOException {
     String id = UUID.randomUUID().toString();
-    cluster = new ClusterSpec(id, "m", directory, 1, 1, Processes.SHARED, Optional.empty());
+    cluster = new ClusterSpec(id, "m", directory, 1, 1, ProcessMode.SHARED, Optional.empty());
     cluster.write(cluster.layout().spec());
   }
 
@@ -44,8 +44,8 @@ class RegistryCommandTest {
   }
 
   private Map<String, String> environment() throws IOException {
-    Engine.refresh(cluster, "kn1");
-    return Engine.environment(cluster.layout(), "kn1");
+    ContainerdSetup.refresh(cluster, "kn1");
+    return ContainerdSetup.environment(cluster.layout(), "kn1");
   }
 
   @Test
@@ -72,7 +72,7 @@ class RegistryCommandTest {
   }
 
   @Test
-  void mistakesAreExplainedAndNotStored() {
+  void rejectsInvalidInputWithoutStoringIt() {
     assertThat(run(2, "set --registry-mirror http://127.0.0.1:5000")).contains("10.200.0.1");
     assertThat(run(2, "set --insecure-registry 10.0.0.0/8")).contains("CIDR");
     assertThat(run(2, "set --registry-ca host=" + cluster.layout().spec()))

@@ -14,7 +14,7 @@ class TogetherCommandTest {
   }
 
   @Test
-  void theRoleThatFailsIsNamedWithItsReason() {
+  void reportsFailedComponentWithReason() {
     assertThat(run("together", "scheduler", "--kubeconfig=/none/a")).isEqualTo(1);
     assertThat(err.toString().strip())
         .isEqualTo(
@@ -22,7 +22,7 @@ class TogetherCommandTest {
   }
 
   @Test
-  void onlyRolesShareAProcess() {
+  void onlyComponentsCanShareProcess() {
     assertThat(run("together", "scheduler", "+", "kv", "get", "a")).isEqualTo(2);
     assertThat(err.toString()).startsWith("error: 'kv' is not a component: use ROLE FLAGS + ROLE");
   }

@@ -23,13 +23,13 @@ import java.util.zip.ZipOutputStream;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.backup.OwnerOnly;
 import kontiki.kvstore.cli.snapshot.SnapshotDownloader;
-import kontiki.node.host.cluster.Addresses;
-import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Layout;
-import kontiki.node.host.plane.SealedAuthorities;
-import kontiki.node.host.plane.StoreMembers;
-import kontiki.node.host.teardown.Trees;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.plane.ControlPlaneCertBundle;
+import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.teardown.DirectoryTrees;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
@@ -41,10 +41,10 @@ public final class ClusterBackup {
   private static final String SPEC = "cluster.json";
   private static final String STORE = "store.db";
   private static final String RESOLVER = "resolv.conf";
-  private static final String AUTHORITIES = "authorities/";
+  private static final String CA_PREFIX = "authorities/";
 
   /** The size limit for keys, revocation lists and the spec. The snapshot may be larger. */
-  private static final int SMALL_BYTES = 16 << 20;
+  private static final int MAX_ENTRY_BYTES = 16 << 20;
 
   /** The datastore rejects writes when its disk has less than half of this free. */
   private static final long RESERVE_BYTES = 128L << 20;
@@ -53,42 +53,43 @@ public final class ClusterBackup {
    * The content of a backup.
    *
    * @param spec the spec on the host where the backup was taken
-   * @param authorities the CA files, keyed as in {@link SealedAuthorities}
-   * @param resolver the nodes' custom resolv.conf; empty if there is none
+   * @param caFiles the CA files, keyed as in {@link ControlPlaneCertBundle}
+   * @param resolvConf the nodes' custom resolv.conf; empty if there is none
    * @param store the etcd snapshot file
    */
   public record Content(
-      ClusterSpec spec, Map<String, byte[]> authorities, byte[] resolver, Path store) {}
+      ClusterSpec spec, Map<String, byte[]> caFiles, byte[] resolvConf, Path store) {}
 
   private ClusterBackup() {}
 
   /**
    * Writes a backup.
    *
-   * @param stores the etcd endpoints
+   * @param etcdEndpoints the etcd endpoints
    * @param file must not exist; it appears only when it is complete
-   * @param phrase the passphrase to encrypt with
+   * @param passphrase the passphrase to encrypt with
    */
-  public static void write(ClusterSpec spec, List<String> stores, Path file, char[] phrase)
+  public static void write(
+      ClusterSpec spec, List<String> etcdEndpoints, Path file, char[] passphrase)
       throws IOException, InterruptedException {
-    Layout layout = spec.layout();
+    DataDirLayout layout = spec.layout();
     PkiDirectory pki = PkiDirectory.open(layout.pki());
     Files.createDirectories(layout.temporary());
-    Path folder = Files.createTempDirectory(layout.temporary(), "backup");
-    Path snapshot = folder.resolve(STORE);
-    Path part = file.resolveSibling("." + file.getFileName() + ".part");
+    Path directory = Files.createTempDirectory(layout.temporary(), "backup");
+    Path snapshot = directory.resolve(STORE);
+    Path partialFile = file.resolveSibling("." + file.getFileName() + ".part");
     try {
-      Map<String, byte[]> authorities = SealedAuthorities.read(pki);
-      copyStore(stores, pki, snapshot);
-      if (!isSame(authorities, SealedAuthorities.read(pki))) {
+      Map<String, byte[]> caFiles = ControlPlaneCertBundle.read(pki);
+      downloadSnapshot(etcdEndpoints, pki, snapshot);
+      if (!hasSameContent(caFiles, ControlPlaneCertBundle.read(pki))) {
         throw new IOException(
             "the cluster's keys changed during the backup, so the snapshot may not match them: run"
                 + " this again");
       }
-      authorities.putAll(SealedAuthorities.readLeaves(pki));
+      caFiles.putAll(ControlPlaneCertBundle.readLeaves(pki));
       try {
-        pack(layout, authorities, snapshot, part, phrase);
-        sync(part);
+        pack(layout, caFiles, snapshot, partialFile, passphrase);
+        sync(partialFile);
       } catch (IOException failed) {
         throw new IOException(
             "the backup cannot be written to "
@@ -101,11 +102,11 @@ public final class ClusterBackup {
       if (Files.exists(file)) {
         throw new IOException(file + " already exists: choose another name");
       }
-      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(partialFile, file, StandardCopyOption.ATOMIC_MOVE);
       sync(file.resolveSibling("."));
     } finally {
-      Files.deleteIfExists(part);
-      Trees.delete(folder);
+      Files.deleteIfExists(partialFile);
+      DirectoryTrees.delete(directory);
     }
   }
 
@@ -116,38 +117,38 @@ public final class ClusterBackup {
   }
 
   /** Downloads a snapshot. It is staged on the datastore's disk, which it must not fill. */
-  private static void copyStore(List<String> stores, PkiDirectory pki, Path snapshot)
+  private static void downloadSnapshot(List<String> etcdEndpoints, PkiDirectory pki, Path snapshot)
       throws IOException, InterruptedException {
-    try (KvClient client = StoreMembers.client(stores, pki)) {
+    try (KvClient client = EtcdMembership.client(etcdEndpoints, pki)) {
       long needed = client.status().getDbSize() + RESERVE_BYTES;
-      Path folder = Objects.requireNonNull(snapshot.getParent());
-      long room = Files.getFileStore(folder).getUsableSpace();
-      if (room < needed) {
+      Path directory = Objects.requireNonNull(snapshot.getParent());
+      long freeBytes = Files.getFileStore(directory).getUsableSpace();
+      if (freeBytes < needed) {
         throw new IOException(
             "not enough disk space to stage the etcd snapshot in "
-                + folder.getParent()
+                + directory.getParent()
                 + ": "
                 + (needed >> 20)
                 + " MiB needed, "
-                + (room >> 20)
+                + (freeBytes >> 20)
                 + " MiB free");
       }
       SnapshotDownloader.download(client.channel(), snapshot, (_, _) -> {});
-    } catch (StatusRuntimeException silent) {
+    } catch (StatusRuntimeException failure) {
       throw new IOException(
           "cannot take an etcd snapshot ("
-              + silent.getStatus().getCode()
+              + failure.getStatus().getCode()
               + "): '"
-              + Called.NAME
+              + ProgramName.NAME
               + " status' shows why",
-          silent);
+          failure);
     }
   }
 
-  private static boolean isSame(Map<String, byte[]> some, Map<String, byte[]> others) {
-    return some.keySet().equals(others.keySet())
-        && some.entrySet().stream()
-            .allMatch(one -> Arrays.equals(one.getValue(), others.get(one.getKey())));
+  private static boolean hasSameContent(Map<String, byte[]> first, Map<String, byte[]> second) {
+    return first.keySet().equals(second.keySet())
+        && first.entrySet().stream()
+            .allMatch(one -> Arrays.equals(one.getValue(), second.get(one.getKey())));
   }
 
   /** Returns the operating system's error message, without the file name. */
@@ -158,18 +159,22 @@ public final class ClusterBackup {
   }
 
   private static void pack(
-      Layout layout, Map<String, byte[]> authorities, Path snapshot, Path part, char[] phrase)
+      DataDirLayout layout,
+      Map<String, byte[]> caFiles,
+      Path snapshot,
+      Path partialFile,
+      char[] passphrase)
       throws IOException {
-    Files.deleteIfExists(part);
-    Path empty = Files.createFile(part, OwnerOnly.FILE);
+    Files.deleteIfExists(partialFile);
+    Path empty = Files.createFile(partialFile, OwnerOnly.FILE);
     try (OutputStream out = Files.newOutputStream(empty, StandardOpenOption.WRITE);
-        ZipOutputStream zip = new ZipOutputStream(new SealedOutput(out, phrase))) {
+        ZipOutputStream zip = new ZipOutputStream(new EncryptingOutputStream(out, passphrase))) {
       add(zip, SPEC, Files.readAllBytes(layout.spec()));
-      for (Map.Entry<String, byte[]> one : authorities.entrySet()) {
-        add(zip, AUTHORITIES + one.getKey(), one.getValue());
+      for (Map.Entry<String, byte[]> one : caFiles.entrySet()) {
+        add(zip, CA_PREFIX + one.getKey(), one.getValue());
       }
-      if (Files.exists(layout.resolver())) {
-        add(zip, RESOLVER, Files.readAllBytes(layout.resolver()));
+      if (Files.exists(layout.userResolvConf())) {
+        add(zip, RESOLVER, Files.readAllBytes(layout.userResolvConf()));
       }
       zip.putNextEntry(new ZipEntry(STORE));
       Files.copy(snapshot, zip);
@@ -186,32 +191,32 @@ public final class ClusterBackup {
   /**
    * Reads and verifies a whole backup.
    *
-   * @param folder receives the files that are too large for memory
+   * @param directory receives the files that are too large for memory
    * @throws IOException if the file is damaged or the passphrase is wrong; the message says which,
    *     where that can be determined
    */
-  public static Content read(Path file, char[] phrase, Path folder) throws IOException {
-    Map<String, byte[]> authorities = new TreeMap<>();
-    byte[] resolver = new byte[0];
-    Path spec = folder.resolve(SPEC);
-    Path store = folder.resolve(STORE);
+  public static Content read(Path file, char[] passphrase, Path directory) throws IOException {
+    Map<String, byte[]> caFiles = new TreeMap<>();
+    byte[] resolvConf = new byte[0];
+    Path spec = directory.resolve(SPEC);
+    Path store = directory.resolve(STORE);
     try (InputStream in = Files.newInputStream(file);
-        SealedInput sealed = new SealedInput(in, phrase)) {
-      ZipInputStream zip = new ZipInputStream(sealed);
+        DecryptingInputStream decrypted = new DecryptingInputStream(in, passphrase)) {
+      ZipInputStream zip = new ZipInputStream(decrypted);
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         String name = entry.getName();
         if (name.equals(SPEC)) {
-          Files.write(spec, small(zip));
+          Files.write(spec, readSmallEntry(zip));
         } else if (name.equals(STORE)) {
-          keep(zip, store, folder);
+          extractSnapshot(zip, store, directory);
         } else if (name.equals(RESOLVER)) {
-          resolver = small(zip);
-        } else if (name.startsWith(AUTHORITIES)) {
-          authorities.put(name.substring(AUTHORITIES.length()), small(zip));
+          resolvConf = readSmallEntry(zip);
+        } else if (name.startsWith(CA_PREFIX)) {
+          caFiles.put(name.substring(CA_PREFIX.length()), readSmallEntry(zip));
         }
       }
       // Reading the final chunk verifies that the file is not truncated.
-      sealed.transferTo(OutputStream.nullOutputStream());
+      decrypted.transferTo(OutputStream.nullOutputStream());
     } catch (IOException unreadable) {
       throw new IOException(file + ": " + unreadable.getMessage(), unreadable);
     }
@@ -219,19 +224,20 @@ public final class ClusterBackup {
         ClusterSpec.read(spec)
             .filter(one -> Files.exists(store))
             .orElseThrow(() -> new IOException(file + " does not contain a cluster"));
-    return new Content(read, authorities, resolver, store);
+    return new Content(read, caFiles, resolvConf, store);
   }
 
-  private static void keep(InputStream in, Path store, Path folder) throws IOException {
-    byte[] piece = new byte[Passphrase.PIECE_BYTES];
+  private static void extractSnapshot(InputStream in, Path store, Path directory)
+      throws IOException {
+    byte[] buffer = new byte[BackupCipher.CHUNK_BYTES];
     try (OutputStream out = Files.newOutputStream(Files.createFile(store, OwnerOnly.FILE))) {
-      for (int length = in.read(piece); length >= 0; length = in.read(piece)) {
+      for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
         try {
-          out.write(piece, 0, length);
+          out.write(buffer, 0, length);
         } catch (IOException full) {
           throw new UncheckedIOException(
               new IOException(
-                  "cannot extract the etcd snapshot to " + folder + ": " + reason(full), full));
+                  "cannot extract the etcd snapshot to " + directory + ": " + reason(full), full));
         }
       }
     }
@@ -240,7 +246,7 @@ public final class ClusterBackup {
   /**
    * Runs {@code kontiki kv snapshot restore} with the given arguments and returns its exit code.
    */
-  public interface StoreRestore {
+  public interface SnapshotRestorer {
     int run(List<String> arguments);
   }
 
@@ -248,45 +254,46 @@ public final class ClusterBackup {
    * Restores a backup into the data directory, as a new etcd cluster. The caller writes the spec
    * afterwards.
    *
-   * @param here the spec of the restored cluster
+   * @param target the spec of the restored cluster
    */
-  public static void unpack(Content content, ClusterSpec here, StoreRestore restore)
+  public static void unpack(Content content, ClusterSpec target, SnapshotRestorer restore)
       throws IOException {
-    Layout layout = here.layout();
-    SealedAuthorities.write(content.authorities(), PkiDirectory.empty(layout.pki()));
-    if (content.resolver().length > 0) {
-      Files.write(layout.resolver(), content.resolver());
+    DataDirLayout layout = target.layout();
+    ControlPlaneCertBundle.write(content.caFiles(), PkiDirectory.empty(layout.pki()));
+    if (content.resolvConf().length > 0) {
+      Files.write(layout.userResolvConf(), content.resolvConf());
     }
-    String all =
-        here.memberNumbers()
-            .map(one -> Addresses.memberName(one) + "=" + peerUrl(here, one))
+    String initialCluster =
+        target
+            .memberNumbers()
+            .map(one -> NetworkDefaults.memberName(one) + "=" + peerUrl(target, one))
             .collect(Collectors.joining(","));
-    for (int number = 1; number <= here.members(); number++) {
-      String name = Addresses.memberName(number);
+    for (int number = 1; number <= target.members(); number++) {
+      String name = NetworkDefaults.memberName(number);
       int code =
           restore.run(
               List.of(
                   content.store().toString(),
                   "--name=" + name,
                   "--data-dir=" + layout.store(name),
-                  "--initial-cluster-token=" + here.id(),
-                  "--initial-cluster=" + all,
-                  "--initial-advertise-peer-urls=" + peerUrl(here, number)));
+                  "--initial-cluster-token=" + target.id(),
+                  "--initial-cluster=" + initialCluster,
+                  "--initial-advertise-peer-urls=" + peerUrl(target, number)));
       if (code != 0) {
         throw new IOException("cannot restore the etcd snapshot; nothing was started");
       }
     }
   }
 
-  private static String peerUrl(ClusterSpec here, int number) {
-    return here.site().isMachine()
-        ? StoreMembers.peerUrl(here.site().address())
-        : "https://127.0.0.1:" + Addresses.peerPort(number);
+  private static String peerUrl(ClusterSpec target, int number) {
+    return target.network().isHostNode()
+        ? EtcdMembership.peerUrl(target.network().address())
+        : "https://127.0.0.1:" + NetworkDefaults.peerPort(number);
   }
 
-  private static byte[] small(ZipInputStream zip) throws IOException {
-    byte[] content = zip.readNBytes(SMALL_BYTES + 1);
-    if (content.length > SMALL_BYTES) {
+  private static byte[] readSmallEntry(ZipInputStream zip) throws IOException {
+    byte[] content = zip.readNBytes(MAX_ENTRY_BYTES + 1);
+    if (content.length > MAX_ENTRY_BYTES) {
       throw new IOException("an entry in the backup is too large");
     }
     return content;

@@ -19,12 +19,12 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * that even a partly created cluster is recognized.
  *
  * @param id a random ID that every process of the cluster carries
- * @param machine the ID of the host it was created on
+ * @param machineId the ID of the host it was created on
  * @param dataDirectory an absolute path
  * @param processes how its components are grouped into processes
  * @param kubeconfig the user's kubeconfig that holds its context; empty if none was written
- * @param site its addresses and CIDRs
- * @param waysIn how external traffic reaches it
+ * @param network its addresses and CIDRs
+ * @param ingress how external traffic reaches it
  * @param joined how this host's member joined etcd; empty if etcd was bootstrapped here
  * @param proxyMode how its nodes route Service traffic
  * @param outbound whether the nodes of {@code up} reach other networks through the host
@@ -32,15 +32,15 @@ import kontiki.orchestrator.api.tree.JsonObject;
  */
 public record ClusterSpec(
     String id,
-    String machine,
+    String machineId,
     Path dataDirectory,
     int members,
     int nodes,
-    Processes processes,
+    ProcessMode processes,
     Optional<Path> kubeconfig,
-    Site site,
-    WaysIn waysIn,
-    Optional<JoinedStore> joined,
+    NetworkSpec network,
+    IngressConfig ingress,
+    Optional<EtcdJoinState> joined,
     ProxyMode proxyMode,
     boolean outbound,
     ComponentArguments arguments) {
@@ -57,26 +57,26 @@ public record ClusterSpec(
   /** Creates the spec of an isolated cluster without extra component flags. */
   public ClusterSpec(
       String id,
-      String machine,
+      String machineId,
       Path dataDirectory,
       int members,
       int nodes,
-      Processes processes,
+      ProcessMode processes,
       Optional<Path> kubeconfig,
-      Site site,
-      WaysIn waysIn,
-      Optional<JoinedStore> joined,
+      NetworkSpec network,
+      IngressConfig ingress,
+      Optional<EtcdJoinState> joined,
       ProxyMode proxyMode) {
     this(
         id,
-        machine,
+        machineId,
         dataDirectory,
         members,
         nodes,
         processes,
         kubeconfig,
-        site,
-        waysIn,
+        network,
+        ingress,
         joined,
         proxyMode,
         false,
@@ -86,25 +86,25 @@ public record ClusterSpec(
   /** Creates a spec with the default proxy mode. */
   public ClusterSpec(
       String id,
-      String machine,
+      String machineId,
       Path dataDirectory,
       int members,
       int nodes,
-      Processes processes,
+      ProcessMode processes,
       Optional<Path> kubeconfig,
-      Site site,
-      WaysIn waysIn,
-      Optional<JoinedStore> joined) {
+      NetworkSpec network,
+      IngressConfig ingress,
+      Optional<EtcdJoinState> joined) {
     this(
         id,
-        machine,
+        machineId,
         dataDirectory,
         members,
         nodes,
         processes,
         kubeconfig,
-        site,
-        waysIn,
+        network,
+        ingress,
         joined,
         ProxyMode.NFTABLES);
   }
@@ -112,22 +112,22 @@ public record ClusterSpec(
   /** Creates the spec of a cluster started by {@code up}. */
   public ClusterSpec(
       String id,
-      String machine,
+      String machineId,
       Path dataDirectory,
       int members,
       int nodes,
-      Processes processes,
+      ProcessMode processes,
       Optional<Path> kubeconfig) {
     this(
         id,
-        machine,
+        machineId,
         dataDirectory,
         members,
         nodes,
         processes,
         kubeconfig,
-        Site.DEVELOPMENT,
-        WaysIn.DEVELOPMENT,
+        NetworkSpec.DEVELOPMENT,
+        IngressConfig.DEVELOPMENT,
         Optional.empty());
   }
 
@@ -137,43 +137,46 @@ public record ClusterSpec(
    */
   public ClusterSpec(
       String id,
-      String machine,
+      String machineId,
       Path dataDirectory,
       int members,
       int nodes,
-      Processes processes,
+      ProcessMode processes,
       Optional<Path> kubeconfig,
-      Site site) {
+      NetworkSpec network) {
     this(
         id,
-        machine,
+        machineId,
         dataDirectory,
         members,
         nodes,
         processes,
         kubeconfig,
-        site,
-        WaysIn.NONE,
+        network,
+        IngressConfig.NONE,
         Optional.empty());
   }
 
   /** Returns the nodes on this host. */
-  public List<NodePlace> places() {
-    return site.isMachine()
-        ? List.of(new NodePlace(site.node(), site.address()))
+  public List<LocalNode> localNodes() {
+    return network.isHostNode()
+        ? List.of(new LocalNode(network.node(), network.address()))
         : IntStream.rangeClosed(1, nodes)
             .mapToObj(one ->
-                new NodePlace(
-                    Addresses.nodeName(one),
-                    Addresses.of(site.families().getFirst(), Addresses.nodeAddress(one))))
+                new LocalNode(
+                    NetworkDefaults.nodeName(one),
+                    NetworkDefaults.inFamily(
+                        network.families().getFirst(), NetworkDefaults.nodeAddress(one))))
             .toList();
   }
 
   /** Returns a local node's addresses, one for each of the cluster's IP families. */
-  public List<String> addresses(NodePlace place) {
-    return site.isMachine()
-        ? site.addresses()
-        : site.families().stream().map(family -> Addresses.of(family, place.address())).toList();
+  public List<String> addresses(LocalNode node) {
+    return network.isHostNode()
+        ? network.addresses()
+        : network.families().stream()
+            .map(family -> NetworkDefaults.inFamily(family, node.address()))
+            .toList();
   }
 
   /** Returns whether this host runs the control plane components. */
@@ -183,45 +186,48 @@ public record ClusterSpec(
 
   /** Returns all ports that the cluster needs on the host's addresses. */
   public List<Integer> ports() {
-    if (!site.isMachine()) {
-      return Addresses.machinePorts(members);
+    if (!network.isHostNode()) {
+      return NetworkDefaults.hostPorts(members);
     }
-    List<Integer> ports = new ArrayList<>(List.of(Addresses.KUBELET_PORT, Addresses.PROXY_PORT));
-    if (waysIn.gateway()) {
-      ports.addAll(List.of(Addresses.HTTP_PORT, Addresses.HTTPS_PORT, Addresses.GATEWAY_PORT));
+    List<Integer> ports =
+        new ArrayList<>(List.of(NetworkDefaults.KUBELET_PORT, NetworkDefaults.PROXY_PORT));
+    if (ingress.gateway()) {
+      ports.addAll(
+          List.of(
+              NetworkDefaults.HTTP_PORT, NetworkDefaults.HTTPS_PORT, NetworkDefaults.GATEWAY_PORT));
     }
     if (hasControlPlane()) {
-      ports.addAll(Addresses.machinePorts(members));
-      ports.remove((Integer) Addresses.API_PORT);
-      ports.add(site.serverPort());
+      ports.addAll(NetworkDefaults.hostPorts(members));
+      ports.remove((Integer) NetworkDefaults.API_PORT);
+      ports.add(network.serverPort());
     }
     return ports;
   }
 
   /** Returns the name of the command that stops the cluster on this host and deletes its data. */
-  public String ending() {
-    return site.isMachine() ? "reset" : "down";
+  public String teardownCommand() {
+    return network.isHostNode() ? "reset" : "down";
   }
 
   public Stream<Integer> memberNumbers() {
     return IntStream.rangeClosed(1, members).boxed();
   }
 
-  public Layout layout() {
-    return new Layout(dataDirectory);
+  public DataDirLayout layout() {
+    return new DataDirLayout(dataDirectory);
   }
 
   public ClusterSpec withKubeconfig(Path file) {
     return new ClusterSpec(
         id,
-        machine,
+        machineId,
         dataDirectory,
         members,
         nodes,
         processes,
         Optional.of(file),
-        site,
-        waysIn,
+        network,
+        ingress,
         joined,
         proxyMode,
         outbound,
@@ -236,34 +242,34 @@ public record ClusterSpec(
     return with(outbound, other);
   }
 
-  public ClusterSpec withProcesses(Processes other) {
-    return with(other, waysIn, joined, proxyMode);
+  public ClusterSpec withProcesses(ProcessMode other) {
+    return with(other, ingress, joined, proxyMode);
   }
 
   public ClusterSpec withProxyMode(ProxyMode other) {
-    return with(processes, waysIn, joined, other);
+    return with(processes, ingress, joined, other);
   }
 
   public ClusterSpec withGateway() {
-    return with(processes, waysIn.withGateway(), joined, proxyMode);
+    return with(processes, ingress.withGateway(), joined, proxyMode);
   }
 
-  public ClusterSpec withJoined(JoinedStore store) {
-    return with(processes, waysIn, Optional.of(store), proxyMode);
+  public ClusterSpec withJoined(EtcdJoinState store) {
+    return with(processes, ingress, Optional.of(store), proxyMode);
   }
 
   /** Returns the spec for restoring this cluster elsewhere, with a newly bootstrapped etcd. */
-  public ClusterSpec movedTo(String otherMachine, Path directory, Site there) {
+  public ClusterSpec movedTo(String newMachineId, Path directory, NetworkSpec newNetwork) {
     return new ClusterSpec(
         id,
-        otherMachine,
+        newMachineId,
         directory,
         members,
         nodes,
         processes,
         Optional.empty(),
-        there,
-        waysIn,
+        newNetwork,
+        ingress,
         Optional.empty(),
         proxyMode,
         outbound,
@@ -271,17 +277,20 @@ public record ClusterSpec(
   }
 
   private ClusterSpec with(
-      Processes spread, WaysIn ways, Optional<JoinedStore> store, ProxyMode mode) {
+      ProcessMode processMode,
+      IngressConfig newIngress,
+      Optional<EtcdJoinState> store,
+      ProxyMode mode) {
     return new ClusterSpec(
         id,
-        machine,
+        machineId,
         dataDirectory,
         members,
         nodes,
-        spread,
+        processMode,
         kubeconfig,
-        site,
-        ways,
+        network,
+        newIngress,
         store,
         mode,
         outbound,
@@ -291,14 +300,14 @@ public record ClusterSpec(
   private ClusterSpec with(boolean isOutbound, ComponentArguments flags) {
     return new ClusterSpec(
         id,
-        machine,
+        machineId,
         dataDirectory,
         members,
         nodes,
         processes,
         kubeconfig,
-        site,
-        waysIn,
+        network,
+        ingress,
         joined,
         proxyMode,
         isOutbound,
@@ -312,7 +321,7 @@ public record ClusterSpec(
     }
     try {
       JsonObject json = Json.parseObject(Files.readAllBytes(file));
-      JsonObject site = json.object("site");
+      JsonObject network = json.object("site");
       return Optional.of(
           new ClusterSpec(
               required(json, "id"),
@@ -320,19 +329,23 @@ public record ClusterSpec(
               Path.of(required(json, "dataDirectory")),
               Math.toIntExact(json.integer("members", 1)),
               Math.toIntExact(json.integer("nodes", 1)),
-              Processes.of(json.string("processes", "")),
+              ProcessMode.of(json.string("processes", "")),
               Optional.ofNullable(json.string("kubeconfig")).map(Path::of),
-              site == null ? IpFamilies.of(json.string(IP_FAMILY, "")).site() : Site.of(site),
-              new WaysIn(
+              network == null
+                  ? IpFamilyMode.of(json.string(IP_FAMILY, "")).network()
+                  : NetworkSpec.of(network),
+              new IngressConfig(
                   json.bool("gateway"),
                   json.string(
-                      "loadBalancerPool", site == null ? WaysIn.DEVELOPMENT.balancerPool() : "")),
-              Optional.ofNullable(json.object("joined")).map(JoinedStore::of),
+                      "loadBalancerPool",
+                      network == null ? IngressConfig.DEVELOPMENT.loadBalancerPool() : "")),
+              Optional.ofNullable(json.object("joined")).map(EtcdJoinState::of),
               ProxyMode.of(json.string(PROXY_MODE, ProxyMode.NFTABLES.flagValue())),
               json.bool("outbound"),
               ComponentArguments.of(json.ensureObject("arguments"))));
-    } catch (IllegalArgumentException wrong) {
-      throw new IOException(file + " is not a valid cluster spec: " + wrong.getMessage(), wrong);
+    } catch (IllegalArgumentException invalid) {
+      throw new IOException(
+          file + " is not a valid cluster spec: " + invalid.getMessage(), invalid);
     }
   }
 
@@ -349,22 +362,22 @@ public record ClusterSpec(
     JsonObject json =
         JsonObject.of(
             "id", id,
-            "machine", machine,
+            "machine", machineId,
             "dataDirectory", dataDirectory.toString(),
             "members", members,
             "nodes", nodes);
-    processes.word().ifPresent(word -> json.put("processes", word));
+    processes.flagValue().ifPresent(word -> json.put("processes", word));
     kubeconfig.ifPresent(path -> json.put("kubeconfig", path.toString()));
-    if (site.isMachine()) {
-      json.put("site", site.toJson());
-    } else if (!site.equals(Site.DEVELOPMENT)) {
-      json.put(IP_FAMILY, IpFamilies.of(site).word());
+    if (network.isHostNode()) {
+      json.put("site", network.toJson());
+    } else if (!network.equals(NetworkSpec.DEVELOPMENT)) {
+      json.put(IP_FAMILY, IpFamilyMode.of(network).flagValue());
     }
-    if (waysIn.gateway()) {
+    if (ingress.gateway()) {
       json.put("gateway", true);
     }
-    if (!waysIn.balancerPool().isEmpty()) {
-      json.put("loadBalancerPool", waysIn.balancerPool());
+    if (!ingress.loadBalancerPool().isEmpty()) {
+      json.put("loadBalancerPool", ingress.loadBalancerPool());
     }
     joined.ifPresent(store -> json.put("joined", store.toJson()));
     if (proxyMode != ProxyMode.NFTABLES) {
@@ -376,18 +389,19 @@ public record ClusterSpec(
     if (!arguments.equals(ComponentArguments.NONE)) {
       json.put("arguments", arguments.toJson());
     }
-    writeWhole(file, new String(Json.writeIndented(json), StandardCharsets.UTF_8));
+    writeAtomically(file, new String(Json.writeIndented(json), StandardCharsets.UTF_8));
   }
 
   /** Replaces a file by an atomic rename. */
-  public static void writeWhole(Path file, String text) throws IOException {
-    Path fresh = file.resolveSibling("." + file.getFileName() + ".new");
-    Files.writeString(fresh, text);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  public static void writeAtomically(Path file, String text) throws IOException {
+    Path temporary = file.resolveSibling("." + file.getFileName() + ".new");
+    Files.writeString(temporary, text);
+    Files.move(
+        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
   /** Returns an ID for this host that is stable across reboots. */
-  public static String thisMachine() throws IOException {
+  public static String localMachineId() throws IOException {
     for (Path file : new Path[] {Path.of("/etc/machine-id"), Path.of("/etc/hostname")}) {
       if (Files.isReadable(file)) {
         String text = Files.readString(file).strip();

@@ -13,24 +13,24 @@ import kontiki.orchestrator.api.tree.JsonObject;
 /**
  * The flags that the user has added to this host's components. Immutable.
  *
- * @param byRole flags such as {@code audit-log-path=/var/log/audit.log}, without leading dashes,
- *     keyed by the component's command name
+ * @param byComponent flags such as {@code audit-log-path=/var/log/audit.log}, without leading
+ *     dashes, keyed by the component's command name
  */
-public record ComponentArguments(Map<String, List<String>> byRole) {
+public record ComponentArguments(Map<String, List<String>> byComponent) {
   public static final ComponentArguments NONE = new ComponentArguments(Map.of());
 
   public ComponentArguments {
     SortedMap<String, List<String>> copy = new TreeMap<>();
-    byRole.forEach((role, flags) -> {
+    byComponent.forEach((component, flags) -> {
       if (!flags.isEmpty()) {
-        copy.put(role, List.copyOf(flags));
+        copy.put(component, List.copyOf(flags));
       }
     });
-    byRole = Collections.unmodifiableSortedMap(copy);
+    byComponent = Collections.unmodifiableSortedMap(copy);
   }
 
-  public List<String> of(String role) {
-    return byRole.getOrDefault(role, List.of());
+  public List<String> of(String component) {
+    return byComponent.getOrDefault(component, List.of());
   }
 
   /**
@@ -46,29 +46,29 @@ public record ComponentArguments(Map<String, List<String>> byRole) {
   }
 
   /** Returns a copy in which each given flag replaces all earlier flags with the same name. */
-  public ComponentArguments with(String role, List<String> given) {
+  public ComponentArguments with(String component, List<String> given) {
     List<String> names = given.stream().map(ComponentArguments::name).toList();
-    List<String> flags = new ArrayList<>(of(role));
+    List<String> flags = new ArrayList<>(of(component));
     flags.removeIf(flag -> names.contains(name(flag)));
     given.stream()
         .filter(flag -> !isRemoval(flag))
         .forEach(flag -> flags.add(flag.replaceFirst("^-+", "")));
     // Sorted, so that giving the same flags again is not a change.
     flags.sort(Comparator.comparing(ComponentArguments::name));
-    Map<String, List<String>> changed = new TreeMap<>(byRole);
-    changed.put(role, flags);
+    Map<String, List<String>> changed = new TreeMap<>(byComponent);
+    changed.put(component, flags);
     return new ComponentArguments(changed);
   }
 
   public JsonObject toJson() {
     JsonObject json = new JsonObject();
-    byRole.forEach((role, flags) -> json.put(role, JsonArray.copyOf(flags)));
+    byComponent.forEach((component, flags) -> json.put(component, JsonArray.copyOf(flags)));
     return json;
   }
 
   public static ComponentArguments of(JsonObject json) {
-    Map<String, List<String>> byRole = new TreeMap<>();
-    json.forEach((role, _) -> byRole.put(role, json.strings(role)));
-    return new ComponentArguments(byRole);
+    Map<String, List<String>> byComponent = new TreeMap<>();
+    json.forEach((component, _) -> byComponent.put(component, json.strings(component)));
+    return new ComponentArguments(byComponent);
   }
 }

@@ -20,7 +20,7 @@ public record Release(String version, String commit) {
    * Returns this process's release. For a command that has just started, this is the installed
    * release.
    */
-  public static Release own() {
+  public static Release current() {
     Properties build = new Properties();
     try (InputStream in = Release.class.getResourceAsStream(FILE)) {
       if (in != null) {

@@ -77,15 +77,15 @@ public final class UserKubeconfig {
     try {
       return KubeConfig.load(file);
     } catch (IOException unusable) {
-      if (!(unusable.getCause() instanceof IllegalArgumentException broken)) {
+      if (!(unusable.getCause() instanceof IllegalArgumentException malformed)) {
         throw unusable;
       }
       throw new IOException(
           file
               + " is not a valid kubeconfig ("
-              + String.valueOf(broken.getMessage()).lines().findFirst().orElse("")
+              + String.valueOf(malformed.getMessage()).lines().findFirst().orElse("")
               + "): fix it or move it away; it was not changed",
-          broken);
+          malformed);
     }
   }
 
@@ -96,9 +96,9 @@ public final class UserKubeconfig {
   /** Adds the entries of {@code added} and makes its context the current one. */
   public void merge(KubeConfig added) throws IOException {
     KubeConfig before = KubeConfig.empty();
-    Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
-    Optional<Owner> owner = owner(folder);
-    boolean isNew = !Files.exists(folder);
+    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    Optional<Owner> owner = owner(directory);
+    boolean isNew = !Files.exists(directory);
     if (Files.exists(file)) {
       before = load(file);
       owner = owner(file);
@@ -108,13 +108,13 @@ public final class UserKubeconfig {
             backup(),
             StandardCopyOption.REPLACE_EXISTING,
             StandardCopyOption.COPY_ATTRIBUTES);
-        own(backup(), owner);
+        setOwner(backup(), owner);
       }
     }
     before.merge(added).withCurrentContext(added.currentContext()).write(file);
-    own(file, owner);
+    setOwner(file, owner);
     if (isNew) {
-      own(folder, owner);
+      setOwner(directory, owner);
     }
   }
 
@@ -127,7 +127,7 @@ public final class UserKubeconfig {
     if (before.contexts().contains(changed.currentContext())) {
       Optional<Owner> owner = owner(file);
       before.merge(changed).write(file);
-      own(file, owner);
+      setOwner(file, owner);
     }
   }
 
@@ -136,40 +136,40 @@ public final class UserKubeconfig {
     if (!Files.exists(file)) {
       return;
     }
-    KubeConfig now = load(file);
-    if (!now.contexts().contains(context)) {
+    KubeConfig current = load(file);
+    if (!current.contexts().contains(context)) {
       return;
     }
     Optional<Owner> owner = owner(file);
-    KubeConfig left = now.without(context);
-    if (Files.exists(backup()) && sameEntries(left)) {
+    KubeConfig remaining = current.without(context);
+    if (Files.exists(backup()) && sameEntries(remaining)) {
       Files.move(
           backup(), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } else if (left.contexts().isEmpty() && !Files.exists(backup())) {
+    } else if (remaining.contexts().isEmpty() && !Files.exists(backup())) {
       Files.delete(file);
     } else {
-      left.write(file);
-      own(file, owner);
+      remaining.write(file);
+      setOwner(file, owner);
     }
   }
 
   /** Returns whether the entries still match the backup, ignoring the current context. */
-  private boolean sameEntries(KubeConfig left) throws IOException {
+  private boolean sameEntries(KubeConfig remaining) throws IOException {
     KubeConfig old = load(backup());
-    return left.withCurrentContext("").yaml().equals(old.withCurrentContext("").yaml());
+    return remaining.withCurrentContext("").yaml().equals(old.withCurrentContext("").yaml());
   }
 
   /** Returns the owner of the path, or of its nearest existing ancestor. */
   private static Optional<Owner> owner(Path start) throws IOException {
-    for (Path there = start; there != null; there = there.getParent()) {
-      if (Files.exists(there)) {
-        return Optional.of(Owner.of(there));
+    for (Path candidate = start; candidate != null; candidate = candidate.getParent()) {
+      if (Files.exists(candidate)) {
+        return Optional.of(Owner.of(candidate));
       }
     }
     return Optional.empty();
   }
 
-  private static void own(Path path, Optional<Owner> owner) throws IOException {
+  private static void setOwner(Path path, Optional<Owner> owner) throws IOException {
     if (owner.isPresent() && !Owner.of(path).equals(owner.get())) {
       PosixFileAttributeView view =
           Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);

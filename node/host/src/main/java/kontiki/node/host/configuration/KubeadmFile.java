@@ -22,11 +22,14 @@ import org.jspecify.annotations.Nullable;
  * A kubeadm configuration file: YAML documents of several kinds, as saved by any editor. Immutable.
  *
  * @param documents the documents that {@code init} and {@code join} read
- * @param others the kinds of the remaining documents
+ * @param otherKinds the kinds of the remaining documents
  * @param kubelet the KubeletConfiguration; empty if there is none
  */
 public record KubeadmFile(
-    Path file, Map<KubeadmKind, JsonObject> documents, List<String> others, JsonObject kubelet) {
+    Path file,
+    Map<KubeadmKind, JsonObject> documents,
+    List<String> otherKinds,
+    JsonObject kubelet) {
   /**
    * The hidden flag that passes the text of a KubeletConfiguration to {@code init} and {@code
    * join}.
@@ -37,15 +40,15 @@ public record KubeadmFile(
   private static final Set<String> VERSIONS = Set.of("v1beta3", "v1beta4");
 
   /** Kinds that kubeadm passes on to other components. */
-  private static final Set<String> PASSED_ON = Set.of("KubeProxyConfiguration");
+  private static final Set<String> COMPONENT_CONFIG_KINDS = Set.of("KubeProxyConfiguration");
 
   /** Kinds that other kubeadm commands read. */
-  private static final Set<String> OTHER_COMMANDS =
+  private static final Set<String> OTHER_COMMAND_KINDS =
       Set.of("ResetConfiguration", "UpgradeConfiguration");
 
   /** Creates a file without a KubeletConfiguration. */
-  public KubeadmFile(Path file, Map<KubeadmKind, JsonObject> documents, List<String> others) {
-    this(file, documents, others, new JsonObject());
+  public KubeadmFile(Path file, Map<KubeadmKind, JsonObject> documents, List<String> otherKinds) {
+    this(file, documents, otherKinds, new JsonObject());
   }
 
   /**
@@ -58,33 +61,33 @@ public record KubeadmFile(
       return of(file, Files.readAllBytes(file));
     } catch (NoSuchFileException absent) {
       throw new IOException("there is no file " + file, absent);
-    } catch (TreeSyntaxException broken) {
-      throw new IOException(file + ": " + broken.getMessage(), broken);
+    } catch (TreeSyntaxException malformed) {
+      throw new IOException(file + ": " + malformed.getMessage(), malformed);
     }
   }
 
   private static KubeadmFile of(Path file, byte[] content) throws IOException {
     Map<KubeadmKind, JsonObject> documents = new EnumMap<>(KubeadmKind.class);
-    List<String> others = new ArrayList<>();
-    List<String> twice = new ArrayList<>();
+    List<String> otherKinds = new ArrayList<>();
+    List<String> duplicateKeys = new ArrayList<>();
     JsonObject kubelet = new JsonObject();
 
-    for (Object document : Yaml.parseAll(content, JsonLimits.REQUEST, twice::add)) {
+    for (Object document : Yaml.parseAll(content, JsonLimits.REQUEST, duplicateKeys::add)) {
       if (!(document instanceof JsonObject object)) {
         throw new IOException(
             file + ": a document is not a mapping: each must begin with apiVersion");
       }
       String kind = object.string("kind", "");
-      var known = KubeadmKind.named(kind);
+      var known = KubeadmKind.find(kind);
       if (known.isPresent()) {
         checkVersion(file, kind, object.string("apiVersion", ""));
         if (documents.put(known.get(), object) != null) {
           throw new IOException(file + ": it has two documents of kind " + kind);
         }
-      } else if (kind.equals(KubeletDocument.KIND)) {
+      } else if (kind.equals(KubeletConfigTranslator.KIND)) {
         object.forEach(kubelet::put);
-      } else if (PASSED_ON.contains(kind) || OTHER_COMMANDS.contains(kind)) {
-        others.add(kind);
+      } else if (COMPONENT_CONFIG_KINDS.contains(kind) || OTHER_COMMAND_KINDS.contains(kind)) {
+        otherKinds.add(kind);
       } else {
         throw new IOException(
             file
@@ -93,20 +96,20 @@ public record KubeadmFile(
                 + ": 'kontiki config print' shows the supported kinds");
       }
     }
-    if (!twice.isEmpty()) {
-      throw new IOException(file + ": " + String.join("; ", twice));
+    if (!duplicateKeys.isEmpty()) {
+      throw new IOException(file + ": " + String.join("; ", duplicateKeys));
     }
     if (documents.isEmpty()) {
       throw new IOException(
           file
               + ": it has no "
-              + KubeadmKind.INIT.text()
+              + KubeadmKind.INIT.kindName()
               + ", "
-              + KubeadmKind.CLUSTER.text()
+              + KubeadmKind.CLUSTER.kindName()
               + " or "
-              + KubeadmKind.JOIN.text());
+              + KubeadmKind.JOIN.kindName());
     }
-    return new KubeadmFile(file, documents, others, kubelet);
+    return new KubeadmFile(file, documents, otherKinds, kubelet);
   }
 
   private static void checkVersion(Path file, String kind, String version) throws IOException {
@@ -128,41 +131,45 @@ public record KubeadmFile(
    *
    * @throws IOException if the file has none of these kinds
    */
-  public Translation translate(Set<KubeadmKind> kinds) throws IOException {
-    Translation translation = new Translation();
+  public TranslatedConfig translate(Set<KubeadmKind> kinds) throws IOException {
+    TranslatedConfig translation = new TranslatedConfig();
     for (Map.Entry<KubeadmKind, JsonObject> document : documents.entrySet()) {
       if (kinds.contains(document.getKey())) {
-        new Walk(document.getKey(), translation).begin(document.getValue().deepCopy());
+        new FieldVisitor(document.getKey(), translation)
+            .visitDocument(document.getValue().deepCopy());
       }
     }
     if (documents.keySet().stream().noneMatch(kinds::contains)) {
       throw new IOException(
           file
               + ": it has no "
-              + kinds.stream().map(KubeadmKind::text).sorted().collect(Collectors.joining(" or ")));
+              + kinds.stream()
+                  .map(KubeadmKind::kindName)
+                  .sorted()
+                  .collect(Collectors.joining(" or ")));
     }
-    leaveOutUnusedAuditLog(translation);
-    others.stream()
-        .filter(PASSED_ON::contains)
-        .forEach(kind -> translation.withoutMeaning().add("all of " + kind));
-    KubeletDocument.translate(kubelet, translation);
+    dropUnusedAuditLog(translation);
+    otherKinds.stream()
+        .filter(COMPONENT_CONFIG_KINDS::contains)
+        .forEach(kind -> translation.ignored().add("all of " + kind));
+    KubeletConfigTranslator.translate(kubelet, translation);
     return translation;
   }
 
   /** Kubernetes accepts an audit log without a policy, and writes nothing to it. */
-  private static void leaveOutUnusedAuditLog(Translation translation) {
+  private static void dropUnusedAuditLog(TranslatedConfig translation) {
     if (translation.flags().stream()
             .noneMatch(flag -> flag.value().startsWith("audit-policy-file="))
         && translation.flags().removeIf(flag -> flag.value().startsWith("audit-log-path="))) {
-      translation.withoutMeaning().add("ClusterConfiguration.apiServer.extraArgs.audit-log-path");
+      translation.ignored().add("ClusterConfiguration.apiServer.extraArgs.audit-log-path");
     }
   }
 
   /** Translates the fields of one document. */
-  private record Walk(KubeadmKind kind, Translation translation) {
+  private record FieldVisitor(KubeadmKind kind, TranslatedConfig translation) {
     private static final Set<String> ARGUMENTS = Set.of("extraArgs", "kubeletExtraArgs");
 
-    void begin(JsonObject document) {
+    void visitDocument(JsonObject document) {
       document.remove("apiVersion");
       document.remove("kind");
       if (kind == KubeadmKind.JOIN) {
@@ -184,7 +191,7 @@ public record KubeadmFile(
 
     private void visit(String path, @Nullable Object value) {
       String text = text(value);
-      if (value != null && text != null && addArgument(path, text) || isNothing(value)) {
+      if (value != null && text != null && addArgument(path, text) || isUnset(value)) {
         return;
       }
       var flag = kind.flag(path);
@@ -202,10 +209,9 @@ public record KubeadmFile(
             visit(path + "[" + i + "]", list.get(i));
           }
         }
-      } else if (!KubeadmKind.isAsItIs(path, String.valueOf(text))) {
-        String whole = kind.text() + "." + path;
-        (kind.isWithoutMeaning(path) ? translation.withoutMeaning() : translation.unknown())
-            .add(whole);
+      } else if (!KubeadmKind.isImpliedValue(path, String.valueOf(text))) {
+        String qualifiedPath = kind.kindName() + "." + path;
+        (kind.isIgnored(path) ? translation.ignored() : translation.unknown()).add(qualifiedPath);
       }
     }
 
@@ -213,15 +219,15 @@ public record KubeadmFile(
     private boolean addArgument(String path, String value) {
       int dot = path.lastIndexOf('.');
       String name = path.substring(dot + 1);
-      Optional<ComponentRole> role =
-          ComponentRole.atKubeadmPath(path.substring(0, Math.max(dot, 0)))
+      Optional<ConfigurableComponent> component =
+          ConfigurableComponent.atKubeadmPath(path.substring(0, Math.max(dot, 0)))
               .filter(one -> one.accepts(name));
-      role.ifPresent(one -> add(one.flag(), name + "=" + value));
-      return role.isPresent();
+      component.ifPresent(one -> add(one.flag(), name + "=" + value));
+      return component.isPresent();
     }
 
     private void add(String flag, String value) {
-      translation.flags().add(new Translation.Flag(flag, value));
+      translation.flags().add(new TranslatedConfig.Flag(flag, value));
     }
 
     private static boolean isArguments(String path) {
@@ -229,7 +235,7 @@ public record KubeadmFile(
     }
 
     /** Returns whether this is a value that kubeadm writes for an unset field. */
-    private static boolean isNothing(@Nullable Object value) {
+    private static boolean isUnset(@Nullable Object value) {
       return switch (value) {
         case null -> true;
         case JsonObject object -> object.isEmpty();

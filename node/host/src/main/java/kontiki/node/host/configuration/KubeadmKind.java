@@ -74,7 +74,7 @@ public enum KubeadmKind {
           "timeouts"));
 
   /** Values that match Kontiki's fixed behavior, and so need no warning. */
-  private static final Map<String, String> AS_IT_IS =
+  private static final Map<String, String> IMPLIED_VALUES =
       Map.of(
           "bootstrapTokens[0].groups", "system:bootstrappers:kubeadm:default-node-token",
           "bootstrapTokens[0].usages", "signing,authentication",
@@ -105,23 +105,23 @@ public enum KubeadmKind {
           "proxy", Set.of("disabled"),
           "scheduler", Set.of("extraArgs", "extraEnvs", "extraVolumes"));
 
-  private final String text;
+  private final String kindName;
   private final Map<String, String> flags;
-  private final Set<String> withoutMeaning;
+  private final Set<String> ignoredFields;
 
-  KubeadmKind(String text, Map<String, String> flags, Set<String> withoutMeaning) {
-    this.text = text;
+  KubeadmKind(String kindName, Map<String, String> flags, Set<String> ignoredFields) {
+    this.kindName = kindName;
     this.flags = flags;
-    this.withoutMeaning = withoutMeaning;
+    this.ignoredFields = ignoredFields;
   }
 
-  static Optional<KubeadmKind> named(String text) {
-    return Arrays.stream(values()).filter(kind -> kind.text.equals(text)).findFirst();
+  static Optional<KubeadmKind> find(String kindName) {
+    return Arrays.stream(values()).filter(kind -> kind.kindName.equals(kindName)).findFirst();
   }
 
   /** Returns the value of the {@code kind} field. */
-  String text() {
-    return text;
+  String kindName() {
+    return kindName;
   }
 
   /** Returns the flag that a field maps to; the empty string for the positional argument. */
@@ -130,8 +130,8 @@ public enum KubeadmKind {
   }
 
   /** Returns whether this field, or a parent of it, is a kubeadm field that Kontiki ignores. */
-  boolean isWithoutMeaning(String path) {
-    return withoutMeaning.stream()
+  boolean isIgnored(String path) {
+    return ignoredFields.stream()
             .anyMatch(
                 one -> path.equals(one) || path.startsWith(one + ".") || path.startsWith(one + "["))
         && !isMistyped(path);
@@ -143,7 +143,7 @@ public enum KubeadmKind {
     return known != null && names.length > 1 && !known.contains(names[1]);
   }
 
-  static boolean isAsItIs(String path, String value) {
-    return value.equals(AS_IT_IS.get(path));
+  static boolean isImpliedValue(String path, String value) {
+    return value.equals(IMPLIED_VALUES.get(path));
   }
 }

@@ -14,16 +14,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Layout;
-import kontiki.node.host.doctor.Result.Status;
-import kontiki.node.host.machine.Engine;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.doctor.CheckResult.Status;
+import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.ProcessIdentity;
-import kontiki.node.host.network.NetworkSurvey;
+import kontiki.node.host.network.ConnectivityCollector;
+import kontiki.node.host.supervise.ComponentPhase;
 import kontiki.node.host.supervise.ComponentReport;
-import kontiki.node.host.supervise.Phase;
-import kontiki.node.host.supervise.StateFile;
+import kontiki.node.host.supervise.SupervisorStateFile;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
@@ -41,102 +41,104 @@ final class ClusterChecks {
   /** A node is NotReady once its Lease has not changed for this long. */
   private static final Duration MAX_LEASE_AGE = Duration.ofSeconds(60);
 
-  private static final String STATUS = Called.NAME + " status";
+  private static final String STATUS = ProgramName.NAME + " status";
 
   private final ClusterSpec spec;
-  private final ClusterApi api;
+  private final DoctorApiClient api;
 
-  ClusterChecks(ClusterSpec spec, ClusterApi api) {
+  ClusterChecks(ClusterSpec spec, DoctorApiClient api) {
     this.spec = spec;
     this.api = api;
   }
 
-  Result components() throws IOException {
-    Layout layout = spec.layout();
-    if (StateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive).isEmpty()) {
-      return Result.fail("the supervisor is not running", Called.NAME + " up");
+  CheckResult components() throws IOException {
+    DataDirLayout layout = spec.layout();
+    if (SupervisorStateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive).isEmpty()) {
+      return CheckResult.fail("the supervisor is not running", ProgramName.NAME + " up");
     }
-    List<ComponentReport> reports = StateFile.read(layout.state());
-    List<Result> problems = new ArrayList<>();
+    List<ComponentReport> reports = SupervisorStateFile.read(layout.state());
+    List<CheckResult> problems = new ArrayList<>();
     for (ComponentReport report : reports) {
-      boolean isRunning = report.phase() == Phase.RUNNING;
+      boolean isRunning = report.phase() == ComponentPhase.RUNNING;
       if (!isRunning || report.process().filter(ProcessIdentity::isAlive).isEmpty()) {
         problems.add(
-            Result.fail(
+            CheckResult.fail(
                 report.name()
-                    + (isRunning ? " has exited" : " is " + report.phase().word())
+                    + (isRunning ? " has exited" : " is " + report.phase().label())
                     + (report.problem().isEmpty() ? "" : " (" + report.problem() + ")"),
                 "read its log: tail " + layout.log(report.processName())));
       }
     }
-    return Result.of(problems, "all " + reports.size() + " are healthy");
+    return CheckResult.of(problems, "all " + reports.size() + " are healthy");
   }
 
-  static Result certificates(Path pki, Instant now) throws IOException {
+  static CheckResult certificates(Path pki, Instant now) throws IOException {
     StringWriter defects = new StringWriter();
     PrintWriter out = new PrintWriter(defects, true);
     CommandLine verify = new CommandLine(new PkiCommand()).setOut(out).setErr(out);
     verify.setExecutionExceptionHandler((failure, _, _) -> {
-      out.println(Check.reason(failure));
+      out.println(DoctorCheck.reason(failure));
       return 1;
     });
-    String renew = Called.NAME + " pki renew --dir " + pki;
+    String renew = ProgramName.NAME + " pki renew --dir " + pki;
     if (verify.execute("verify", "--dir", pki.toString()) != 0) {
       String fix =
           "correct these files; on a control plane, '" + renew + " --all' reissues certificates";
-      return Result.of(defects.toString().lines().map(one -> Result.fail(one, fix)).toList(), "");
+      return CheckResult.of(
+          defects.toString().lines().map(one -> CheckResult.fail(one, fix)).toList(), "");
     }
-    List<CertificateEnds.End> ends = CertificateEnds.of(PkiDirectory.open(pki)).all();
-    return Result.of(
-        ends.stream()
-            .filter(end -> end.until().isBefore(now.plus(EXPIRY_WARNING)))
-            .map(end ->
-                Result.warning(
-                    end + " expires on " + end.until(),
-                    Files.exists(PkiDirectory.open(pki).certificate(end.set(), end.name()))
+    List<CertificateEnds.End> expiries = CertificateEnds.of(PkiDirectory.open(pki)).all();
+    return CheckResult.of(
+        expiries.stream()
+            .filter(expiry -> expiry.until().isBefore(now.plus(EXPIRY_WARNING)))
+            .map(expiry ->
+                CheckResult.warning(
+                    expiry + " expires on " + expiry.until(),
+                    Files.exists(PkiDirectory.open(pki).certificate(expiry.set(), expiry.name()))
                         ? "on a control plane: " + renew + " --all"
-                        : "rotate the CA; see '" + Called.NAME + " pki rotate --help'"))
+                        : "rotate the CA; see '" + ProgramName.NAME + " pki rotate --help'"))
             .toList(),
-        "all " + ends.size() + " are valid for more than " + EXPIRY_WARNING.toDays() + " days");
+        "all " + expiries.size() + " are valid for more than " + EXPIRY_WARNING.toDays() + " days");
   }
 
-  Result runtimeConfiguration() throws IOException {
-    return Result.of(Status.WARNING, Engine.warnings(spec), "all registry settings take effect");
+  CheckResult runtimeConfiguration() throws IOException {
+    return CheckResult.of(
+        Status.WARNING, ContainerdSetup.warnings(spec), "all registry settings take effect");
   }
 
-  Result apiServer() throws IOException {
+  CheckResult apiServer() throws IOException {
     api.connect();
     try {
       api.get("/api");
-      return Result.ok(api.server() + " responds");
+      return CheckResult.ok(api.server() + " responds");
     } catch (ApiException failed) {
-      return Result.fail(
-          Check.reason(failed),
+      return CheckResult.fail(
+          DoctorCheck.reason(failed),
           failed.code() == 0 || failed.isRetriable()
               ? "run '" + STATUS + "' on a control plane, and check the firewall in front of it"
               : "use an administrator's credentials with --kubeconfig");
     }
   }
 
-  Result nodes() {
+  CheckResult nodes() {
     return nodes(api.list("/api/v1/nodes"));
   }
 
-  static Result nodes(List<JsonObject> nodes) {
+  static CheckResult nodes(List<JsonObject> nodes) {
     if (nodes.isEmpty()) {
-      return Result.fail("no node has registered", STATUS);
+      return CheckResult.fail("no node has registered", STATUS);
     }
-    List<Result> problems = new ArrayList<>();
+    List<CheckResult> problems = new ArrayList<>();
     for (JsonObject node : nodes) {
-      String name = ClusterApi.name(node);
+      String name = DoctorApiClient.name(node);
       Map<String, JsonObject> conditions = new LinkedHashMap<>();
-      ClusterApi.status(node, "conditions")
+      DoctorApiClient.status(node, "conditions")
           .forEach(one -> conditions.put(one.string("type", ""), one));
-      if (!ClusterApi.isReady(node)) {
-        String why = conditions.getOrDefault("Ready", JsonObject.of()).string("message", "");
+      if (!DoctorApiClient.isReady(node)) {
+        String reason = conditions.getOrDefault("Ready", JsonObject.of()).string("message", "");
         problems.add(
-            Result.fail(
-                name + " is not Ready" + (why.isEmpty() ? "" : " (" + why + ")"),
+            CheckResult.fail(
+                name + " is not Ready" + (reason.isEmpty() ? "" : " (" + reason + ")"),
                 "run '" + STATUS + "' on the host of " + name));
       }
       conditions.forEach((type, condition) -> {
@@ -147,46 +149,48 @@ final class ClusterChecks {
                 case "MemoryPressure" -> "memory";
                 default -> "resources";
               };
-          problems.add(Result.fail(name + " has " + type, "free " + resource + " on " + name));
+          problems.add(CheckResult.fail(name + " has " + type, "free " + resource + " on " + name));
         }
       });
     }
-    return Result.of(problems, nodes.size() + " of " + nodes.size() + " Ready, without pressure");
+    return CheckResult.of(
+        problems, nodes.size() + " of " + nodes.size() + " Ready, without pressure");
   }
 
   /** A node that has just started has not reported on the others yet, which is not a failure. */
-  Result nodeToNode() throws IOException, InterruptedException {
-    JsonObject survey = new NetworkSurvey(spec).take().toJson();
+  CheckResult nodeToNode() throws IOException, InterruptedException {
+    JsonObject survey = new ConnectivityCollector(spec).collect().toJson();
     boolean isConnected =
         survey.objects("nodes").stream()
             .allMatch(node ->
                 node.bool("answers")
-                    && node.objects("ways").stream().allMatch(way -> way.bool("reached")));
+                    && node.objects("ways").stream().allMatch(link -> link.bool("reached")));
     String fix = "'" + STATUS + " --network' shows which connections fail";
     return isConnected
-        ? Result.ok("no node reports an unreachable node")
-        : Result.of(
-            survey.strings("problems").stream().map(one -> Result.fail(one, fix)).toList(), "");
+        ? CheckResult.ok("no node reports an unreachable node")
+        : CheckResult.of(
+            survey.strings("problems").stream().map(one -> CheckResult.fail(one, fix)).toList(),
+            "");
   }
 
-  Result clockSkew() {
-    if (!spec.site().isMachine()) {
-      return Result.skipped("all nodes share this host's clock");
+  CheckResult clockSkew() {
+    if (!spec.network().isHostNode()) {
+      return CheckResult.skipped("all nodes share this host's clock");
     }
     Instant before = Instant.now();
     Instant created = serverTime();
-    List<Result> problems = new ArrayList<>();
+    List<CheckResult> problems = new ArrayList<>();
     skew("the API server", created, before.minus(MAX_SKEW), Instant.now()).ifPresent(problems::add);
     if (api.isAdmin()) {
       Set<String> ready =
           api.list("/api/v1/nodes").stream()
-              .filter(ClusterApi::isReady)
-              .map(ClusterApi::name)
+              .filter(DoctorApiClient::isReady)
+              .map(DoctorApiClient::name)
               .collect(Collectors.toSet());
       for (JsonObject lease :
           api.list("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases")) {
-        String renewed = ClusterApi.text(lease, "spec", "renewTime");
-        String node = ClusterApi.name(lease);
+        String renewed = DoctorApiClient.text(lease, "spec", "renewTime");
+        String node = DoctorApiClient.name(lease);
         if (ready.contains(node) && !renewed.isEmpty()) {
           skew("node " + node, Instant.parse(renewed), before.minus(MAX_LEASE_AGE), Instant.now())
               .ifPresent(problems::add);
@@ -194,7 +198,7 @@ final class ClusterChecks {
       }
     }
     String others = api.isAdmin() ? "the API server's and the nodes'" : "the API server's";
-    return Result.of(problems, "this host's clock agrees with " + others);
+    return CheckResult.of(problems, "this host's clock agrees with " + others);
   }
 
   /**
@@ -208,21 +212,21 @@ final class ClusterChecks {
             {"apiVersion": "v1", "kind": "Event", "metadata": {"generateName": "doctor-"},
              "involvedObject": {"kind": "Node"}}
             """);
-    event.ensureObject("involvedObject").put("name", spec.site().node());
+    event.ensureObject("involvedObject").put("name", spec.network().node());
     JsonObject stamped = api.create("/api/v1/namespaces/default/events?dryRun=All", event);
-    return Instant.parse(ClusterApi.text(stamped, "metadata", "creationTimestamp"));
+    return Instant.parse(DoctorApiClient.text(stamped, "metadata", "creationTimestamp"));
   }
 
   /**
    * Checks that another host's timestamp lies between earliest and now, allowing for the maximum
    * skew.
    */
-  static Optional<Result> skew(String machine, Instant stamp, Instant earliest, Instant now) {
+  static Optional<CheckResult> skew(String machine, Instant stamp, Instant earliest, Instant now) {
     if (!stamp.isBefore(earliest) && !stamp.isAfter(now.plus(MAX_SKEW))) {
       return Optional.empty();
     }
     return Optional.of(
-        Result.fail(
+        CheckResult.fail(
             "the clock of %s is about %d s %s this host's"
                 .formatted(
                     machine,

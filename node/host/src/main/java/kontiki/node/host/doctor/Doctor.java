@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.doctor.Result.Status;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -39,7 +39,7 @@ public final class Doctor {
       Optional<String> image) {}
 
   private final Options options;
-  private final List<Check> checks = new ArrayList<>();
+  private final List<DoctorCheck> checks = new ArrayList<>();
 
   public Doctor(Options options) {
     this.options = options;
@@ -47,14 +47,14 @@ public final class Doctor {
 
   /** Runs once. Returns whether no check failed. */
   public boolean run(PrintWriter out, boolean json) throws IOException, InterruptedException {
-    Host host = Host.find(options.dataDirectory());
+    HostContext host = HostContext.find(options.dataDirectory());
     checks.addAll(new HostChecks(host).start());
     if (!host.isRoot() || !host.isRunning()) {
-      add(Check.done("cluster", withoutCluster(host)));
+      add(DoctorCheck.done("cluster", withoutCluster(host)));
       return report(out, json);
     }
     ClusterSpec spec = host.spec();
-    ClusterApi api = new ClusterApi(spec, options.kubeconfig());
+    DoctorApiClient api = new DoctorApiClient(spec, options.kubeconfig());
     ProbePods pods = new ProbePods(api, spec);
     Thread cleanup = new Thread(pods::delete);
     Runtime.getRuntime().addShutdownHook(cleanup);
@@ -67,30 +67,32 @@ public final class Doctor {
     }
   }
 
-  private static Result withoutCluster(Host host) {
+  private static CheckResult withoutCluster(HostContext host) {
     if (!host.isRoot()) {
-      return Result.skipped("needs root");
+      return CheckResult.skipped("needs root");
     }
-    String start = Called.NAME + " up --data-dir " + host.spec().dataDirectory();
-    return host.spec().site().isMachine()
-        ? Result.fail("this host is node " + host.spec().site().node() + " but is stopped", start)
-        : Result.skipped("no cluster is running on this host");
+    String start = ProgramName.NAME + " up --data-dir " + host.spec().dataDirectory();
+    return host.spec().network().isHostNode()
+        ? CheckResult.fail(
+            "this host is node " + host.spec().network().node() + " but is stopped", start)
+        : CheckResult.skipped("no cluster is running on this host");
   }
 
-  private void startClusterChecks(ClusterSpec spec, ClusterApi api, ProbePods pods) {
-    Duration timeout = Check.DEFAULT_TIMEOUT;
+  private void startClusterChecks(ClusterSpec spec, DoctorApiClient api, ProbePods pods) {
+    Duration timeout = DoctorCheck.DEFAULT_TIMEOUT;
     ClusterChecks cluster = new ClusterChecks(spec, api);
-    add(Check.start("components", cluster::components));
+    add(DoctorCheck.start("components", cluster::components));
     add(
-        Check.start(
+        DoctorCheck.start(
             "certificates", () -> ClusterChecks.certificates(spec.layout().pki(), Instant.now())));
-    add(Check.start("runtime-config", cluster::runtimeConfiguration));
-    Check server = add(Check.start("api-server", cluster::apiServer));
+    add(DoctorCheck.start("runtime-config", cluster::runtimeConfiguration));
+    DoctorCheck server = add(DoctorCheck.start("api-server", cluster::apiServer));
     add(server.then("nodes", timeout, cluster::nodes));
     add(server.then("node-to-node", timeout, cluster::nodeToNode));
     add(server.then("clock-skew", timeout, cluster::clockSkew));
 
-    Check started = add(server.then("probe-pods", ProbePods.TIMEOUT.plus(timeout), pods::start));
+    DoctorCheck started =
+        add(server.then("probe-pods", ProbePods.TIMEOUT.plus(timeout), pods::start));
     TrafficChecks traffic = new TrafficChecks(spec, pods);
     add(started.then("pod-to-pod", timeout, traffic::sameNode));
     add(started.then("pod-across-nodes", timeout, traffic::acrossNodes));
@@ -98,9 +100,9 @@ public final class Doctor {
     add(started.then("pod-to-api-server", timeout, traffic::apiServer));
     add(started.then("cluster-dns", timeout, traffic::clusterDns));
 
-    if (Host.isIsolated(spec)) {
+    if (HostContext.isIsolated(spec)) {
       for (String name : List.of("external-dns", "pod-to-outside", "registry")) {
-        add(Check.done(name, Host.ISOLATED));
+        add(DoctorCheck.done(name, HostContext.ISOLATED));
       }
       return;
     }
@@ -110,23 +112,23 @@ public final class Doctor {
     add(
         image.isPresent()
             ? started.then("registry", PULL_TIMEOUT, () -> pods.pull(image.get()))
-            : Check.start("registry", () -> RegistryCheck.of(spec).run()));
+            : DoctorCheck.start("registry", () -> RegistryCheck.of(spec).run()));
   }
 
   private URI target(ClusterSpec spec) throws IOException {
     return options.url().isPresent() ? options.url().get() : RegistryCheck.of(spec).firstHop();
   }
 
-  private Check add(Check check) {
+  private DoctorCheck add(DoctorCheck check) {
     checks.add(check);
     return check;
   }
 
   private boolean report(PrintWriter out, boolean json) throws InterruptedException {
-    BlockingQueue<Check> finished = new ArrayBlockingQueue<>(checks.size());
+    BlockingQueue<DoctorCheck> finished = new ArrayBlockingQueue<>(checks.size());
     checks.forEach(check -> check.whenDone(() -> finished.add(check)));
     for (int left = checks.size(); left > 0; left--) {
-      Check check = finished.take();
+      DoctorCheck check = finished.take();
       if (!json) {
         out.println(check.result().text(check.name()));
         out.flush();

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.doctor.Result.Status;
-import kontiki.node.host.machine.BootService;
-import kontiki.node.host.machine.DiskRoom;
-import kontiki.node.host.machine.Packages;
-import kontiki.node.host.machine.Preflight;
-import kontiki.node.host.service.ServiceControl;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.doctor.CheckResult.Status;
+import kontiki.node.host.machine.DiskSpaceCheck;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.machine.SystemPackages;
+import kontiki.node.host.machine.SystemdUnit;
+import kontiki.node.host.service.SystemdServiceControl;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Pem;
@@ -31,118 +31,127 @@ final class HostChecks {
   /** The kubelet's default eviction threshold. */
   private static final int MIN_FREE_INODES_PERCENT = 5;
 
-  private final Host host;
+  private final HostContext host;
   private final ClusterSpec spec;
 
-  HostChecks(Host host) {
+  HostChecks(HostContext host) {
     this.host = host;
     this.spec = host.spec();
   }
 
-  List<Check> start() {
+  List<DoctorCheck> start() {
     HostNetworkChecks network = new HostNetworkChecks(host);
     return List.of(
-        Check.start("root", this::root),
-        Check.start("packages", HostChecks::packages),
+        DoctorCheck.start("root", this::root),
+        DoctorCheck.start("packages", HostChecks::packages),
         asRoot("kernel", this::kernel),
-        Check.start("resources", this::resources),
+        DoctorCheck.start("resources", this::resources),
         asRoot("disk", this::disk),
-        Check.start("mounts", () -> Result.of(Status.WARNING, Preflight.warnings(), "/ is shared")),
+        DoctorCheck.start(
+            "mounts",
+            () -> CheckResult.of(Status.WARNING, PreflightChecks.warnings(), "/ is shared")),
         asRoot("ports", this::ports),
         asRoot("clock", this::clock),
-        Check.start("service", this::service),
+        DoctorCheck.start("service", this::service),
         asRoot("firewall", network::firewall),
-        Check.start("routes", network::routes),
+        DoctorCheck.start("routes", network::routes),
         asRoot("forwarding", network::forwarding),
-        Check.start("network-manager", network::networkManager),
-        Host.isIsolated(spec)
-            ? Check.done("name-servers", Host.ISOLATED)
-            : Check.start("name-servers", () -> NameServers.check(RESOLV_CONF, NameServers.PORT)));
+        DoctorCheck.start("network-manager", network::networkManager),
+        HostContext.isIsolated(spec)
+            ? DoctorCheck.done("name-servers", HostContext.ISOLATED)
+            : DoctorCheck.start(
+                "name-servers", () -> NameServerCheck.check(RESOLV_CONF, NameServerCheck.PORT)));
   }
 
-  private Check asRoot(String name, Callable<Result> body) {
-    return host.isRoot() ? Check.start(name, body) : Check.done(name, Result.skipped("needs root"));
-  }
-
-  private Result root() throws IOException {
+  private DoctorCheck asRoot(String name, Callable<CheckResult> body) {
     return host.isRoot()
-        ? Result.of(Status.FAIL, Preflight.basics(spec.dataDirectory()), "running as root")
-        : Result.fail("a cluster and most checks need root", "sudo " + Called.NAME + " doctor");
+        ? DoctorCheck.start(name, body)
+        : DoctorCheck.done(name, CheckResult.skipped("needs root"));
   }
 
-  private static Result packages() {
-    String missing = String.join(" ", Packages.missing());
+  private CheckResult root() throws IOException {
+    return host.isRoot()
+        ? CheckResult.of(
+            Status.FAIL, PreflightChecks.basicProblems(spec.dataDirectory()), "running as root")
+        : CheckResult.fail(
+            "a cluster and most checks need root", "sudo " + ProgramName.NAME + " doctor");
+  }
+
+  private static CheckResult packages() {
+    String missing = String.join(" ", SystemPackages.missing());
     if (missing.isEmpty()) {
-      return Result.ok("all required programs are installed");
+      return CheckResult.ok("all required programs are installed");
     }
-    return Result.fail(
+    return CheckResult.fail(
         "not installed: " + missing,
-        Packages.canInstall()
+        SystemPackages.canInstall()
             ? "apt-get install " + missing
             : "install your distribution's equivalents of these Debian packages");
   }
 
-  private Result kernel() throws IOException {
+  private CheckResult kernel() throws IOException {
     // Preflight would load br_netfilter, which changes how all bridges of the host filter traffic.
     if (!Files.exists(Path.of("/proc/sys/net/bridge"))
-        && Host.hasProgram("modprobe")
+        && HostContext.hasProgram("modprobe")
         && CommandRunner.tryRun("", List.of("modprobe", "--dry-run", "br_netfilter")).isSuccess()) {
-      return Result.skipped(
+      return CheckResult.skipped(
           "br_netfilter is available but not loaded; run 'modprobe br_netfilter' to include the"
               + " kernel, nft and cgroups");
     }
-    return Result.of(
-        Status.FAIL, Preflight.kernel(spec), "modules, nft and cgroups support a cluster");
+    return CheckResult.of(
+        Status.FAIL,
+        PreflightChecks.kernelProblems(spec),
+        "modules, nft and cgroups support a cluster");
   }
 
   /** These are the requirements of a first start; an existing cluster starts without them. */
-  private Result resources() throws IOException {
-    return Result.of(
+  private CheckResult resources() throws IOException {
+    return CheckResult.of(
         host.exists() ? Status.WARNING : Status.FAIL,
-        Preflight.resources(spec),
+        PreflightChecks.resourceProblems(spec),
         "enough memory, disk space and inotify instances");
   }
 
-  private Result disk() throws IOException {
+  private CheckResult disk() throws IOException {
     Path directory = spec.dataDirectory();
     while (!Files.exists(directory)) {
       directory = Objects.requireNonNull(directory.getParent());
     }
-    List<Result> problems = new ArrayList<>();
-    DiskRoom.warnings(spec).forEach(warning -> problems.add(Result.warning(warning)));
+    List<CheckResult> problems = new ArrayList<>();
+    DiskSpaceCheck.warnings(spec).forEach(warning -> problems.add(CheckResult.warning(warning)));
     String[] counts =
         CommandRunner.run("stat", "-f", "-c", "%d %c", directory.toString()).strip().split(" ", 2);
     inodes(directory, Long.parseLong(counts[0]), Long.parseLong(counts[1]))
         .ifPresent(problems::add);
-    return Result.of(problems, "space and inodes are above the eviction thresholds");
+    return CheckResult.of(problems, "space and inodes are above the eviction thresholds");
   }
 
   /** A file system without a limit, such as btrfs, reports a total of 0. */
-  static Optional<Result> inodes(Path directory, long free, long total) {
+  static Optional<CheckResult> inodes(Path directory, long free, long total) {
     double percent = 100.0 * free / total;
     if (total == 0 || percent >= 2 * MIN_FREE_INODES_PERCENT) {
       return Optional.empty();
     }
     return Optional.of(
-        new Result(
+        new CheckResult(
             percent < MIN_FREE_INODES_PERCENT ? Status.FAIL : Status.WARNING,
             "the disk with %s has only %d of %d inodes free".formatted(directory, free, total),
             List.of("delete files; 'du --inodes -x -d 3 " + directory + "' shows where they are")));
   }
 
-  private Result ports() throws IOException {
+  private CheckResult ports() throws IOException {
     if (host.isRunning()) {
-      return Result.skipped("the running cluster uses them");
+      return CheckResult.skipped("the running cluster uses them");
     }
-    return Result.of(
+    return CheckResult.of(
         Status.FAIL,
-        host.exists() ? Preflight.ports(spec) : Preflight.leftovers(spec),
+        host.exists() ? PreflightChecks.portConflicts(spec) : PreflightChecks.conflicts(spec),
         "the cluster's ports are free");
   }
 
-  private Result clock() throws IOException {
+  private CheckResult clock() throws IOException {
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    Optional<Result> early = beforeCertificates(spec.layout().pki(), now);
+    Optional<CheckResult> early = beforeCertificates(spec.layout().pki(), now);
     if (early.isPresent()) {
       return early.get();
     }
@@ -154,11 +163,11 @@ final class HostChecks {
             // Without options, adjtimex only reads.
             : !CommandRunner.run("busybox", "adjtimex").contains("UNSYNC");
     return isSynchronized
-        ? Result.ok("synchronized")
-        : Result.warning("the clock is not synchronized with a time server", SYNC_CLOCK);
+        ? CheckResult.ok("synchronized")
+        : CheckResult.warning("the clock is not synchronized with a time server", SYNC_CLOCK);
   }
 
-  static Optional<Result> beforeCertificates(Path pki, Instant now) throws IOException {
+  static Optional<CheckResult> beforeCertificates(Path pki, Instant now) throws IOException {
     Path file = pki.resolve(CertificateSet.API_SERVER.directory()).resolve("ca.crt");
     if (!Files.exists(file)) {
       return Optional.empty();
@@ -168,29 +177,29 @@ final class HostChecks {
         .filter(now::isBefore)
         .findFirst()
         .map(start ->
-            Result.fail(
+            CheckResult.fail(
                 "the clock says %s, but the cluster's CA is not valid before %s"
                     .formatted(now, start),
                 SYNC_CLOCK));
   }
 
-  private Result service() throws IOException {
-    if (!spec.site().isMachine()) {
-      return Result.skipped("only hosts set up by 'init' or 'join' need kontiki.service");
+  private CheckResult service() throws IOException {
+    if (!spec.network().isHostNode()) {
+      return CheckResult.skipped("only hosts set up by 'init' or 'join' need kontiki.service");
     }
-    if (!BootService.HERE.isAvailable()) {
-      return Result.skipped("systemd is not running, or kontiki.service is not installed");
+    if (!SystemdUnit.LOCAL.isAvailable()) {
+      return CheckResult.skipped("systemd is not running, or kontiki.service is not installed");
     }
-    List<Result> problems = new ArrayList<>();
+    List<CheckResult> problems = new ArrayList<>();
     if (!CommandRunner.tryRun("", List.of("systemctl", "is-enabled", "kontiki")).isSuccess()) {
       problems.add(
-          Result.warning(
+          CheckResult.warning(
               "kontiki.service is not enabled, so this node will not start after a reboot",
               "systemctl enable kontiki"));
     }
-    if (!ServiceControl.isRunning()) {
-      problems.add(Result.warning("kontiki.service is not active", "systemctl start kontiki"));
+    if (!SystemdServiceControl.isRunning()) {
+      problems.add(CheckResult.warning("kontiki.service is not active", "systemctl start kontiki"));
     }
-    return Result.of(problems, "kontiki.service is enabled and active");
+    return CheckResult.of(problems, "kontiki.service is enabled and active");
   }
 }

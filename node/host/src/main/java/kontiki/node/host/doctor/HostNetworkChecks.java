@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import kontiki.node.host.cluster.Addresses;
-import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.NodePlace;
-import kontiki.node.host.doctor.Result.Status;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.host.firewall.IptablesFirewall;
-import kontiki.node.host.machine.Fabric;
+import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.SavedSysctls;
 import kontiki.node.host.outbound.OutboundAccess;
-import kontiki.node.host.supervise.Topology;
+import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.tree.Json;
@@ -34,15 +34,15 @@ final class HostNetworkChecks {
   private static final int SHORTEST_PREFIX = 8;
 
   private static final Pattern OWN_LINK =
-      Pattern.compile(Addresses.MACHINE_LINK + "|" + PodNetwork.BRIDGE + "|kontiki.*");
+      Pattern.compile(NetworkDefaults.HOST_LINK + "|" + PodNetwork.BRIDGE + "|kontiki.*");
 
   private static final String SUPERVISOR_LOG =
       "the supervisor repairs this within 5 s; if it does not, read ";
 
-  private final Host host;
+  private final HostContext host;
   private final ClusterSpec spec;
 
-  HostNetworkChecks(Host host) {
+  HostNetworkChecks(HostContext host) {
     this.host = host;
     this.spec = host.spec();
   }
@@ -51,40 +51,40 @@ final class HostNetworkChecks {
    * Reports only warnings: rules can only suggest that traffic is dropped, and the probes confirm
    * it.
    */
-  Result firewall() throws IOException {
-    List<Result> problems = new ArrayList<>();
+  CheckResult firewall() throws IOException {
+    List<CheckResult> problems = new ArrayList<>();
     for (FirewallAdvice advice : FirewallAdvice.internal(spec)) {
-      problems.add(new Result(Status.WARNING, advice.problem(), advice.commands()));
+      problems.add(new CheckResult(Status.WARNING, advice.problem(), advice.commands()));
     }
     for (FirewallAdvice advice : FirewallAdvice.external(spec)) {
-      problems.add(new Result(Status.WARNING, advice.problem(), advice.commands()));
+      problems.add(new CheckResult(Status.WARNING, advice.problem(), advice.commands()));
     }
-    for (IpFamily family : spec.site().families()) {
+    for (IpFamily family : spec.network().families()) {
       for (IptablesFirewall.Chain chain : IptablesFirewall.Chain.values()) {
         if (host.isRunning() && IptablesFirewall.blocks(spec, family, chain)) {
           problems.add(
-              Result.warning(
+              CheckResult.warning(
                   "the %s chain %s of iptables drops by default and lacks the cluster's rules"
                       .formatted(family.word(), chain),
-                  SUPERVISOR_LOG + spec.layout().log(Topology.SUPERVISOR)));
+                  SUPERVISOR_LOG + spec.layout().log(ProcessTopology.SUPERVISOR)));
         }
       }
     }
-    return Result.of(problems, "no default policy drops the cluster's traffic");
+    return CheckResult.of(problems, "no default policy drops the cluster's traffic");
   }
 
-  Result routes() throws IOException {
-    Map<String, String> cidrs = Host.cidrs(spec);
-    if (spec.site().isMachine() && hasOtherCniPlugin()) {
+  CheckResult routes() throws IOException {
+    Map<String, String> cidrs = HostContext.cidrs(spec);
+    if (spec.network().isHostNode() && hasOtherCniPlugin()) {
       cidrs.values().removeIf("pod"::equals);
     }
-    List<Result> problems = new ArrayList<>();
-    for (IpFamily family : spec.site().families()) {
+    List<CheckResult> problems = new ArrayList<>();
+    for (IpFamily family : spec.network().families()) {
       String version = family == IpFamily.IPV4 ? "-4" : "-6";
       String routes = CommandRunner.run("ip", "-j", version, "route", "show", "table", "all");
       problems.addAll(overlaps(routes, cidrs));
     }
-    return Result.of(problems, "nothing overlaps " + String.join(", ", cidrs.keySet()));
+    return CheckResult.of(problems, "nothing overlaps " + String.join(", ", cidrs.keySet()));
   }
 
   /** Another CNI plugin adds routes into the pod CIDR through its own interfaces. */
@@ -103,8 +103,8 @@ final class HostNetworkChecks {
    *
    * @param routes the output of {@code ip -j route show table all}, which includes addresses
    */
-  static List<Result> overlaps(String routes, Map<String, String> cidrs) {
-    List<Result> problems = new ArrayList<>();
+  static List<CheckResult> overlaps(String routes, Map<String, String> cidrs) {
+    List<CheckResult> problems = new ArrayList<>();
     for (JsonObject route : Json.parseObject("{\"all\":" + routes + "}").objects("all")) {
       String to = route.string("dst", "");
       String range = IpAddresses.isAddress(to) ? to + "/" + IpFamily.of(to).bits() : to;
@@ -114,10 +114,10 @@ final class HostNetworkChecks {
       cidrs.forEach((cidr, name) -> {
         String what = "the " + name + " CIDR " + cidr;
         if (IpAddresses.isWithin(range, cidr)) {
-          problems.add(Result.fail(describe(route) + " overlaps " + what, removal(route)));
+          problems.add(CheckResult.fail(describe(route) + " overlaps " + what, removal(route)));
         } else if (IpAddresses.isWithin(cidr, range)) {
           problems.add(
-              Result.warning(
+              CheckResult.warning(
                   describe(route)
                       + " includes "
                       + what
@@ -126,7 +126,7 @@ final class HostNetworkChecks {
                       + cidr
                       + ", disconnect it, or choose other"
                       + " CIDRs with '"
-                      + Called.NAME
+                      + ProgramName.NAME
                       + " init'"));
         }
       });
@@ -142,10 +142,10 @@ final class HostNetworkChecks {
         || OWN_LINK.matcher(link).matches()
         || route.string("protocol", "").equals(PodNetwork.ROUTE_PROTOCOL)
         // Cluster DNS and IPVS put Service addresses on loopback.
-        || (link.equals("lo") && (type.equals("local") || isOfAddress(route)));
+        || (link.equals("lo") && (type.equals("local") || isAddressRoute(route)));
   }
 
-  private static boolean isOfAddress(JsonObject route) {
+  private static boolean isAddressRoute(JsonObject route) {
     return route.string("protocol", "").equals("kernel");
   }
 
@@ -157,7 +157,7 @@ final class HostNetworkChecks {
 
   private static String removal(JsonObject route) {
     String link = route.has("dev") ? " dev " + quoted(route.string("dev", "")) : "";
-    if (isOfAddress(route)) {
+    if (isAddressRoute(route)) {
       return "ip address flush" + link + " to " + route.string("dst", "");
     }
     String table = route.has("table") ? " table " + quoted(route.string("table", "")) : "";
@@ -169,43 +169,43 @@ final class HostNetworkChecks {
     return word.matches("[\\w.@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
-  Result forwarding() throws IOException {
+  CheckResult forwarding() throws IOException {
     if (!host.isRunning()) {
-      return Result.skipped("a cluster turns it on when it starts");
+      return CheckResult.skipped("a cluster turns it on when it starts");
     }
-    List<Result> problems = new ArrayList<>();
-    for (IpFamily family : spec.site().families()) {
+    List<CheckResult> problems = new ArrayList<>();
+    for (IpFamily family : spec.network().families()) {
       String forwarding = SavedSysctls.forwarding(family);
       String bridge =
           "net/bridge/bridge-nf-call-" + (family == IpFamily.IPV4 ? "iptables" : "ip6tables");
-      for (NodePlace place : spec.places()) {
-        String node = spec.site().isMachine() ? "" : place.name();
+      for (LocalNode localNode : spec.localNodes()) {
+        String node = spec.network().isHostNode() ? "" : localNode.name();
         sysctl(node, forwarding, "pods cannot reach other nodes").ifPresent(problems::add);
         sysctl(node, bridge, "Services fail within a node").ifPresent(problems::add);
       }
-      if (!spec.site().isMachine() && spec.outbound()) {
+      if (!spec.network().isHostNode() && spec.outbound()) {
         sysctl("", forwarding, "nodes have no outbound access").ifPresent(problems::add);
         if (!OutboundAccess.isOpen(family)) {
           problems.add(
-              Result.fail(
+              CheckResult.fail(
                   "the " + family.word() + " NAT rules for outbound access are missing",
-                  SUPERVISOR_LOG + spec.layout().log(Topology.SUPERVISOR)));
+                  SUPERVISOR_LOG + spec.layout().log(ProcessTopology.SUPERVISOR)));
         }
       }
     }
-    return Result.of(problems, "IP forwarding and bridge filtering are on");
+    return CheckResult.of(problems, "IP forwarding and bridge filtering are on");
   }
 
   /**
    * Checks that a sysctl is 1 in a node's network namespace, or on the host if the node name is
    * empty.
    */
-  private static Optional<Result> sysctl(String node, String path, String consequence)
+  private static Optional<CheckResult> sysctl(String node, String path, String consequence)
       throws IOException {
     String name = path.replace('/', '.');
     List<String> command = new ArrayList<>();
     if (!node.isEmpty()) {
-      command.addAll(List.of("nsenter", "--net=" + Fabric.namespace(node)));
+      command.addAll(List.of("nsenter", "--net=" + NodeBridgeNetwork.namespace(node)));
     }
     command.add("sysctl");
     String fix = String.join(" ", command) + " -w " + name + "=1";
@@ -217,34 +217,34 @@ final class HostNetworkChecks {
     String where = node.isEmpty() ? "" : " on node " + node;
     return Optional.of(
         value.isSuccess()
-            ? Result.fail(name + " is 0" + where + ", so " + consequence, fix)
-            : Result.fail(
+            ? CheckResult.fail(name + " is 0" + where + ", so " + consequence, fix)
+            : CheckResult.fail(
                 "cannot read " + name + where + ": " + value.lastLine(),
-                "modprobe br_netfilter && " + Called.NAME + " up"));
+                "modprobe br_netfilter && " + ProgramName.NAME + " up"));
   }
 
-  Result networkManager() throws IOException {
-    if (!Host.hasProgram("nmcli")) {
-      return Result.ok("not installed");
+  CheckResult networkManager() throws IOException {
+    if (!HostContext.hasProgram("nmcli")) {
+      return CheckResult.ok("not installed");
     }
     CommandRunner.Result devices =
         CommandRunner.tryRun(
             "", List.of("env", "LC_ALL=C", "nmcli", "-t", "-f", "DEVICE,STATE", "device"));
-    return devices.isSuccess() ? managed(devices.output()) : Result.ok("not running");
+    return devices.isSuccess() ? managed(devices.output()) : CheckResult.ok("not running");
   }
 
   /**
    * Parses lines of {@code DEVICE:STATE}. NetworkManager does not modify an external connection.
    */
-  static Result managed(String devices) {
-    return Result.of(
+  static CheckResult managed(String devices) {
+    return CheckResult.of(
         devices
             .lines()
             .map(line -> line.split(":", 2))
             .filter(parts -> parts.length == 2 && OWN_LINK.matcher(parts[0]).matches())
             .filter(parts -> !parts[1].equals("unmanaged") && !parts[1].contains("externally"))
             .map(parts ->
-                Result.warning(
+                CheckResult.warning(
                     "NetworkManager manages " + parts[0] + " and may remove its addresses",
                     "printf '[keyfile]\\nunmanaged-devices+=interface-name:cni0;"
                         + "interface-name:khost0;interface-name:kontiki*\\n'"

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.node.cri.CriClient;
 import kontiki.node.cri.pb.ExecSyncResponse;
-import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.NodePlace;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.node.proxy.program.CommandRunner;
@@ -40,8 +40,8 @@ final class ProbePods {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProbePods.class);
   private static final int MAX_NODES = 4;
-  private static final int NOBODY = 65_534;
-  private static final Duration POLL = Duration.ofMillis(150);
+  private static final int NOBODY_UID = 65_534;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(150);
 
   /** Longer than any run. After this the pods stop, and any host may delete the namespace. */
   private static final Duration MAX_AGE = Duration.ofMinutes(10);
@@ -54,7 +54,7 @@ final class ProbePods {
   /** A running pod. */
   record Pod(String name, String node, List<String> addresses, String container) {}
 
-  private final ClusterApi api;
+  private final DoctorApiClient api;
   private final ClusterSpec spec;
   private final List<String> localNodes;
   private final String namespace =
@@ -69,20 +69,21 @@ final class ProbePods {
   private volatile List<Pod> pods = List.of();
   private volatile String serviceAddress = "";
 
-  ProbePods(ClusterApi api, ClusterSpec spec) {
+  ProbePods(DoctorApiClient api, ClusterSpec spec) {
     this.api = api;
     this.spec = spec;
-    this.localNodes = spec.places().stream().map(NodePlace::name).toList();
+    this.localNodes = spec.localNodes().stream().map(LocalNode::name).toList();
   }
 
   /** Creates the objects and waits until the pods run. */
-  Result start() throws InterruptedException {
+  CheckResult start() throws InterruptedException {
     if (!api.isAdmin()) {
-      return Result.skipped("a worker may not create pods; pass an administrator's --kubeconfig");
+      return CheckResult.skipped(
+          "a worker may not create pods; pass an administrator's --kubeconfig");
     }
     List<String> nodes = chooseNodes(api.list("/api/v1/nodes"), localNodes);
     if (nodes.isEmpty()) {
-      return Result.skipped("no node on this host is Ready");
+      return CheckResult.skipped("no node on this host is Ready");
     }
     deleteLeftovers(createNamespace());
     createService();
@@ -93,21 +94,22 @@ final class ProbePods {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       List<JsonObject> all = api.list(path + "/pods");
-      List<JsonObject> late = all.stream().filter(pod -> !isRunning(pod)).toList();
-      if (late.isEmpty()) {
+      List<JsonObject> pending = all.stream().filter(pod -> !isRunning(pod)).toList();
+      if (pending.isEmpty()) {
         pods = all.stream().map(ProbePods::pod).toList();
-        return Result.ok("running on " + String.join(", ", nodes));
+        return CheckResult.ok("running on " + String.join(", ", nodes));
       }
-      if (System.nanoTime() > deadline || late.stream().allMatch(ProbePods::isRejected)) {
-        return Result.of(late.stream().map(this::notRunning).toList(), "");
+      if (System.nanoTime() > deadline || pending.stream().allMatch(ProbePods::isRejected)) {
+        return CheckResult.of(pending.stream().map(this::notRunning).toList(), "");
       }
-      Thread.sleep(POLL);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
   /** Returns Ready nodes, local ones first; none if no local node is Ready. */
   static List<String> chooseNodes(List<JsonObject> nodes, List<String> local) {
-    List<String> ready = nodes.stream().filter(ClusterApi::isReady).map(ClusterApi::name).toList();
+    List<String> ready =
+        nodes.stream().filter(DoctorApiClient::isReady).map(DoctorApiClient::name).toList();
     List<String> first = local.stream().filter(ready::contains).toList();
     return first.isEmpty()
         ? List.of()
@@ -143,13 +145,13 @@ final class ProbePods {
   }
 
   private static Instant created(JsonObject object) {
-    return Instant.parse(ClusterApi.text(object, "metadata", "creationTimestamp"));
+    return Instant.parse(DoctorApiClient.text(object, "metadata", "creationTimestamp"));
   }
 
   private void deleteLeftovers(Instant now) {
     for (JsonObject other : api.list(NAMESPACES + "?labelSelector=" + OWNER)) {
       if (isLeftover(other, machine(), now)) {
-        api.delete(NAMESPACES + "/" + ClusterApi.name(other));
+        api.delete(NAMESPACES + "/" + DoctorApiClient.name(other));
       }
     }
   }
@@ -160,8 +162,8 @@ final class ProbePods {
   static boolean isLeftover(JsonObject namespace, String machine, Instant now) {
     Matcher owner =
         Pattern.compile("(\\S+) (\\d{1,18}) (\\d{1,18})")
-            .matcher(ClusterApi.text(namespace, "metadata", "annotations", OWNER));
-    if (!ClusterApi.name(namespace).startsWith("kontiki-doctor-") || !owner.matches()) {
+            .matcher(DoctorApiClient.text(namespace, "metadata", "annotations", OWNER));
+    if (!DoctorApiClient.name(namespace).startsWith("kontiki-doctor-") || !owner.matches()) {
       return false;
     }
     ProcessIdentity process =
@@ -179,9 +181,9 @@ final class ProbePods {
         JsonObject.of(
             "selector", JsonObject.of("app", SERVER),
             "ports", JsonArray.of(JsonObject.of("port", PORT)));
-    JsonObject made =
+    JsonObject created =
         api.create(path + "/services", object("Service", SERVER).put("spec", service));
-    serviceAddress = ClusterApi.text(made, "spec", "clusterIP");
+    serviceAddress = DoctorApiClient.text(created, "spec", "clusterIP");
   }
 
   private void createPod(String name, String node, JsonObject overrides) {
@@ -202,7 +204,7 @@ final class ProbePods {
              "tolerations": [{"operator": "Exists"}],
              "securityContext": {"runAsNonRoot": true, "seccompProfile": {"type": "RuntimeDefault"}}}
             """);
-    podSpec.ensureObject("securityContext").put("runAsUser", NOBODY);
+    podSpec.ensureObject("securityContext").put("runAsUser", NOBODY_UID);
     podSpec.put("nodeName", node).put("activeDeadlineSeconds", MAX_AGE.toSeconds());
     JsonObject pod =
         object("Pod", name).put("spec", podSpec.put("containers", JsonArray.of(container)));
@@ -215,53 +217,56 @@ final class ProbePods {
   }
 
   private static JsonObject container(JsonObject pod) {
-    return ClusterApi.status(pod, "containerStatuses").stream().findFirst().orElse(JsonObject.of());
+    return DoctorApiClient.status(pod, "containerStatuses").stream()
+        .findFirst()
+        .orElse(JsonObject.of());
   }
 
   private static boolean isRunning(JsonObject pod) {
     return container(pod).at("state", "running") != null
-        && !ClusterApi.status(pod, "podIPs").isEmpty();
+        && !DoctorApiClient.status(pod, "podIPs").isEmpty();
   }
 
   private static boolean isRejected(JsonObject pod) {
-    return ClusterApi.text(pod, "status", "phase").equals("Failed")
-        || ClusterApi.text(container(pod), "state", "waiting", "reason")
+    return DoctorApiClient.text(pod, "status", "phase").equals("Failed")
+        || DoctorApiClient.text(container(pod), "state", "waiting", "reason")
             .equals("ErrImageNeverPull");
   }
 
   private static Pod pod(JsonObject pod) {
     return new Pod(
-        ClusterApi.name(pod),
-        ClusterApi.text(pod, "spec", "nodeName"),
-        ClusterApi.status(pod, "podIPs").stream().map(ip -> ip.string("ip", "")).toList(),
+        DoctorApiClient.name(pod),
+        DoctorApiClient.text(pod, "spec", "nodeName"),
+        DoctorApiClient.status(pod, "podIPs").stream().map(ip -> ip.string("ip", "")).toList(),
         container(pod).string("containerID", "").replaceFirst(".*://", ""));
   }
 
-  private Result notRunning(JsonObject pod) {
-    String node = ClusterApi.text(pod, "spec", "nodeName");
+  private CheckResult notRunning(JsonObject pod) {
+    String node = DoctorApiClient.text(pod, "spec", "nodeName");
     Stream<String> events =
         api.list(path + "/events").reversed().stream()
             .filter(event -> event.string("type", "").equals("Warning"))
-            .filter(event -> ClusterApi.name(pod).equals(event.stringAt("involvedObject", "name")))
+            .filter(
+                event -> DoctorApiClient.name(pod).equals(event.stringAt("involvedObject", "name")))
             .map(event -> event.string("message", ""));
-    String why =
+    String reason =
         Stream.concat(
                 Stream.of(
-                    ClusterApi.text(pod, "status", "message"),
-                    ClusterApi.text(container(pod), "state", "waiting", "message"),
-                    ClusterApi.text(container(pod), "state", "terminated", "message")),
+                    DoctorApiClient.text(pod, "status", "message"),
+                    DoctorApiClient.text(container(pod), "state", "waiting", "message"),
+                    DoctorApiClient.text(container(pod), "state", "terminated", "message")),
                 events)
             .filter(message -> !message.isEmpty())
             .findFirst()
             .orElse("its kubelet reports no reason");
-    return Result.fail(
-        "a pod on " + node + " did not start: " + why,
+    return CheckResult.fail(
+        "a pod on " + node + " did not start: " + reason,
         "read the logs of the kubelet and containerd of %s; '%s status' there lists them"
-            .formatted(node, Called.NAME));
+            .formatted(node, ProgramName.NAME));
   }
 
   /** Has the kubelet pull an image. The pod's command does not exist, so the image never runs. */
-  Result pull(String image) throws InterruptedException {
+  CheckResult pull(String image) throws InterruptedException {
     createPod(
         "pull",
         server().node(),
@@ -270,22 +275,22 @@ final class ProbePods {
     while (true) {
       JsonObject pod = api.get(path + "/pods/pull");
       JsonObject container = container(pod);
-      String waiting = ClusterApi.text(container, "state", "waiting", "reason");
+      String waiting = DoctorApiClient.text(container, "state", "waiting", "reason");
       if (waiting.contains("Image") || waiting.equals("RegistryUnavailable")) {
-        return Result.fail(
+        return CheckResult.fail(
             "cannot pull "
                 + image
                 + ": "
-                + ClusterApi.text(container, "state", "waiting", "message"),
-            "check the image name and the settings in '" + Called.NAME + " registry show'");
+                + DoctorApiClient.text(container, "state", "waiting", "message"),
+            "check the image name and the settings in '" + ProgramName.NAME + " registry show'");
       }
       if (container.at("state", "terminated") != null || waiting.endsWith("ContainerError")) {
-        return Result.ok(server().node() + " pulled " + image);
+        return CheckResult.ok(server().node() + " pulled " + image);
       }
       if (isRejected(pod)) {
         return notRunning(pod);
       }
-      Thread.sleep(POLL);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
@@ -310,9 +315,9 @@ final class ProbePods {
   CommandRunner.Result exec(Pod pod, Duration timeout, List<String> command) {
     List<String> bounded = new ArrayList<>(List.of("timeout", Long.toString(timeout.toSeconds())));
     bounded.addAll(command);
-    try (CriClient runtime = CriClient.open(spec.layout().engineSocket(pod.node()))) {
+    try (CriClient runtime = CriClient.open(spec.layout().runtimeSocket(pod.node()))) {
       ExecSyncResponse response =
-          runtime.execSync(pod.container(), bounded, Check.DEFAULT_TIMEOUT.toSeconds());
+          runtime.execSync(pod.container(), bounded, DoctorCheck.DEFAULT_TIMEOUT.toSeconds());
       return new CommandRunner.Result(
           response.getExitCode(),
           response.getStdout().toStringUtf8(),

@@ -27,14 +27,14 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
-import kontiki.node.host.cluster.Called;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.doctor.Result.Status;
-import kontiki.node.host.registry.ProxyVariables;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.doctor.CheckResult.Status;
+import kontiki.node.host.registry.HttpProxyVariables;
 import kontiki.node.host.registry.RegistryAddresses;
-import kontiki.node.host.registry.RegistryFiles;
 import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettings.Kind;
+import kontiki.node.host.registry.RegistrySettingsStore;
 
 /**
  * Requests {@code /v2/} from the mirrors of Docker Hub, or from Docker Hub if there are none, with
@@ -47,10 +47,10 @@ final class RegistryCheck {
   private static final Pattern REALM =
       Pattern.compile("(?i)^Bearer .*\\brealm=\"(https?://[^\"]+)\"");
   private static final Pattern SERVICE = Pattern.compile("\\bservice=\"([^\"]*)\"");
-  private static final String SET = Called.NAME + " registry set ";
+  private static final String SET = ProgramName.NAME + " registry set ";
 
   private final RegistrySettings settings;
-  private final ProxyRules proxies;
+  private final HttpProxyResolver proxies;
   private final Path hosts;
 
   /**
@@ -61,16 +61,16 @@ final class RegistryCheck {
    */
   RegistryCheck(RegistrySettings settings, Map<String, String> environment, Path hosts) {
     this.settings = settings;
-    this.proxies = new ProxyRules(environment);
+    this.proxies = new HttpProxyResolver(environment);
     this.hosts = hosts;
   }
 
   static RegistryCheck of(ClusterSpec spec) throws IOException {
-    RegistrySettings settings = new RegistryFiles(spec.layout()).effective();
+    RegistrySettings settings = new RegistrySettingsStore(spec.layout()).effective();
     return new RegistryCheck(
         settings,
-        ProxyVariables.forRuntime(settings, spec.site()),
-        spec.layout().node(spec.places().getFirst().name()).resolve("certs.d"));
+        HttpProxyVariables.forRuntime(settings, spec.network()),
+        spec.layout().node(spec.localNodes().getFirst().name()).resolve("certs.d"));
   }
 
   private List<URI> endpoints() {
@@ -89,28 +89,28 @@ final class RegistryCheck {
   }
 
   /** containerd tries the mirrors in order, so one that works is enough. */
-  Result run() {
+  CheckResult run() {
     if (settings.mirrors().isEmpty()
         && Stream.of(RegistryAddresses.DOCKER_HUB, "_default")
             .anyMatch(host -> Files.exists(hosts.resolve(host).resolve("hosts.toml")))) {
-      return cannotImitate("a hosts.toml in " + hosts);
+      return unsupported("a hosts.toml in " + hosts);
     }
-    List<Result> results =
+    List<CheckResult> results =
         endpoints().stream()
             .gather(Gatherers.mapConcurrent(endpoints().size(), this::probe))
             .toList();
-    Result all = Result.of(results, "");
+    CheckResult all = CheckResult.of(results, "");
     return all.status() == Status.FAIL
             && results.stream().anyMatch(one -> one.status() == Status.OK)
-        ? new Result(Status.WARNING, all.message(), all.fixes())
+        ? new CheckResult(Status.WARNING, all.message(), all.fixes())
         : all;
   }
 
-  private static Result cannotImitate(String what) {
-    return Result.skipped("only containerd can use " + what + "; test a pull with --image");
+  private static CheckResult unsupported(String what) {
+    return CheckResult.skipped("only containerd can use " + what + "; test a pull with --image");
   }
 
-  private Result probe(URI url) {
+  private CheckResult probe(URI url) {
     String host =
         url.getRawAuthority().equals(HUB_SERVER)
             ? RegistryAddresses.DOCKER_HUB
@@ -119,32 +119,32 @@ final class RegistryCheck {
     String name = url + proxy.map(one -> " through the proxy " + one.getHost()).orElse("");
     try {
       if (proxy.isPresent() && !proxy.get().getScheme().equalsIgnoreCase("http")) {
-        return cannotImitate("a " + proxy.get().getScheme() + " proxy");
+        return unsupported("a " + proxy.get().getScheme() + " proxy");
       }
       if (!RegistryTls.files(hosts.resolve(host), ".cert").isEmpty()) {
-        return cannotImitate("the client certificate for " + host);
+        return unsupported("the client certificate for " + host);
       }
       boolean isInsecure = settings.all(Kind.INSECURE).containsKey(host);
       String ca = settings.all(Kind.CA).getOrDefault(host, "");
       SSLContext tls =
           isInsecure ? RegistryTls.insecure() : RegistryTls.trusting(ca, hosts.resolve(host));
-      return judge(name, host, logIn(url, host, tls));
+      return evaluate(name, host, logIn(url, host, tls));
     } catch (SSLHandshakeException failed) {
-      return Result.fail(
-          "the TLS handshake with " + name + " failed: " + Check.reason(failed),
+      return CheckResult.fail(
+          "the TLS handshake with " + name + " failed: " + DoctorCheck.reason(failed),
           SET + "--registry-ca " + host + "=CA_FILE");
     } catch (IOException | GeneralSecurityException failed) {
-      return Result.fail(
-          "cannot reach " + name + ": " + why(failed),
+      return CheckResult.fail(
+          "cannot reach " + name + ": " + describeFailure(failed),
           "check that server, or correct the mirror or proxy with '" + SET.strip() + "'");
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return Result.fail("interrupted while waiting for " + name);
+      return CheckResult.fail("interrupted while waiting for " + name);
     }
   }
 
   /** The JDK's HTTP client gives no message for most connection failures. */
-  private static String why(Exception failure) {
+  private static String describeFailure(Exception failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof UnresolvedAddressException) {
         return "the name does not resolve";
@@ -152,7 +152,7 @@ final class RegistryCheck {
     }
     return failure instanceof ConnectException && failure.getMessage() == null
         ? "connection refused, or no route to the host"
-        : Check.reason(failure);
+        : DoctorCheck.reason(failure);
   }
 
   /**
@@ -183,10 +183,10 @@ final class RegistryCheck {
     return get(URI.create(realm.group(1) + query), login, tls).statusCode();
   }
 
-  private Result judge(String name, String host, int status) {
+  private CheckResult evaluate(String name, String host, int status) {
     return switch (status) {
       case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
-          Result.fail(
+          CheckResult.fail(
               name
                   + (settings.all(Kind.CREDENTIALS).containsKey(host)
                       ? " rejects the credentials"
@@ -196,13 +196,13 @@ final class RegistryCheck {
                   + ")",
               SET + "--registry-credentials " + host + "=FILE");
       case HttpURLConnection.HTTP_PROXY_AUTH ->
-          Result.fail(
+          CheckResult.fail(
               "cannot reach " + name + ": the proxy requires valid credentials (HTTP 407)",
               "HTTPS_PROXY=http://USER:PASSWORD@PROXY:PORT " + SET + "--proxy");
       default ->
           status < HttpURLConnection.HTTP_BAD_REQUEST
-              ? Result.ok(name + " responds")
-              : Result.fail(
+              ? CheckResult.ok(name + " responds")
+              : CheckResult.fail(
                   name + " responds with HTTP " + status + ", unlike a working registry",
                   "check that server, or choose another one: " + SET + "--registry-mirror URL");
     };

@@ -62,7 +62,7 @@ final class RegistryTls {
    * --insecure-registry}.
    */
   static SSLContext insecure() throws GeneralSecurityException {
-    return context(new AnyServer());
+    return context(new InsecureTrustManager());
   }
 
   private static SSLContext context(TrustManager... trust) throws GeneralSecurityException {
@@ -80,7 +80,7 @@ final class RegistryTls {
     }
   }
 
-  private static final class AnyServer extends X509ExtendedTrustManager {
+  private static final class InsecureTrustManager extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) {}
 
@@ -88,7 +88,7 @@ final class RegistryTls {
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine runtime) {}
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
@@ -103,7 +103,7 @@ final class RegistryTls {
     }
 
     @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine runtime)
         throws CertificateException {
       checkClientTrusted(chain, type);
     }

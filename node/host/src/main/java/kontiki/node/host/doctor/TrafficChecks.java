@@ -17,8 +17,8 @@ import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.doctor.ProbePods.Pod;
-import kontiki.node.host.doctor.Result.Status;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpAddresses;
@@ -58,7 +58,7 @@ final class TrafficChecks {
     this.pods = pods;
   }
 
-  Result sameNode() throws IOException, InterruptedException {
+  CheckResult sameNode() throws IOException, InterruptedException {
     Pod server = pods.server();
     return run(
         pods.localClients().stream()
@@ -69,7 +69,7 @@ final class TrafficChecks {
         "look for a firewall or a CNI plugin that filters the bridge " + PodNetwork.BRIDGE);
   }
 
-  Result acrossNodes() throws IOException, InterruptedException {
+  CheckResult acrossNodes() throws IOException, InterruptedException {
     List<Probe> probes = new ArrayList<>();
     for (Pod from : pods.localClients()) {
       for (Pod to : pods.clients()) {
@@ -79,13 +79,13 @@ final class TrafficChecks {
       }
     }
     if (probes.isEmpty()) {
-      return Result.skipped("only one node is Ready");
+      return CheckResult.skipped("only one node is Ready");
     }
     return run(
         probes,
         "pods on " + pods.clients().size() + " nodes are reachable",
         "see the checks 'forwarding' and 'routes'"
-            + (spec.site().isMachine()
+            + (spec.network().isHostNode()
                 ? " on both hosts, and allow the pod CIDR and UDP ports 8472 and 51820 between them"
                 : ""));
   }
@@ -100,7 +100,7 @@ final class TrafficChecks {
         from, "reach " + what + " at " + address, podName, List.of("wget", "-qO-", url));
   }
 
-  Result service() throws IOException, InterruptedException {
+  CheckResult service() throws IOException, InterruptedException {
     String address = pods.serviceAddress();
     return fromEach(
         from -> get(from, "a Service", address, ProbePods.SERVER),
@@ -108,12 +108,14 @@ final class TrafficChecks {
         "see the checks 'forwarding' and 'components'; the proxy and the controllers must run");
   }
 
-  Result apiServer() throws IOException, InterruptedException {
-    String address = spec.site().kubernetesAddress();
+  CheckResult apiServer() throws IOException, InterruptedException {
+    String address = spec.network().kubernetesAddress();
     return fromEach(
         from -> connect(from, "the API server", address, HTTPS_PORT),
         "connected to " + IpAddresses.withPort(address, HTTPS_PORT),
-        "allow TCP port " + spec.site().serverPort() + " of the control plane for nodes and pods");
+        "allow TCP port "
+            + spec.network().serverPort()
+            + " of the control plane for nodes and pods");
   }
 
   private static Probe connect(Pod from, String what, String address, int port) {
@@ -124,29 +126,31 @@ final class TrafficChecks {
         List.of("nc", address, Integer.toString(port), "-e", "true"));
   }
 
-  Result clusterDns() throws IOException, InterruptedException {
-    String name = "kubernetes.default.svc." + spec.site().domain();
+  CheckResult clusterDns() throws IOException, InterruptedException {
+    String name = "kubernetes.default.svc." + spec.network().domain();
     return fromEach(
-        from -> lookup(from, name, spec.site().kubernetesAddress()),
+        from -> lookup(from, name, spec.network().kubernetesAddress()),
         name + " resolves",
-        "see the check 'components'; each node's proxy serves DNS at " + spec.site().dnsAddress());
+        "see the check 'components'; each node's proxy serves DNS at "
+            + spec.network().dnsAddress());
   }
 
   private static Probe lookup(Pod from, String name, String expected) {
     return new Probe(from, "resolve " + name, expected, List.of("nslookup", name + "."));
   }
 
-  Result externalDns(URI target) throws IOException, InterruptedException {
+  CheckResult externalDns(URI target) throws IOException, InterruptedException {
     String name = host(target);
     if (IpAddresses.isAddress(name) || isInHostsFile(name)) {
-      return Result.skipped("the target " + name + " needs no DNS; choose a DNS name with --url");
+      return CheckResult.skipped(
+          "the target " + name + " needs no DNS; choose a DNS name with --url");
     }
-    Path own = spec.layout().resolver();
+    Path userResolvConf = spec.layout().userResolvConf();
     return fromEach(
         from -> lookup(from, name, "Name:"),
         name + " resolves",
         "make sure that a name server in %s resolves %s"
-            .formatted(Files.exists(own) ? own : "/etc/resolv.conf", name));
+            .formatted(Files.exists(userResolvConf) ? userResolvConf : "/etc/resolv.conf", name));
   }
 
   private static boolean isInHostsFile(String name) throws IOException {
@@ -158,7 +162,7 @@ final class TrafficChecks {
   }
 
   /** The host resolves the name, so that this check does not depend on cluster DNS. */
-  Result outside(URI target) throws IOException, InterruptedException {
+  CheckResult outside(URI target) throws IOException, InterruptedException {
     String name = host(target);
     int port = port(target);
     Optional<String> found;
@@ -167,18 +171,18 @@ final class TrafficChecks {
           Stream.of(InetAddress.getAllByName(name))
               .filter(address -> !address.isLoopbackAddress())
               .map(IpAddresses::text)
-              .filter(address -> spec.site().families().contains(IpFamily.of(address)))
+              .filter(address -> spec.network().families().contains(IpFamily.of(address)))
               .findFirst();
     } catch (UnknownHostException unknown) {
-      return Result.fail(
+      return CheckResult.fail(
           "the host cannot resolve " + name,
           "see the check 'name-servers', or choose another target with --url");
     }
     if (found.isEmpty()) {
-      return Result.skipped(name + " has no address that pods can use; choose another --url");
+      return CheckResult.skipped(name + " has no address that pods can use; choose another --url");
     }
     String address = found.get();
-    Result result =
+    CheckResult result =
         fromEach(
             from -> connect(from, name.equals(address) ? "the target" : name, address, port),
             "connected to " + IpAddresses.withPort(name, port),
@@ -187,9 +191,9 @@ final class TrafficChecks {
       try (Socket socket = new Socket()) {
         socket.connect(new InetSocketAddress(address, port), (int) ATTEMPT_TIMEOUT.toMillis());
       } catch (IOException failed) {
-        return Result.fail(
+        return CheckResult.fail(
             "neither pods nor the host can connect to %s: %s"
-                .formatted(IpAddresses.withPort(name, port), Check.reason(failed)),
+                .formatted(IpAddresses.withPort(name, port), DoctorCheck.reason(failed)),
             "check that server and the host's network, or choose another target with --url");
       }
     }
@@ -207,17 +211,17 @@ final class TrafficChecks {
     return url.getScheme().equalsIgnoreCase("https") ? HTTPS_PORT : HTTP_PORT;
   }
 
-  private Result fromEach(Function<Pod, Probe> probe, String success, String fallbackFix)
+  private CheckResult fromEach(Function<Pod, Probe> probe, String success, String fallbackFix)
       throws IOException, InterruptedException {
     return run(pods.localClients().stream().map(probe).toList(), success, fallbackFix);
   }
 
-  private Result run(List<Probe> probes, String success, String fallbackFix)
+  private CheckResult run(List<Probe> probes, String success, String fallbackFix)
       throws IOException, InterruptedException {
     if (errors(probes).isEmpty()) {
-      return Result.ok(success);
+      return CheckResult.ok(success);
     }
-    DropRules rules = DropRules.snapshot(spec);
+    DropRuleFinder rules = DropRuleFinder.snapshot(spec);
     long deadline = System.nanoTime() + RETRY_PERIOD.toNanos();
     List<String> errors;
     do {
@@ -225,17 +229,17 @@ final class TrafficChecks {
       errors = errors(probes);
     } while (!errors.isEmpty() && System.nanoTime() + ATTEMPT_TIMEOUT.toNanos() < deadline);
     if (errors.isEmpty()) {
-      return Result.ok(success);
+      return CheckResult.ok(success);
     }
     String more = errors.size() == 1 ? "" : ", and " + (errors.size() - 1) + " more like it";
-    List<Result> suspects = rules.suspects();
+    List<CheckResult> suspects = rules.suspects();
     if (suspects.isEmpty()) {
-      return Result.fail(errors.getFirst() + more, fallbackFix);
+      return CheckResult.fail(errors.getFirst() + more, fallbackFix);
     }
-    Result cause = Result.of(suspects, "");
+    CheckResult cause = CheckResult.of(suspects, "");
     List<String> fixes = new ArrayList<>(cause.fixes());
     fixes.add("if that does not help: " + fallbackFix);
-    return new Result(
+    return new CheckResult(
         Status.FAIL, errors.getFirst() + more + "; likely cause: " + cause.message(), fixes);
   }
 
@@ -255,8 +259,8 @@ final class TrafficChecks {
         : result.output().contains(probe.expected())) {
       return Optional.empty();
     }
-    String why = result.exitCode() == TERMINATED ? "timed out" : result.lastLine();
+    String reason = result.exitCode() == TERMINATED ? "timed out" : result.lastLine();
     return Optional.of(
-        "a pod on %s cannot %s (%s)".formatted(probe.from().node(), probe.goal(), why));
+        "a pod on %s cannot %s (%s)".formatted(probe.from().node(), probe.goal(), reason));
   }
 }

@@ -62,33 +62,36 @@ public record FirewallAdvice(String problem, List<String> commands) {
   }
 
   static List<FirewallAdvice> internal(ClusterSpec spec, List<DroppingChain> chains) {
-    String link = ClusterTraffic.link(spec);
-    boolean isMachine = spec.site().isMachine();
-    List<String> podCidrs = List.of(spec.site().podRange().split(","));
+    String link = FirewallRequirements.link(spec);
+    boolean isHostNode = spec.network().isHostNode();
+    List<String> podCidrs = List.of(spec.network().podCidr().split(","));
     Map<String, SequencedSet<String>> byTable = new LinkedHashMap<>();
     for (DroppingChain chain : chains) {
-      boolean isNeeded = chain.hook().equals("input") || isMachine || spec.outbound();
+      boolean isNeeded = chain.hook().equals("input") || isHostNode || spec.outbound();
       boolean isAllowed =
           chain.rules().contains("\"" + link + "\"")
-              || isMachine && podCidrs.stream().allMatch(chain.rules()::contains);
-      if (isNeeded && !isAllowed && isOfFamily(spec, chain)) {
+              || isHostNode && podCidrs.stream().allMatch(chain.rules()::contains);
+      if (isNeeded && !isAllowed && matchesFamily(spec, chain)) {
         byTable
             .computeIfAbsent(chain.table(), _ -> new LinkedHashSet<>())
             .addAll(chain.isFirewalld() ? forFirewalld(spec) : forNftables(spec, chain));
       }
     }
-    String who = isMachine ? "pods" : "the nodes";
+    String source = isHostNode ? "pods" : "the nodes";
     return byTable.entrySet().stream()
         .map(table ->
             new FirewallAdvice(
-                name(table.getKey()) + " drops traffic from " + who + keep(table.getKey()),
+                name(table.getKey())
+                    + " drops traffic from "
+                    + source
+                    + persistenceHint(table.getKey()),
                 List.copyOf(table.getValue())))
         .toList();
   }
 
-  private static boolean isOfFamily(ClusterSpec spec, DroppingChain chain) {
+  private static boolean matchesFamily(ClusterSpec spec, DroppingChain chain) {
     return chain.table().startsWith("inet ")
-        || spec.site().families().stream()
+        || spec.network().families().stream()
             .anyMatch(family -> chain.table().startsWith(NftFamily.of(family).keyword() + " "));
   }
 
@@ -96,16 +99,16 @@ public record FirewallAdvice(String problem, List<String> commands) {
     return table.equals("inet firewalld") ? "firewalld" : "the nftables table '" + table + "'";
   }
 
-  private static String keep(String table) {
+  private static String persistenceHint(String table) {
     return table.equals("inet firewalld") ? "" : " (add the rules to /etc/nftables.conf too)";
   }
 
   private static List<String> forFirewalld(ClusterSpec spec) {
     String trust = "firewall-cmd --permanent --zone=trusted ";
     List<String> commands = new ArrayList<>();
-    commands.add(trust + "--add-interface=" + ClusterTraffic.link(spec));
-    if (spec.site().isMachine()) {
-      for (String cidr : spec.site().podRange().split(",")) {
+    commands.add(trust + "--add-interface=" + FirewallRequirements.link(spec));
+    if (spec.network().isHostNode()) {
+      for (String cidr : spec.network().podCidr().split(",")) {
         commands.add(trust + "--add-source=" + cidr);
       }
     }
@@ -115,11 +118,11 @@ public record FirewallAdvice(String problem, List<String> commands) {
 
   private static List<String> forNftables(ClusterSpec spec, DroppingChain chain) {
     String insert = "nft insert rule " + chain.table() + " " + chain.name() + " ";
-    String link = ClusterTraffic.link(spec);
+    String link = FirewallRequirements.link(spec);
     List<String> commands = new ArrayList<>(List.of(insert + "iifname " + link + " accept"));
     if (chain.hook().equals("forward")) {
       commands.add(insert + "oifname " + link + " accept");
-      if (spec.site().isMachine()) {
+      if (spec.network().isHostNode()) {
         commands.add(insert + "ct status dnat accept");
       }
     }
@@ -131,17 +134,17 @@ public record FirewallAdvice(String problem, List<String> commands) {
    * up}.
    */
   public static List<FirewallAdvice> external(ClusterSpec spec) throws IOException {
-    if (!spec.site().isMachine()) {
+    if (!spec.network().isHostNode()) {
       return List.of();
     }
     List<FirewallAdvice> advice = new ArrayList<>();
     for (DroppingChain chain : droppingChains(ruleset())) {
-      if (chain.hook().equals("input") && isOfFamily(spec, chain)) {
-        closedPorts(spec, name(chain.table()), chain.rules(), port -> open(chain, port))
+      if (chain.hook().equals("input") && matchesFamily(spec, chain)) {
+        closedPorts(spec, name(chain.table()), chain.rules(), port -> openPortCommand(chain, port))
             .ifPresent(advice::add);
       }
     }
-    IpFamily family = spec.site().families().getFirst();
+    IpFamily family = spec.network().families().getFirst();
     if (IptablesFirewall.dropsByDefault(family, IptablesFirewall.Chain.INPUT)) {
       String program = IptablesFirewall.program(family);
       String rules =
@@ -160,7 +163,7 @@ public record FirewallAdvice(String problem, List<String> commands) {
                       : "%s -I INPUT -p %s --dport %d -j ACCEPT"
                           .formatted(program, port.protocol(), port.number()))
           .ifPresent(advice::add);
-      String pods = ClusterTraffic.podCidr(spec, family);
+      String pods = FirewallRequirements.podCidr(spec, family);
       if (IptablesFirewall.dropsByDefault(family, IptablesFirewall.Chain.FORWARD)
           && !rules.contains(pods)) {
         advice.add(
@@ -177,7 +180,7 @@ public record FirewallAdvice(String problem, List<String> commands) {
     return advice;
   }
 
-  private static String open(DroppingChain chain, ClusterTraffic.Port port) {
+  private static String openPortCommand(DroppingChain chain, FirewallRequirements.Port port) {
     return chain.isFirewalld()
         ? "firewall-cmd --add-port=%1$s && firewall-cmd --permanent --add-port=%1$s".formatted(port)
         : "nft insert rule %s %s %s dport %d accept"
@@ -185,9 +188,12 @@ public record FirewallAdvice(String problem, List<String> commands) {
   }
 
   static Optional<FirewallAdvice> closedPorts(
-      ClusterSpec spec, String firewall, String rules, Function<ClusterTraffic.Port, String> open) {
+      ClusterSpec spec,
+      String firewall,
+      String rules,
+      Function<FirewallRequirements.Port, String> open) {
     List<String> commands =
-        ClusterTraffic.fromOtherMachines(spec).stream()
+        FirewallRequirements.externalPorts(spec).stream()
             .filter(port -> !Pattern.compile("\\b" + port.number() + "\\b").matcher(rules).find())
             .map(open)
             .toList();

@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Site;
+import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 
@@ -22,7 +22,8 @@ public final class IptablesFirewall {
    */
   private static final String PREFIX = "KONTIKI_HOST_";
 
-  private static final String REPLIES = "-m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT";
+  private static final String ACCEPT_ESTABLISHED =
+      "-m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT";
 
   /** Matches a catch-all rule that drops packets or logs them as dropped. */
   private static final Pattern DEFAULT_RULE =
@@ -35,12 +36,12 @@ public final class IptablesFirewall {
     INPUT,
     FORWARD;
 
-    String own() {
+    String kontikiChain() {
       return PREFIX + name();
     }
 
     String jump() {
-      return "-A " + name() + " -j " + own();
+      return "-A " + name() + " -j " + kontikiChain();
     }
   }
 
@@ -53,7 +54,7 @@ public final class IptablesFirewall {
    */
   public static List<String> allow(ClusterSpec spec) throws IOException {
     List<String> changed = new ArrayList<>();
-    for (IpFamily family : spec.site().families()) {
+    for (IpFamily family : spec.network().families()) {
       for (Chain chain : Chain.values()) {
         String change = change(spec, family, chain);
         if (!change.isEmpty()) {
@@ -92,7 +93,7 @@ public final class IptablesFirewall {
     List<String> rules = rules(spec, family, chain, dropsByDefault(family, Chain.INPUT));
     // iptables prints rules in a normalized form, so compare their count, which differs for each
     // variant.
-    boolean isCurrent = list(family, chain.own()).size() == rules.size() + 1;
+    boolean isCurrent = list(family, chain.kontikiChain()).size() == rules.size() + 1;
     return rules.isEmpty() ? "" : change(chain, lines, rules, isCurrent);
   }
 
@@ -115,13 +116,13 @@ public final class IptablesFirewall {
     if (hasJump && isCurrent) {
       return "";
     }
-    StringBuilder change = new StringBuilder(":" + chain.own() + " - [0:0]\n");
-    rules.forEach(rule -> change.append("-A " + chain.own() + " " + rule + "\n"));
+    StringBuilder change = new StringBuilder(":" + chain.kontikiChain() + " - [0:0]\n");
+    rules.forEach(rule -> change.append("-A " + chain.kontikiChain() + " " + rule + "\n"));
     return hasJump
         ? change.toString()
         : change
             + deleteJumps(chain, lines)
-            + "-I %s %d -j %s\n".formatted(chain, before.size() + 1, chain.own());
+            + "-I %s %d -j %s\n".formatted(chain, before.size() + 1, chain.kontikiChain());
   }
 
   private static String deleteJumps(Chain chain, List<String> lines) {
@@ -132,38 +133,38 @@ public final class IptablesFirewall {
   /**
    * Returns the accept rules for a chain. An isolated cluster forwards nothing through the host.
    *
-   * @param isGuarded whether the host drops incoming connections by default. If it drops only
+   * @param dropsInput whether the host drops incoming connections by default. If it drops only
    *     forwarded traffic, that is Docker's default and not meant to block NodePorts
    */
-  static List<String> rules(ClusterSpec spec, IpFamily family, Chain chain, boolean isGuarded) {
-    Site site = spec.site();
-    String link = ClusterTraffic.link(spec);
+  static List<String> rules(ClusterSpec spec, IpFamily family, Chain chain, boolean dropsInput) {
+    NetworkSpec network = spec.network();
+    String link = FirewallRequirements.link(spec);
     List<String> rules = new ArrayList<>();
     if (chain == Chain.INPUT) {
-      rules.add("-i " + link + " " + REPLIES);
+      rules.add("-i " + link + " " + ACCEPT_ESTABLISHED);
       if (family == IpFamily.IPV6) {
         rules.add("-i " + link + " -p ipv6-icmp -j ACCEPT");
       }
-      if (site.isMachine()) {
+      if (network.isHostNode()) {
         // Services whose endpoints are on this host, including the API server.
         rules.add("-i " + link + " -m conntrack --ctstate DNAT -j ACCEPT");
       }
-      for (ClusterTraffic.Port port : ClusterTraffic.fromInside(spec)) {
+      for (FirewallRequirements.Port port : FirewallRequirements.internalPorts(spec)) {
         rules.add(
             "-i %s -p %s --dport %s -j ACCEPT".formatted(link, port.protocol(), port.number()));
       }
-    } else if (site.isMachine() && isGuarded) {
-      String pods = ClusterTraffic.podCidr(spec, family);
+    } else if (network.isHostNode() && dropsInput) {
+      String pods = FirewallRequirements.podCidr(spec, family);
       rules.add("-i " + link + " -j ACCEPT");
       rules.add("-s " + pods + " -d " + pods + " -j ACCEPT");
-      rules.add("-d " + pods + " " + REPLIES);
-    } else if (site.isMachine()) {
-      String pods = ClusterTraffic.podCidr(spec, family);
+      rules.add("-d " + pods + " " + ACCEPT_ESTABLISHED);
+    } else if (network.isHostNode()) {
+      String pods = FirewallRequirements.podCidr(spec, family);
       rules.add("-s " + pods + " -j ACCEPT");
       rules.add("-d " + pods + " -j ACCEPT");
       // A NodePort whose endpoint is in the host network of another node: the proxy marks it.
       rules.add("-m conntrack --ctstate DNAT -m mark --mark 0x4000/0x4000 -j ACCEPT");
-      rules.add("-m conntrack --ctstate DNAT " + REPLIES);
+      rules.add("-m conntrack --ctstate DNAT " + ACCEPT_ESTABLISHED);
     } else if (spec.outbound()) {
       rules.add("-i " + link + " -j ACCEPT");
       rules.add("-o " + link + " -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT");
@@ -175,7 +176,7 @@ public final class IptablesFirewall {
   public static void remove() throws IOException {
     for (IpFamily family : IpFamily.values()) {
       for (Chain chain : Chain.values()) {
-        String own = chain.own();
+        String own = chain.kontikiChain();
         if (!list(family, own).isEmpty()) {
           String jumps = deleteJumps(chain, list(family, chain.name()));
           restore(family, jumps + "-F " + own + "\n-X " + own + "\n");

@@ -42,12 +42,12 @@ final class ArchiveReader {
 
   private final TarFile tar;
   private final String architecture;
-  private final Progress progress;
+  private final ProgressBar progress;
   private final Map<TarFile.Entry, String> digests = new HashMap<>();
   private final SortedSet<String> otherPlatforms = new TreeSet<>();
   private int manifestsRead;
 
-  ArchiveReader(TarFile tar, String architecture, Progress progress) {
+  ArchiveReader(TarFile tar, String architecture, ProgressBar progress) {
     this.tar = tar;
     this.architecture = architecture;
     this.progress = progress;
@@ -58,7 +58,7 @@ final class ArchiveReader {
     List<ArchivedImage> found = new ArrayList<>();
     if (json("index.json") instanceof JsonObject index) {
       for (JsonObject descriptor : index.objects("manifests")) {
-        ociImage(descriptor, 0).ifPresent(image -> found.add(image.named(names(descriptor))));
+        ociImage(descriptor, 0).ifPresent(image -> found.add(image.withNames(names(descriptor))));
       }
     }
     if (found.isEmpty() && json("manifest.json") instanceof JsonArray manifests) {
@@ -86,7 +86,7 @@ final class ArchiveReader {
   }
 
   private static ArchivedImage withBothNames(ArchivedImage one, ArchivedImage other) {
-    return one.named(
+    return one.withNames(
         Stream.concat(one.names().stream(), other.names().stream()).distinct().toList());
   }
 
@@ -101,14 +101,14 @@ final class ArchiveReader {
   private static List<String> fullNames(List<String> names) {
     return names.stream()
         .map(name -> name.replaceFirst("(:[^/@]+)@.*", "$1"))
-        .filter(ImageName::isValid)
-        .map(ImageName::full)
+        .filter(TaggedImageName::isValid)
+        .map(TaggedImageName::normalize)
         .toList();
   }
 
   private Optional<ArchivedImage> ociImage(JsonObject descriptor, int depth) throws IOException {
     JsonObject platform = descriptor.object("platform");
-    if (platform != null && !isForThisMachine(platform)) {
+    if (platform != null && !matchesHostPlatform(platform)) {
       return Optional.empty();
     }
     if (depth > MAX_DEPTH || ++manifestsRead > MAX_MANIFESTS) {
@@ -125,15 +125,15 @@ final class ArchiveReader {
       return Optional.empty();
     }
     Blob config = blob(configDescriptor);
-    JsonObject settings = object(tar.read(config.entry(), MAX_JSON_BYTES));
-    if (!isForThisMachine(settings)) {
+    JsonObject imageConfig = object(tar.read(config.entry(), MAX_JSON_BYTES));
+    if (!matchesHostPlatform(imageConfig)) {
       return Optional.empty();
     }
     List<Blob> layers = new ArrayList<>();
     for (JsonObject layer : manifest.objects("layers")) {
       layers.add(blob(layer));
     }
-    checkLayers(settings, layers);
+    checkLayers(imageConfig, layers);
     String type = descriptor.string("mediaType", OCI + "manifest.v1+json");
     String text = new String(bytes, StandardCharsets.UTF_8);
     return Optional.of(new ArchivedImage(List.of(), type, text, config, layers));
@@ -155,8 +155,8 @@ final class ArchiveReader {
 
   private Optional<ArchivedImage> dockerImage(JsonObject entry) throws IOException {
     Blob config = blob(entry.string("Config", "the image's configuration"));
-    JsonObject settings = object(tar.read(config.entry(), MAX_JSON_BYTES));
-    if (!isForThisMachine(settings)) {
+    JsonObject imageConfig = object(tar.read(config.entry(), MAX_JSON_BYTES));
+    if (!matchesHostPlatform(imageConfig)) {
       return Optional.empty();
     }
     List<Blob> layers = new ArrayList<>();
@@ -166,7 +166,7 @@ final class ArchiveReader {
       layers.add(layer);
       descriptors.add(descriptor("layer.v1.tar" + compression(layer), layer));
     }
-    checkLayers(settings, layers);
+    checkLayers(imageConfig, layers);
     String type = OCI + "manifest.v1+json";
     JsonObject manifest =
         JsonObject.of("schemaVersion", 2, "mediaType", type)
@@ -182,8 +182,8 @@ final class ArchiveReader {
   }
 
   /** containerd checks the content of compressed layers as it unpacks them. */
-  private void checkLayers(JsonObject settings, List<Blob> layers) throws IOException {
-    List<String> expected = settings.ensureObject("rootfs").strings("diff_ids");
+  private void checkLayers(JsonObject imageConfig, List<Blob> layers) throws IOException {
+    List<String> expected = imageConfig.ensureObject("rootfs").strings("diff_ids");
     if (expected.size() != layers.size()) {
       throw new IOException(
           "the image needs %d layers, but the archive has %d: save it again"
@@ -204,7 +204,7 @@ final class ArchiveReader {
     return magic.startsWith("1f8b08") ? "+gzip" : magic.equals("28b52ffd") ? "+zstd" : "";
   }
 
-  private boolean isForThisMachine(JsonObject platform) {
+  private boolean matchesHostPlatform(JsonObject platform) {
     String found = platform.string("os", "") + "/" + platform.string("architecture", "");
     boolean matches = found.equals("linux/" + architecture);
     // Build attestations have the platform "unknown".
@@ -217,7 +217,7 @@ final class ArchiveReader {
   private static String path(JsonObject descriptor) throws IOException {
     String digest = descriptor.string("digest", "");
     if (!digest.matches("sha256:[0-9a-f]{64}")) {
-      throw new IOException("'" + ImageName.printable(digest) + "' is not a SHA-256 digest");
+      throw new IOException("'" + TaggedImageName.printable(digest) + "' is not a SHA-256 digest");
     }
     return "blobs/" + digest.replace(':', '/');
   }
@@ -231,7 +231,7 @@ final class ArchiveReader {
   }
 
   private Blob blob(String path) throws IOException {
-    String shown = ImageName.printable(path);
+    String shown = TaggedImageName.printable(path);
     TarFile.Entry entry =
         tar.find(path)
             .orElseThrow(() ->

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
-import kontiki.node.host.cluster.Called;
+import kontiki.node.host.cluster.ProgramName;
 
 /**
  * Opens the argument of {@code image load} as an uncompressed archive with random access. Streams
@@ -32,9 +32,9 @@ final class ArchiveSource {
 
   private final Path temporary;
   private final InputStream standardInput;
-  private final Progress progress;
+  private final ProgressBar progress;
 
-  ArchiveSource(Path temporary, InputStream standardInput, Progress progress) {
+  ArchiveSource(Path temporary, InputStream standardInput, ProgressBar progress) {
     this.temporary = temporary;
     this.standardInput = standardInput;
     this.progress = progress;
@@ -43,7 +43,7 @@ final class ArchiveSource {
   /** Returns whether the argument names an image in Docker or Podman. */
   static boolean isImageName(String argument) {
     Path file = Path.of(argument);
-    return ImageName.isValid(argument)
+    return TaggedImageName.isValid(argument)
         && !argument.matches(".*\\.(tar|tgz|gz)")
         && (!Files.exists(file) || Files.isDirectory(file));
   }
@@ -71,27 +71,28 @@ final class ArchiveSource {
   private FileChannel save(String name) throws IOException {
     // Without a tag, Docker would save every tag of the repository.
     String tagged = name.matches(".*:[^/]*|[0-9a-f]{12,64}") ? name : name + ":latest";
-    List<String> refusals = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
     for (String tool : List.of("docker", "podman")) {
       Optional<Path> program = onPath(tool);
       if (program.isPresent()) {
-        try (Subprocess save = new Subprocess(List.of(program.get().toString(), "save", tagged))) {
+        try (StreamingSubprocess save =
+            new StreamingSubprocess(List.of(program.get().toString(), "save", tagged))) {
           FileChannel archive = spool(save.output());
-          Optional<String> failure = save.failure();
+          Optional<String> failure = save.awaitFailure();
           if (failure.isEmpty()) {
             return archive;
           }
           archive.close();
-          refusals.add(tool + ": " + failure.get());
+          failures.add(tool + ": " + failure.get());
         }
       }
     }
     throw new IOException(
-        refusals.isEmpty()
+        failures.isEmpty()
             ? "there is no such file, and neither docker nor podman is installed"
             : "there is no such file or image (%s). For an image of a user other than root, run:"
-                    .formatted(String.join("; ", refusals))
-                + " podman save %s | sudo %s image load -".formatted(tagged, Called.NAME));
+                    .formatted(String.join("; ", failures))
+                + " podman save %s | sudo %s image load -".formatted(tagged, ProgramName.NAME));
   }
 
   private static Optional<Path> onPath(String program) {

@@ -39,12 +39,12 @@ record ArchivedImage(
     return blobs().stream().mapToLong(blob -> blob.entry().size()).sum();
   }
 
-  ArchivedImage named(List<String> others) {
-    return new ArchivedImage(others, manifestType, manifest, config, layers);
+  ArchivedImage withNames(List<String> newNames) {
+    return new ArchivedImage(newNames, manifestType, manifest, config, layers);
   }
 
   /** Writes an OCI archive of only this image, under one name. */
-  void write(String name, TarFile from, OutputStream out, Progress progress) throws IOException {
+  void write(String name, TarFile from, OutputStream out, ProgressBar progress) throws IOException {
     for (Blob blob : blobs()) {
       out.write(TarFile.header(blob.path(), blob.entry().size()));
       from.copy(blob.entry(), out, progress);

@@ -1,8 +1,8 @@
 package kontiki.node.host.images;
 
 import java.nio.file.Path;
-import kontiki.node.host.cluster.Layout;
-import kontiki.node.host.machine.Engine;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -27,8 +27,8 @@ public final class ContainerdConfiguration {
    * @param credentials the {@code registry.configs} table
    */
   public static JsonObject of(
-      Layout layout, String node, HostFeatures host, JsonObject credentials) {
-    Path own = layout.engine(node);
+      DataDirLayout layout, String node, HostFeatures host, JsonObject credentials) {
+    Path runtimeDirectory = layout.runtimeDirectory(node);
     JsonObject registry =
         JsonObject.of("config_path", layout.node(node).resolve("certs.d").toString());
     if (!credentials.isEmpty()) {
@@ -36,8 +36,8 @@ public final class ContainerdConfiguration {
     }
     return JsonObject.of()
         .put("version", 2L)
-        .put("root", own.resolve("root").toString())
-        .put("state", own.resolve("state").toString())
+        .put("root", runtimeDirectory.resolve("root").toString())
+        .put("state", runtimeDirectory.resolve("state").toString())
         .put("oom_score", host.canLowerOomScore() ? OOM_SCORE : 0L)
         .put(
             "disabled_plugins",
@@ -48,11 +48,11 @@ public final class ContainerdConfiguration {
                 "io.containerd.snapshotter.v1.devmapper",
                 "io.containerd.internal.v1.tracing",
                 "io.containerd.tracing.processor.v1.otlp"))
-        .put("grpc", JsonObject.of("address", layout.engineSocket(node).toString()))
+        .put("grpc", JsonObject.of("address", layout.runtimeSocket(node).toString()))
         .put(
             "plugins",
             JsonObject.of()
-                .put(OPT, JsonObject.of("path", own.resolve("opt").toString()))
+                .put(OPT, JsonObject.of("path", runtimeDirectory.resolve("opt").toString()))
                 .put(
                     NRI,
                     JsonObject.of("socket_path", layout.node(node).resolve("nri.sock").toString()))
@@ -60,10 +60,13 @@ public final class ContainerdConfiguration {
   }
 
   /** Exec and port-forward are streamed on the node's loopback, to the kubelet, over TLS. */
-  private static JsonObject cri(Layout layout, String node, HostFeatures host) {
+  private static JsonObject cri(DataDirLayout layout, String node, HostFeatures host) {
     JsonObject options =
         JsonObject.of(
-            "SystemdCgroup", false, "Root", layout.engine(node).resolve("runc").toString());
+            "SystemdCgroup",
+            false,
+            "Root",
+            layout.runtimeDirectory(node).resolve("runc").toString());
     JsonObject runc = JsonObject.of("runtime_type", "io.containerd.runc.v2", "options", options);
     return JsonObject.of()
         .put("sandbox_image", ImageArchive.SANDBOX)
@@ -77,12 +80,12 @@ public final class ContainerdConfiguration {
         .put(
             "x509_key_pair_streaming",
             JsonObject.of(
-                "tls_cert_file", layout.engineCertificate(node).toString(),
-                "tls_key_file", layout.engineKey(node).toString()))
+                "tls_cert_file", layout.runtimeCertificate(node).toString(),
+                "tls_key_file", layout.runtimeKey(node).toString()))
         .put(
             "cni",
             JsonObject.of(
-                "bin_dir", Engine.cniPrograms(layout, node).toString(),
+                "bin_dir", ContainerdSetup.cniBinDirectory(layout, node).toString(),
                 "conf_dir", layout.cniConfiguration(node).toString()))
         .put(
             "containerd",

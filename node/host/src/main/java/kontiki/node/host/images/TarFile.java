@@ -79,7 +79,7 @@ final class TarFile {
       extended.put(type == 'L' ? "path" : "linkpath", text(name, 0, name.length));
     } else {
       String prefix = text(header, 257, 6).equals("ustar") ? text(header, 345, 155) : "";
-      String name = clean(extended.getOrDefault("path", prefix + "/" + text(header, 0, 100)));
+      String name = normalize(extended.getOrDefault("path", prefix + "/" + text(header, 0, 100)));
       String target = extended.getOrDefault("linkpath", text(header, 157, 100));
       extended.clear();
       if (name.length() + target.length() > MAX_NAME_LENGTH) {
@@ -87,7 +87,7 @@ final class TarFile {
       } else if (type == '0' || type == 0) {
         files.put(name, entry);
       } else if (type == '1' || type == '2') {
-        links.put(name, clean(type == '1' ? target : name + "/../" + target));
+        links.put(name, normalize(type == '1' ? target : name + "/../" + target));
       }
     }
     return offset + size + padding(size);
@@ -97,7 +97,7 @@ final class TarFile {
    * Finds a file by name, following links: {@code docker save} stores a repeated layer as a link.
    */
   Optional<Entry> find(String name) {
-    String current = clean(name);
+    String current = normalize(name);
     for (int i = 0; i < MAX_LINKS; i++) {
       current = links.getOrDefault(current, current);
     }
@@ -107,7 +107,7 @@ final class TarFile {
   /** Reads the content of a small file. */
   byte[] read(Entry entry, int maxBytes) throws IOException {
     if (entry.size() > maxBytes) {
-      throw new IOException("it has metadata larger than " + Progress.size(maxBytes));
+      throw new IOException("it has metadata larger than " + ProgressBar.formatSize(maxBytes));
     }
     ByteBuffer buffer = ByteBuffer.allocate((int) entry.size());
     while (buffer.hasRemaining()) {
@@ -118,7 +118,7 @@ final class TarFile {
     return buffer.array();
   }
 
-  void copy(Entry entry, OutputStream out, Progress progress) throws IOException {
+  void copy(Entry entry, OutputStream out, ProgressBar progress) throws IOException {
     for (long done = 0; done < entry.size(); done += BUFFER_BYTES) {
       long size = Math.min(BUFFER_BYTES, entry.size() - done);
       out.write(read(new Entry(entry.offset() + done, size), BUFFER_BYTES));
@@ -167,7 +167,7 @@ final class TarFile {
     return new String(bytes, at, length, StandardCharsets.UTF_8);
   }
 
-  private static String clean(String path) {
+  private static String normalize(String path) {
     Deque<String> parts = new ArrayDeque<>();
     for (String part : path.split("/", -1)) {
       if (part.equals("..")) {

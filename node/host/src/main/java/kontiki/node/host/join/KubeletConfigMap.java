@@ -2,8 +2,8 @@ package kontiki.node.host.join;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.util.Map;
-import kontiki.node.host.cluster.KubeletFolder;
-import kontiki.node.host.cluster.Site;
+import kontiki.node.host.cluster.KubeletConfigDirectory;
+import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
@@ -17,7 +17,7 @@ import kontiki.orchestrator.client.Resource;
  */
 public final class KubeletConfigMap {
   static final String NAME = "kubelet-config";
-  private static final String COMMON = "common";
+  private static final String COMMON_KEY = "common";
 
   private KubeletConfigMap() {}
 
@@ -25,38 +25,44 @@ public final class KubeletConfigMap {
    * Builds the ConfigMap data. The kubelet's client CA is a separate file: using the CA in {@code
    * cluster-info}, as kubeadm does, would let a node impersonate an API server.
    */
-  static JsonObject data(Site site) {
+  static JsonObject data(NetworkSpec network) {
     JsonObject clients = JsonObject.of("clientCAFile", "/var/lib/kubelet/client-ca.crt");
     JsonObject fields =
         JsonObject.of("authentication", JsonObject.of("x509", clients))
-            .put("clusterDNS", JsonArray.of(site.dnsAddress()))
-            .put("clusterDomain", site.domain())
+            .put("clusterDNS", JsonArray.of(network.dnsAddress()))
+            .put("clusterDomain", network.domain())
             .put("rotateCertificates", true)
             .put("serverTLSBootstrap", true);
-    return JsonObject.of("kubelet", KubeletFolder.document(fields));
+    return JsonObject.of("kubelet", KubeletConfigDirectory.document(fields));
   }
 
   /** Stores a KubeletConfiguration for nodes that join later. */
-  public static void share(ApiClient api, String document) {
-    ConfigMap unused = maps(api).mergePatch(NAME, Map.of("data", Map.of(COMMON, document)));
+  public static void publishCommonConfig(ApiClient api, String document) {
+    ConfigMap unused =
+        configMaps(api).mergePatch(NAME, Map.of("data", Map.of(COMMON_KEY, document)));
   }
 
   /**
-   * Returns the KubeletConfiguration stored by {@link #share}, or an empty string if there is none.
+   * Returns the KubeletConfiguration stored by {@link #publishCommonConfig}, or an empty string if
+   * there is none.
    */
-  public static String shared(ApiClient api) {
+  public static String readCommonConfig(ApiClient api) {
     try {
-      return maps(api).find(NAME).map(ConfigMap::getData).map(data -> data.get(COMMON)).orElse("");
-    } catch (ApiException refused) {
-      if (refused.isForbidden()) {
+      return configMaps(api)
+          .find(NAME)
+          .map(ConfigMap::getData)
+          .map(data -> data.get(COMMON_KEY))
+          .orElse("");
+    } catch (ApiException e) {
+      if (e.isForbidden()) {
         // A cluster created by an older release has neither the ConfigMap nor the Role.
         return "";
       }
-      throw refused;
+      throw e;
     }
   }
 
-  private static Resource<ConfigMap> maps(ApiClient api) {
-    return api.resource(ConfigMap.class).inNamespace(ClusterSettings.NAMESPACE);
+  private static Resource<ConfigMap> configMaps(ApiClient api) {
+    return api.resource(ConfigMap.class).inNamespace(KubeadmConfigMap.NAMESPACE);
   }
 }

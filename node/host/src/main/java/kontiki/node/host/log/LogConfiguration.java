@@ -24,7 +24,7 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
   public static final String LEVEL_PROPERTY = "kontiki.log";
 
   /** Levels for libraries whose info logs are noise to an operator. */
-  private static final Map<String, Level> LIBRARIES =
+  private static final Map<String, Level> LIBRARY_LEVELS =
       Map.of(
           "org.apache.ratis", Level.ERROR,
           "io.netty", Level.WARN,
@@ -46,7 +46,7 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
     console.start();
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.addAppender(console);
-    LIBRARIES.forEach((name, level) -> context.getLogger(name).setLevel(level));
+    LIBRARY_LEVELS.forEach((name, level) -> context.getLogger(name).setLevel(level));
     String levels = System.getenv("KONTIKI_LOG");
     apply(context, System.getProperty(LEVEL_PROPERTY, "warn"));
     if (levels != null) {
@@ -70,12 +70,12 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
 
   private static Encoder<ILoggingEvent> encoder(LoggerContext context) {
     if ("json".equals(System.getenv("KONTIKI_LOG_FORMAT"))) {
-      JsonLines encoder = new JsonLines();
+      JsonLogEncoder encoder = new JsonLogEncoder();
       encoder.setContext(context);
       encoder.start();
       return encoder;
     }
-    TextLines layout = new TextLines();
+    TextLogLayout layout = new TextLogLayout();
     layout.setContext(context);
     layout.start();
     LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();

@@ -11,17 +11,17 @@ import kontiki.node.proxy.program.CommandRunner;
  */
 public final class ConnectionHold implements AutoCloseable {
   private static final String TABLE = "inet kontiki-hold";
-  private static final String NONE = "table %1$s\ndelete table %1$s\n".formatted(TABLE);
+  private static final String DELETE_TABLE = "table %1$s\ndelete table %1$s\n".formatted(TABLE);
 
   /** Keeps new connections from reaching a server that is about to stop. */
-  private static final String ARRIVALS =
+  private static final String DROP_SYN_RULE =
       "type filter hook input priority raw; tcp dport @held tcp flags & (syn | ack) == syn drop";
 
   /**
    * Drops the RST that the kernel sends for a closed port. Other resets have a nonzero sequence
    * number.
    */
-  private static final String REFUSALS =
+  private static final String DROP_RESET_RULE =
       "type filter hook output priority raw; tcp sport @held tcp flags & rst == rst"
           + " tcp sequence 0 drop";
 
@@ -33,16 +33,16 @@ public final class ConnectionHold implements AutoCloseable {
   }
 
   /** Makes new connections wait even if a server is listening. */
-  public void holdAll(Duration atMost) throws IOException {
-    lay(ARRIVALS, atMost);
+  public void holdAll(Duration timeout) throws IOException {
+    install(DROP_SYN_RULE, timeout);
   }
 
   /** Makes new connections wait until a server is listening. */
-  public void holdUntilListening(Duration atMost) throws IOException {
-    lay(REFUSALS, atMost);
+  public void holdUntilListening(Duration timeout) throws IOException {
+    install(DROP_RESET_RULE, timeout);
   }
 
-  private void lay(String rule, Duration atMost) throws IOException {
+  private void install(String rule, Duration timeout) throws IOException {
     String table =
         """
         table %s {
@@ -50,8 +50,8 @@ public final class ConnectionHold implements AutoCloseable {
           chain hold { %s; }
         }
         """
-            .formatted(TABLE, port, atMost.toSeconds(), rule);
-    CommandRunner.runWithInput(NONE + table, "nft", "-f", "-");
+            .formatted(TABLE, port, timeout.toSeconds(), rule);
+    CommandRunner.runWithInput(DELETE_TABLE + table, "nft", "-f", "-");
   }
 
   @Override
@@ -61,6 +61,6 @@ public final class ConnectionHold implements AutoCloseable {
 
   /** Removes the rules, if there are any. */
   public static void remove() throws IOException {
-    CommandRunner.runWithInput(NONE, "nft", "-f", "-");
+    CommandRunner.runWithInput(DELETE_TABLE, "nft", "-f", "-");
   }
 }

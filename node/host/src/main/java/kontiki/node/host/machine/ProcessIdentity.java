@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import kontiki.node.host.teardown.Patience;
+import kontiki.node.host.teardown.ConditionPoller;
 
 /**
  * Identifies a process by its PID and start time, so that a reused PID is not mistaken for it.
@@ -35,22 +35,22 @@ public record ProcessIdentity(long pid, long startTicks) {
   }
 
   /** Returns whether the process is a session leader, as every component is. */
-  public boolean leadsSession() {
+  public boolean isSessionLeader() {
     return stat(pid).filter(stat -> stat.session() == pid).isPresent();
   }
 
   /** Returns the process name ({@code comm}), or an empty string if the process has exited. */
   public String name() {
-    return text("comm").strip();
+    return readProcFile("comm").strip();
   }
 
   /** Returns a variable from the environment that the process was started with. */
   public Optional<String> variable(String name) {
     String prefix = name + "=";
-    return text("environ")
+    return readProcFile("environ")
         .transform(all -> Arrays.stream(all.split("\0")))
-        .filter(one -> one.startsWith(prefix))
-        .map(one -> one.substring(prefix.length()))
+        .filter(entry -> entry.startsWith(prefix))
+        .map(entry -> entry.substring(prefix.length()))
         .findFirst();
   }
 
@@ -62,7 +62,7 @@ public record ProcessIdentity(long pid, long startTicks) {
   }
 
   /** Sends SIGQUIT, which makes a JVM or a Go program dump its threads. A Go program then exits. */
-  public void tellThreads() throws IOException {
+  public void requestThreadDump() throws IOException {
     if (isAlive()) {
       // kill is built into every shell, but the host may have no kill binary.
       new ProcessBuilder("sh", "-c", "kill -QUIT " + pid).start();
@@ -75,9 +75,9 @@ public record ProcessIdentity(long pid, long startTicks) {
    */
   public void stop(Duration timeout) {
     terminate();
-    if (!Patience.until(timeout, () -> !isAlive())) {
+    if (!ConditionPoller.until(timeout, () -> !isAlive())) {
       kill();
-      Patience.until(timeout, () -> !isAlive());
+      ConditionPoller.until(timeout, () -> !isAlive());
     }
   }
 
@@ -88,7 +88,7 @@ public record ProcessIdentity(long pid, long startTicks) {
     }
   }
 
-  private String text(String file) {
+  private String readProcFile(String file) {
     try {
       return Files.readString(
           Path.of("/proc", Long.toString(pid), file), StandardCharsets.ISO_8859_1);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Layout;
+import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -23,7 +23,7 @@ import kontiki.orchestrator.api.value.IpFamily;
 public record SavedSysctls(Path file) {
   /** The sysctls saved for the cluster on this host. */
   public static final SavedSysctls HOST =
-      new SavedSysctls(Layout.POINTER.resolveSibling("sysctl.before"));
+      new SavedSysctls(DataDirLayout.ACTIVE_SPEC.resolveSibling("sysctl.before"));
 
   private static final Path SETTINGS = Path.of("/proc/sys");
   private static final Path LINKS = Path.of("/sys/class/net");
@@ -60,7 +60,7 @@ public record SavedSysctls(Path file) {
     List<String> all = new ArrayList<>();
     if (settings.contains(IPV6_FORWARDING + "=1")) {
       // A host that forwards IPv6 ignores router advertisements, and would lose its default route.
-      for (String name : ofEachLink("net/ipv6/conf", "accept_ra")) {
+      for (String name : forEachInterface("net/ipv6/conf", "accept_ra")) {
         if (read(name).equals("1")) {
           all.add(name + "=2");
         }
@@ -90,7 +90,7 @@ public record SavedSysctls(Path file) {
       }
     }
     Files.createDirectories(Objects.requireNonNull(file.getParent()));
-    ClusterSpec.writeWhole(file, String.join("\n", lines) + "\n");
+    ClusterSpec.writeAtomically(file, String.join("\n", lines) + "\n");
   }
 
   /** Returns a sysctl, followed by those that the kernel overwrites when it changes. */
@@ -98,20 +98,21 @@ public record SavedSysctls(Path file) {
     List<String> names = new ArrayList<>(List.of(name));
     if (name.equals(IPV4_FORWARDING)) {
       names.add("net/ipv4/conf/all/accept_redirects");
-      names.addAll(ofEachLink("net/ipv4/conf", "forwarding"));
+      names.addAll(forEachInterface("net/ipv4/conf", "forwarding"));
     } else if (name.equals(IPV6_FORWARDING)) {
-      names.addAll(ofEachLink("net/ipv6/conf", "forwarding"));
+      names.addAll(forEachInterface("net/ipv6/conf", "forwarding"));
     }
     return names;
   }
 
-  private static List<String> ofEachLink(String folder, String setting) throws IOException {
-    try (Stream<Path> links = Files.list(SETTINGS.resolve(folder))) {
+  private static List<String> forEachInterface(String directory, String setting)
+      throws IOException {
+    try (Stream<Path> links = Files.list(SETTINGS.resolve(directory))) {
       return links
           .map(link -> link.getFileName().toString())
           .filter(link -> !link.equals("all"))
           .sorted()
-          .map(link -> folder + "/" + link + "/" + setting)
+          .map(link -> directory + "/" + link + "/" + setting)
           .toList();
     }
   }

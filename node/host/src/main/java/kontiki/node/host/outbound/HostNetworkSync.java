@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.firewall.IptablesFirewall;
 import kontiki.node.host.machine.SavedSysctls;
 import kontiki.node.proxy.dns.ResolvConfForwarder;
@@ -52,7 +52,7 @@ public final class HostNetworkSync {
       while (true) {
         ClusterSpec spec = cluster.get();
         attempt("firewall", spec, HostNetworkSync::syncFirewall);
-        if (!spec.site().isMachine()) {
+        if (!spec.network().isHostNode()) {
           attempt("NAT", spec, HostNetworkSync::syncNat);
           attempt("DNS forwarder", spec, this::syncForwarder);
           attempt("resolv.conf", spec, NodeResolvConf::write);
@@ -84,7 +84,7 @@ public final class HostNetworkSync {
   }
 
   private static void syncNat(ClusterSpec spec) throws IOException {
-    for (IpFamily family : spec.site().families()) {
+    for (IpFamily family : spec.network().families()) {
       if (spec.outbound()
           && (!OutboundAccess.isOpen(family)
               || !SavedSysctls.read(SavedSysctls.forwarding(family)).equals("1"))
@@ -102,10 +102,11 @@ public final class HostNetworkSync {
       forwarder = null;
     }
     if (forwarder == null && spec.outbound()) {
-      InetAddress host = InetAddress.ofLiteral(spec.site().address());
+      InetAddress host = InetAddress.ofLiteral(spec.network().address());
       forwarder =
           ResolvConfForwarder.start(
-              new InetSocketAddress(host, Addresses.DNS_FORWARDER_PORT), NodeResolvConf.OF_HOST);
+              new InetSocketAddress(host, NetworkDefaults.DNS_FORWARDER_PORT),
+              NodeResolvConf.HOST_FILE);
     }
   }
 }

@@ -2,7 +2,7 @@ package kontiki.node.host.outbound;
 
 import java.util.List;
 import java.util.stream.Collectors;
-import kontiki.node.host.cluster.Addresses;
+import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -14,7 +14,7 @@ final class NatRules {
   private NatRules() {}
 
   /** Returns a script that deletes the table, whether or not it exists. */
-  static String none(IpFamily family) {
+  static String deleteTable(IpFamily family) {
     return "table %1$s %2$s\ndelete table %1$s %2$s\n"
         .formatted(NftFamily.of(family).keyword(), TABLE);
   }
@@ -26,7 +26,7 @@ final class NatRules {
    * @param unrouted indexes of the interfaces between which the host did not forward before, and
    *     must not start to
    */
-  static String host(IpFamily family, List<Integer> unrouted) {
+  static String forHost(IpFamily family, List<Integer> unrouted) {
     String separation =
         unrouted.size() < 2
             ? ""
@@ -40,7 +40,7 @@ final class NatRules {
                                 .map(String::valueOf)
                                 .collect(Collectors.joining(", "))))
                 .collect(Collectors.joining("\n    "));
-    return none(family)
+    return deleteTable(family)
         + """
         table %1$s %2$s {
           chain prerouting {
@@ -72,13 +72,14 @@ final class NatRules {
             .formatted(
                 NftFamily.of(family).keyword(),
                 TABLE,
-                Addresses.MACHINE_LINK,
-                Addresses.of(family, Addresses.MACHINE),
-                Addresses.nodeCidr(family),
-                Addresses.DNS_FORWARDER_PORT,
+                NetworkDefaults.HOST_LINK,
+                NetworkDefaults.inFamily(family, NetworkDefaults.HOST_IP),
+                NetworkDefaults.nodeCidr(family),
+                NetworkDefaults.DNS_FORWARDER_PORT,
                 separation,
                 IpAddresses.withPort(
-                    Addresses.of(family, Addresses.MACHINE), Addresses.DNS_FORWARDER_PORT));
+                    NetworkDefaults.inFamily(family, NetworkDefaults.HOST_IP),
+                    NetworkDefaults.DNS_FORWARDER_PORT));
   }
 
   /**
@@ -86,8 +87,8 @@ final class NatRules {
    * loopback, such as systemd-resolved's stub, does not exist in the node's namespace. Those
    * queries are forwarded to the host.
    */
-  static String node() {
-    return none(IpFamily.IPV4)
+  static String forNode() {
+    return deleteTable(IpFamily.IPV4)
         + """
         table ip %1$s {
           chain output {
@@ -101,6 +102,6 @@ final class NatRules {
           }
         }
         """
-            .formatted(TABLE, Addresses.MACHINE);
+            .formatted(TABLE, NetworkDefaults.HOST_IP);
   }
 }

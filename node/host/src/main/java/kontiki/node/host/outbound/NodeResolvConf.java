@@ -10,7 +10,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 
 /** Generates the resolv.conf of the nodes of {@code up}, which cluster DNS and pods use. */
 public final class NodeResolvConf {
-  static final Path OF_HOST = Path.of("/etc/resolv.conf");
+  static final Path HOST_FILE = Path.of("/etc/resolv.conf");
 
   private NodeResolvConf() {}
 
@@ -19,12 +19,12 @@ public final class NodeResolvConf {
    * precedence.
    */
   public static void write(ClusterSpec spec) throws IOException {
-    Path own = spec.layout().resolver();
-    String text = Files.exists(own) ? read(own) : text(spec, read(OF_HOST));
+    Path userFile = spec.layout().userResolvConf();
+    String text = Files.exists(userFile) ? read(userFile) : text(spec, read(HOST_FILE));
     Path file = spec.layout().nodeResolvConf();
     if (!Files.exists(file) || !read(file).equals(text)) {
       Files.createDirectories(spec.layout().run());
-      ClusterSpec.writeWhole(file, text);
+      ClusterSpec.writeAtomically(file, text);
     }
   }
 
@@ -34,7 +34,7 @@ public final class NodeResolvConf {
    */
   static String text(ClusterSpec spec, String host) {
     Stream<String> server =
-        spec.outbound() ? Stream.of("nameserver " + spec.site().address()) : Stream.empty();
+        spec.outbound() ? Stream.of("nameserver " + spec.network().address()) : Stream.empty();
     Stream<String> rest =
         host.lines()
             .map(String::strip)

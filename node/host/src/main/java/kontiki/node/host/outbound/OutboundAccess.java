@@ -5,10 +5,10 @@ import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import kontiki.node.host.cluster.Addresses;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.NodePlace;
-import kontiki.node.host.machine.Fabric;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.SavedSysctls;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
@@ -26,11 +26,11 @@ public final class OutboundAccess {
    * exist.
    */
   public static void apply(ClusterSpec spec) throws IOException {
-    for (IpFamily family : spec.site().families()) {
+    for (IpFamily family : spec.network().families()) {
       if (spec.outbound()) {
         openHost(family);
       }
-      for (NodePlace place : spec.places()) {
+      for (LocalNode place : spec.localNodes()) {
         configureNode(place.name(), family, spec.outbound());
       }
     }
@@ -53,7 +53,7 @@ public final class OutboundAccess {
     String forwarding = SavedSysctls.forwarding(family);
     boolean wasRouter = SavedSysctls.HOST.original(forwarding).equals("1");
     CommandRunner.runWithInput(
-        NatRules.host(family, wasRouter ? List.of() : uplinks()), "nft", "-f", "-");
+        NatRules.forHost(family, wasRouter ? List.of() : uplinks()), "nft", "-f", "-");
     SavedSysctls.HOST.apply(List.of(forwarding + "=1"));
   }
 
@@ -64,7 +64,7 @@ public final class OutboundAccess {
     for (NetworkInterface link : Collections.list(NetworkInterface.getNetworkInterfaces())) {
       if (!link.isLoopback()
           && link.inetAddresses().anyMatch(address -> !address.isLinkLocalAddress())
-          && !link.getName().equals(Addresses.MACHINE_LINK)
+          && !link.getName().equals(NetworkDefaults.HOST_LINK)
           && !newLinks.contains(link.getName())) {
         indexes.add(link.getIndex());
       }
@@ -76,7 +76,7 @@ public final class OutboundAccess {
       throws IOException {
     String version = family == IpFamily.IPV4 ? "-4" : "-6";
     if (outbound) {
-      String host = Addresses.of(family, Addresses.MACHINE);
+      String host = NetworkDefaults.inFamily(family, NetworkDefaults.HOST_IP);
       CommandRunner.run("ip", "-n", node, version, "route", "replace", "default", "via", host);
     } else if (CommandRunner.run("ip", "-n", node, version, "route", "show", "default").isBlank()) {
       return;
@@ -84,9 +84,9 @@ public final class OutboundAccess {
       CommandRunner.run("ip", "-n", node, version, "route", "del", "default");
     }
     if (family == IpFamily.IPV4) {
-      String rules = outbound ? NatRules.node() : NatRules.none(family);
+      String rules = outbound ? NatRules.forNode() : NatRules.deleteTable(family);
       CommandRunner.runWithInput(
-          rules, "nsenter", "--net=" + Fabric.namespace(node), "--", "nft", "-f", "-");
+          rules, "nsenter", "--net=" + NodeBridgeNetwork.namespace(node), "--", "nft", "-f", "-");
     }
   }
 
@@ -102,7 +102,7 @@ public final class OutboundAccess {
     List<String> bridges = SavedSysctls.HOST.restore();
     for (IpFamily family : IpFamily.values()) {
       if (isOpen(family)) {
-        CommandRunner.runWithInput(NatRules.none(family), "nft", "-f", "-");
+        CommandRunner.runWithInput(NatRules.deleteTable(family), "nft", "-f", "-");
       }
     }
     return bridges;

@@ -95,7 +95,7 @@ public record RegistrySettings(SortedMap<String, String> entries) {
   }
 
   /** Applies a host's additions: its mirrors come first, and its proxy replaces the cluster's. */
-  RegistrySettings plus(RegistrySettings additions) {
+  RegistrySettings withHostAdditions(RegistrySettings additions) {
     RegistrySettings base = additions.all(Kind.PROXY).isEmpty() ? this : withoutProxy();
     List<String> mirrors = Stream.concat(additions.mirrors().stream(), mirrors().stream()).toList();
     return base.changedBy(additions.withMirrors(mirrors));

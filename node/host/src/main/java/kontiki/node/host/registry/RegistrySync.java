@@ -9,8 +9,8 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.join.Introduction;
-import kontiki.node.host.supervise.Kubeconfigs;
+import kontiki.node.host.join.BootstrapResourceWriter;
+import kontiki.node.host.supervise.KubeconfigGenerator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
@@ -33,38 +33,38 @@ public final class RegistrySync {
   private static final Duration WORKER_PERIOD = Duration.ofSeconds(10);
 
   private final ClusterSpec spec;
-  private final RegistryFiles files;
+  private final RegistrySettingsStore files;
   private boolean nodesMayRead;
 
   public RegistrySync(ClusterSpec spec) {
     this.spec = spec;
-    this.files = new RegistryFiles(spec.layout());
+    this.files = new RegistrySettingsStore(spec.layout());
   }
 
   /** Runs until its thread is interrupted. */
   public void run() {
     String logged = "";
-    try (ApiClient api = ApiClient.connect(KubeConfig.load(Kubeconfigs.ownOf(spec)), "kontiki")) {
+    try (ApiClient api =
+        ApiClient.connect(KubeConfig.load(KubeconfigGenerator.hostKubeconfig(spec)), "kontiki")) {
       while (true) {
-        String failure = attempt(api);
+        String failure = trySync(api);
         if (!failure.isEmpty() && !failure.equals(logged)) {
           LOG.warn("cannot synchronize the registry settings: reason={}", failure);
         }
         logged = failure;
         Thread.sleep(spec.hasControlPlane() ? CONTROL_PLANE_PERIOD : WORKER_PERIOD);
       }
-    } catch (IOException | IllegalArgumentException unusable) {
-      LOG.error(
-          "cannot start synchronizing the registry settings: reason={}", unusable.getMessage());
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.error("cannot start synchronizing the registry settings: reason={}", e.getMessage());
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }
   }
 
   /** Syncs once and returns the error, or an empty string on success or a transient failure. */
-  private String attempt(ApiClient api) {
+  private String trySync(ApiClient api) {
     try {
-      step(api);
+      syncOnce(api);
       return "";
     } catch (ApiException failed) {
       boolean isTransient = failed.isConflict() || failed.isAlreadyExists() || failed.isRetriable();
@@ -75,9 +75,9 @@ public final class RegistrySync {
   }
 
   /** Synchronizes once. */
-  public void step(ApiClient api) throws IOException {
+  public void syncOnce(ApiClient api) throws IOException {
     if (spec.hasControlPlane() && !nodesMayRead) {
-      new Introduction(api).letNodesReadSecret(SECRET);
+      new BootstrapResourceWriter(api).allowNodesToReadSecret(SECRET);
       nodesMayRead = true;
     }
     Resource<Secret> secrets = api.resource(Secret.class).inNamespace(NAMESPACE);
@@ -90,7 +90,7 @@ public final class RegistrySync {
       secret.setData(Map.of(KEY, Base64.getEncoder().encodeToString(after.toJson())));
       Secret unused = found.isPresent() ? secrets.update(secret) : secrets.create(secret);
     }
-    files.received(after, change);
+    files.storeClusterSettings(after, change);
   }
 
   private static Secret emptySecret() {

@@ -11,29 +11,30 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * @param processName the name of the process that runs the component, and of its log
  * @param since when the component entered its phase
  * @param problem why it is unhealthy; empty if it is healthy
- * @param lastEnd why its process last exited; empty if it never has
+ * @param lastExitReason why its process last exited; empty if it never has
  */
 public record ComponentReport(
     String name,
     String processName,
-    Phase phase,
+    ComponentPhase phase,
     Optional<ProcessIdentity> process,
     Instant since,
     int restarts,
     String problem,
-    String lastEnd) {
+    String lastExitReason) {
 
   JsonObject toJson() {
     JsonObject json =
         JsonObject.of(
             "name", name,
             "process", processName,
-            "phase", phase.word(),
+            "phase", phase.label(),
             "since", since.toString(),
             "restarts", restarts,
             "problem", problem,
-            "lastEnd", lastEnd);
-    process.ifPresent(one -> json.put("pid", one.pid()).put("startTicks", one.startTicks()));
+            "lastEnd", lastExitReason);
+    process.ifPresent(
+        identity -> json.put("pid", identity.pid()).put("startTicks", identity.startTicks()));
     return json;
   }
 
@@ -43,7 +44,7 @@ public record ComponentReport(
     return new ComponentReport(
         name,
         json.string("process", name),
-        Phase.of(json.string("phase", "")),
+        ComponentPhase.of(json.string("phase", "")),
         pid == null
             ? Optional.empty()
             : Optional.of(new ProcessIdentity(pid, json.integer("startTicks", 0))),

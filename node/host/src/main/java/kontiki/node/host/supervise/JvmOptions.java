@@ -18,40 +18,40 @@ enum JvmOptions {
           // Huge pages for heap and code cut the CPU time of a single-client put by a fifth to a
           // third in a VM, where each page table walk costs twice as much.
           + " -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=64m",
-      Second.LATE),
-  APISERVER(Heap.GROWING, Second.LATE),
-  CONTROLLERS(Heap.GROWING, Second.RARE),
-  SCHEDULER(Heap.GROWING, Second.RARE),
-  KUBELET(Heap.OF_A_NODE, Second.RARE),
-  PROXY("-Xmx128m", Second.RARE),
-  GATEWAY("-Xmx128m", Second.LATE),
+      C2Thresholds.LATE),
+  APISERVER(Heap.PROPORTIONAL, C2Thresholds.LATE),
+  CONTROLLERS(Heap.PROPORTIONAL, C2Thresholds.RARE),
+  SCHEDULER(Heap.PROPORTIONAL, C2Thresholds.RARE),
+  KUBELET(Heap.NODE_HEAP, C2Thresholds.RARE),
+  PROXY("-Xmx128m", C2Thresholds.RARE),
+  GATEWAY("-Xmx128m", C2Thresholds.LATE),
   // Several components in one process. Freed memory is returned to the OS as for {@link #ETCD}.
   CONTROL_PLANE(
       "-Xms96m -Xmn40m "
-          + Heap.GROWING
+          + Heap.PROPORTIONAL
           + " -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30"
           + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000",
-      Second.LATE),
-  NODE(Heap.OF_A_NODE, Second.RARE),
+      C2Thresholds.LATE),
+  NODE(Heap.NODE_HEAP, C2Thresholds.RARE),
   // C2 makes the gateway about 25% faster.
-  NODE_WITH_GATEWAY(Heap.OF_A_NODE, Second.LATE),
-  SUPERVISE("-Xms12m -Xmn4m -Xmx64m -XX:TrimNativeHeapInterval=10000", Second.NEVER);
+  NODE_WITH_GATEWAY(Heap.NODE_HEAP, C2Thresholds.LATE),
+  SUPERVISE("-Xms12m -Xmn4m -Xmx64m -XX:TrimNativeHeapInterval=10000", C2Thresholds.NEVER);
 
   private final String heap;
-  private final Second second;
+  private final C2Thresholds c2Thresholds;
 
-  JvmOptions(String heap, Second second) {
+  JvmOptions(String heap, C2Thresholds c2Thresholds) {
     this.heap = heap;
-    this.second = second;
+    this.c2Thresholds = c2Thresholds;
   }
 
   /** Returns the options in the format that the launcher reads from KONTIKI_JVM_OPTIONS. */
-  String text(Path temporary) {
+  String text(Path tempDirectory) {
     return String.join(
         " ",
         heap,
         "-XX:+UseSerialGC",
-        second.options,
+        c2Thresholds.options,
         "-XX:+ExitOnOutOfMemoryError",
         // Map the AOT cache without relocation, so that all components share its pages. At a random
         // address each process would need 45 MB of private memory.
@@ -63,8 +63,8 @@ enum JvmOptions {
         "-Dio.netty.jfr.enabled=false",
         // Leak detection samples buffers and adds a check to each handover. Only tests enable it.
         "-Dio.netty.leakDetection.level=disabled",
-        "-XX:ErrorFile=" + temporary.resolve("crash-%p.log"),
-        "-Djava.io.tmpdir=" + temporary,
+        "-XX:ErrorFile=" + tempDirectory.resolve("crash-%p.log"),
+        "-Djava.io.tmpdir=" + tempDirectory,
         "-Dkontiki.log=info");
   }
 
@@ -74,16 +74,16 @@ enum JvmOptions {
      * Components whose memory grows with the number of objects may use a quarter of the host's
      * memory.
      */
-    static final String GROWING = "-XX:MaxRAMPercentage=25";
+    static final String PROPORTIONAL = "-XX:MaxRAMPercentage=25";
 
     /** Memory used while starting pods is returned to the OS afterwards. */
-    static final String OF_A_NODE =
+    static final String NODE_HEAP =
         "-Xms32m -Xmn12m -Xmx192m -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30"
             + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000";
   }
 
   /** The thresholds at which C2 compiles a method. */
-  private enum Second {
+  private enum C2Thresholds {
     LATE(
         "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
             + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"),
@@ -94,7 +94,7 @@ enum JvmOptions {
 
     final String options;
 
-    Second(String options) {
+    C2Thresholds(String options) {
       this.options = options;
     }
   }

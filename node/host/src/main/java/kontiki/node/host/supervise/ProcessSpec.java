@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import kontiki.node.host.machine.Fabric;
+import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.ProcessIdentity;
 
 /**
@@ -23,12 +23,12 @@ public record ProcessSpec(
     List<String> command,
     SortedMap<String, String> environment,
     Path log,
-    List<Component> components) {
+    List<SupervisedComponent> components) {
 
   /**
    * The environment variable with a hash of the flags and settings that a process was started with.
    */
-  static final String SETTINGS = "KONTIKI_SETTINGS";
+  static final String SETTINGS_VARIABLE = "KONTIKI_SETTINGS";
 
   public ProcessSpec {
     command = List.copyOf(command);
@@ -36,8 +36,10 @@ public record ProcessSpec(
   }
 
   /** Returns whether a process was started with these settings. */
-  public boolean isFollowedBy(ProcessIdentity process) {
-    return process.variable(SETTINGS).equals(Optional.ofNullable(environment.get(SETTINGS)));
+  public boolean matchesSettingsOf(ProcessIdentity process) {
+    return process
+        .variable(SETTINGS_VARIABLE)
+        .equals(Optional.ofNullable(environment.get(SETTINGS_VARIABLE)));
   }
 
   /**
@@ -51,7 +53,7 @@ public record ProcessSpec(
         line.addAll(
             List.of(
                 "nsenter",
-                "--net=" + Fabric.namespace(name),
+                "--net=" + NodeBridgeNetwork.namespace(name),
                 "--",
                 "unshare",
                 "--uts",

@@ -21,10 +21,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Release;
-import kontiki.node.host.machine.ClusterProcesses;
-import kontiki.node.host.machine.Engine;
+import kontiki.node.host.machine.ClusterProcessFinder;
+import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.ProcessIdentity;
-import kontiki.node.host.supervise.Probe.Finding;
+import kontiki.node.host.supervise.HealthProbe.Outcome;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,95 +34,100 @@ import org.slf4j.LoggerFactory;
  * own sessions and write their own logs, so a restarted supervisor finds them by their environment
  * and adopts them. All state changes happen on the thread that calls {@link #run}. Probes run on
  * virtual threads and queue their results, certificates are renewed on a separate thread, and any
- * thread may call {@link #replan}.
+ * thread may call {@link #updateProcesses}.
  */
 public final class Supervisor {
 
   private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
 
-  private static final Duration LOOK = Duration.ofMillis(100);
-  private static final Duration LOOK_WHILE_WELL = Duration.ofSeconds(1);
-  private static final Duration LOG_CHECK = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration HEALTHY_POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration LOG_ROTATION_INTERVAL = Duration.ofSeconds(10);
 
-  private static final Duration REAPED_AFTER = Duration.ofMillis(500);
+  private static final Duration REAP_TIMEOUT = Duration.ofMillis(500);
 
   /** The time that a hung process gets to write a thread dump before it is killed. */
-  private static final Duration TELLS_THREADS = Duration.ofSeconds(2);
+  private static final Duration THREAD_DUMP_DELAY = Duration.ofSeconds(2);
 
   /** A component without a health endpoint is considered healthy after running this long. */
-  private static final Duration ALIVE_IS_WELL_AFTER = Duration.ofSeconds(1);
+  private static final Duration MIN_UPTIME_WITHOUT_PROBE = Duration.ofSeconds(1);
 
   /** A probe result, with the process that was probed. */
-  private record Answer(Kept kept, Watched watched, ProcessIdentity process, Finding finding) {}
+  private record ProbeResponse(
+      ManagedProcess managed,
+      ComponentMonitor monitored,
+      ProcessIdentity process,
+      Outcome outcome) {}
 
   /** A supervised process and its state. */
-  private static final class Kept {
-    ProcessSpec plan;
-    final List<Watched> watched;
+  private static final class ManagedProcess {
+    ProcessSpec processSpec;
+    final List<ComponentMonitor> monitored;
     Instant started = Instant.EPOCH;
 
     /** Why this supervisor stopped the process; empty if it did not. */
-    String endedBecause = "";
+    String stopReason = "";
 
-    Kept(ProcessSpec plan, Instant now) {
-      this.plan = plan;
-      this.watched = plan.components().stream().map(one -> new Watched(one, now)).toList();
+    ManagedProcess(ProcessSpec processSpec, Instant now) {
+      this.processSpec = processSpec;
+      this.monitored =
+          processSpec.components().stream().map(entry -> new ComponentMonitor(entry, now)).toList();
     }
 
     /** All components of a process start and stop together, so the first one is representative. */
     Optional<ProcessIdentity> process() {
-      return watched.getFirst().tracker.process();
+      return monitored.getFirst().tracker.process();
     }
 
-    void runs(ProcessIdentity process, Instant now) {
-      watched.forEach(one -> one.runs(process, now));
+    void onStarted(ProcessIdentity process, Instant now) {
+      monitored.forEach(entry -> entry.onStarted(process, now));
     }
 
-    void ended(String reason, Instant now) {
-      watched.forEach(one -> one.tracker.ended(reason, now));
+    void onExited(String reason, Instant now) {
+      monitored.forEach(entry -> entry.tracker.onExited(reason, now));
     }
   }
 
   private final ClusterSpec spec;
-  private final CertificateKeeper renewal;
+  private final CertificateRenewer renewer;
   private final InstantSource clock;
   private final ProcessIdentity self =
       ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
-  private final List<Kept> kept = new ArrayList<>();
-  private final Map<String, Tracker> byName = new LinkedHashMap<>();
+  private final List<ManagedProcess> managed = new ArrayList<>();
+  private final Map<String, ComponentStateMachine> trackers = new LinkedHashMap<>();
   private final Map<ProcessIdentity, Process> children = new HashMap<>();
-  private final BlockingQueue<Answer> answers;
-  private final AtomicReference<List<ProcessSpec>> planned = new AtomicReference<>(List.of());
-  private List<ComponentReport> written = List.of();
+  private final BlockingQueue<ProbeResponse> probeResponses;
+  private final AtomicReference<List<ProcessSpec>> pendingSpecs = new AtomicReference<>(List.of());
+  private List<ComponentReport> lastReports = List.of();
   private Instant nextLogCheck = Instant.EPOCH;
 
   public Supervisor(
       ClusterSpec spec,
       List<ProcessSpec> processes,
-      CertificateKeeper renewal,
+      CertificateRenewer renewer,
       InstantSource clock) {
     this.spec = spec;
-    this.renewal = renewal;
+    this.renewer = renewer;
     this.clock = clock;
-    for (ProcessSpec plan : processes) {
-      Kept one = new Kept(plan, clock.instant());
-      kept.add(one);
-      one.watched.forEach(each -> byName.put(each.component.name(), each.tracker));
+    for (ProcessSpec processSpec : processes) {
+      ManagedProcess entry = new ManagedProcess(processSpec, clock.instant());
+      managed.add(entry);
+      entry.monitored.forEach(monitor -> trackers.put(monitor.component.name(), monitor.tracker));
     }
     // Each component has at most one probe in flight.
-    this.answers = new ArrayBlockingQueue<>(Math.max(1, byName.size()));
+    this.probeResponses = new ArrayBlockingQueue<>(Math.max(1, trackers.size()));
   }
 
   /** Runs until its thread is interrupted or the cluster spec file is deleted. */
   public void run() throws InterruptedException, IOException {
-    adopt();
-    CountDownLatch end = new CountDownLatch(1);
+    adoptRunningProcesses();
+    CountDownLatch exit = new CountDownLatch(1);
     Thread certificates =
-        Thread.ofPlatform().name("certificates").start(() -> keepCertificates(end));
+        Thread.ofPlatform().name("certificates").start(() -> renewCertificates(exit));
     try {
-      watch();
+      reconcileLoop();
     } finally {
-      end.countDown();
+      exit.countDown();
       certificates.join();
     }
   }
@@ -131,31 +136,32 @@ public final class Supervisor {
    * Renews certificates until the latch is released. Key generation can be slow, so it must not
    * block supervision.
    */
-  private void keepCertificates(CountDownLatch end) {
+  private void renewCertificates(CountDownLatch exit) {
     try {
-      while (!end.await(LOOK_WHILE_WELL.toMillis(), TimeUnit.MILLISECONDS)) {
-        renewal.tick(clock.instant());
+      while (!exit.await(HEALTHY_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+        renewer.tick(clock.instant());
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void watch() throws InterruptedException {
+  private void reconcileLoop() throws InterruptedException {
     while (Files.exists(spec.layout().spec())) {
       Instant now = clock.instant();
-      planned.getAndSet(List.of()).forEach(this::change);
-      for (Kept one : kept) {
-        look(one, now);
+      pendingSpecs.getAndSet(List.of()).forEach(this::applySpec);
+      for (ManagedProcess entry : managed) {
+        reconcile(entry, now);
       }
-      boundLogs(now);
-      report();
-      boolean allWell = byName.values().stream().allMatch(one -> one.phase() == Phase.RUNNING);
-      Duration pause = allWell ? LOOK_WHILE_WELL : LOOK;
-      Answer answer = answers.poll(pause.toMillis(), TimeUnit.MILLISECONDS);
-      while (answer != null) {
-        take(answer);
-        answer = answers.poll();
+      rotateLogs(now);
+      writeState();
+      boolean allHealthy =
+          trackers.values().stream().allMatch(entry -> entry.phase() == ComponentPhase.RUNNING);
+      Duration pause = allHealthy ? HEALTHY_POLL_INTERVAL : POLL_INTERVAL;
+      ProbeResponse response = probeResponses.poll(pause.toMillis(), TimeUnit.MILLISECONDS);
+      while (response != null) {
+        handleProbeResponse(response);
+        response = probeResponses.poll();
       }
     }
     LOG.info("the cluster spec was deleted, exiting: file={}", spec.layout().spec());
@@ -165,74 +171,75 @@ public final class Supervisor {
    * Replaces the specs of the existing processes, and restarts those whose flags or environment
    * changed.
    */
-  public void replan(List<ProcessSpec> processes) {
-    planned.set(processes);
+  public void updateProcesses(List<ProcessSpec> processes) {
+    pendingSpecs.set(processes);
   }
 
-  private void change(ProcessSpec plan) {
-    for (Kept one : kept) {
-      if (one.plan.name().equals(plan.name())
-          && !(one.plan.commandLine().equals(plan.commandLine())
-              && one.plan.environment().equals(plan.environment()))) {
-        one.plan = plan;
-        restartForSettings(one);
+  private void applySpec(ProcessSpec processSpec) {
+    for (ManagedProcess entry : managed) {
+      if (entry.processSpec.name().equals(processSpec.name())
+          && !(entry.processSpec.commandLine().equals(processSpec.commandLine())
+              && entry.processSpec.environment().equals(processSpec.environment()))) {
+        entry.processSpec = processSpec;
+        restartForSettings(entry);
       }
     }
   }
 
-  private static void restartForSettings(Kept one) {
-    one.endedBecause = "its settings have changed";
-    one.watched.forEach(each -> each.tracker.resetBackoff());
-    one.process().ifPresent(ProcessIdentity::terminate);
+  private static void restartForSettings(ManagedProcess entry) {
+    entry.stopReason = "its settings have changed";
+    entry.monitored.forEach(monitor -> monitor.tracker.resetBackoff());
+    entry.process().ifPresent(ProcessIdentity::terminate);
   }
 
-  private void adopt() throws IOException {
-    for (ComponentReport earlier : StateFile.read(spec.layout().state())) {
-      Tracker tracker = byName.get(earlier.name());
+  private void adoptRunningProcesses() throws IOException {
+    for (ComponentReport earlier : SupervisorStateFile.read(spec.layout().state())) {
+      ComponentStateMachine tracker = trackers.get(earlier.name());
       if (tracker != null) {
-        tracker.continueFrom(earlier);
+        tracker.restoreFrom(earlier);
       }
     }
     Map<String, ProcessIdentity> running = new HashMap<>();
-    for (ProcessIdentity process : new ClusterProcesses(spec.id()).all()) {
-      ClusterProcesses.component(process).ifPresent(name -> running.put(name, process));
+    for (ProcessIdentity process : new ClusterProcessFinder(spec.id()).all()) {
+      ClusterProcessFinder.component(process).ifPresent(name -> running.put(name, process));
     }
-    for (Kept one : kept) {
-      ProcessIdentity process = running.get(one.plan.name());
+    for (ManagedProcess entry : managed) {
+      ProcessIdentity process = running.get(entry.processSpec.name());
       if (process != null) {
-        one.runs(process, clock.instant());
+        entry.onStarted(process, clock.instant());
         String release = process.variable(Release.VARIABLE).orElse("an earlier release");
-        if (!release.equals(one.plan.environment().getOrDefault(Release.VARIABLE, release))) {
-          one.endedBecause = "it was running " + release + ", and exited";
-        } else if ((process.variable(ProcessSpec.SETTINGS).isPresent()
+        if (!release.equals(
+            entry.processSpec.environment().getOrDefault(Release.VARIABLE, release))) {
+          entry.stopReason = "it was running " + release + ", and exited";
+        } else if ((process.variable(ProcessSpec.SETTINGS_VARIABLE).isPresent()
                 // A containerd started by an older release lacks this variable, and has outdated
                 // settings.
-                || one.plan.environment().containsKey(Engine.CONFIGURATION_HASH))
-            && !one.plan.isFollowedBy(process)) {
-          restartForSettings(one);
+                || entry.processSpec.environment().containsKey(ContainerdSetup.CONFIGURATION_HASH))
+            && !entry.processSpec.matchesSettingsOf(process)) {
+          restartForSettings(entry);
         }
-        LOG.info("adopted: process={} pid={}", one.plan.name(), process.pid());
+        LOG.info("adopted: process={} pid={}", entry.processSpec.name(), process.pid());
       }
     }
   }
 
-  private void look(Kept one, Instant now) throws InterruptedException {
-    Optional<ProcessIdentity> process = one.process();
+  private void reconcile(ManagedProcess entry, Instant now) throws InterruptedException {
+    Optional<ProcessIdentity> process = entry.process();
     if (process.isPresent() && !process.get().isAlive()) {
-      String end = endOf(children.remove(process.get()), one.plan.log());
-      String reason = one.endedBecause.isEmpty() ? end : one.endedBecause;
-      one.ended(reason, now);
-      LOG.warn("exited: process={} reason={}", one.plan.name(), reason);
+      String exit = describeExit(children.remove(process.get()), entry.processSpec.log());
+      String reason = entry.stopReason.isEmpty() ? exit : entry.stopReason;
+      entry.onExited(reason, now);
+      LOG.warn("exited: process={} reason={}", entry.processSpec.name(), reason);
     }
-    if (one.watched.stream().allMatch(each -> each.tracker.isDue(now))) {
-      start(one, now);
+    if (entry.monitored.stream().allMatch(monitor -> monitor.tracker.shouldStart(now))) {
+      start(entry, now);
     }
     // Components start in this order. Probing the later ones too early would only slow the startup.
-    for (Watched each : one.watched) {
-      if (each.isToBeAsked(now)) {
-        ask(one, each, now);
+    for (ComponentMonitor monitor : entry.monitored) {
+      if (monitor.isProbeDue(now)) {
+        startProbe(entry, monitor, now);
       }
-      if (each.tracker.phase() == Phase.STARTING) {
+      if (monitor.tracker.phase() == ComponentPhase.STARTING) {
         break;
       }
     }
@@ -244,8 +251,9 @@ public final class Supervisor {
    *
    * @param child null if another supervisor started the process
    */
-  private static String endOf(@Nullable Process child, Path log) throws InterruptedException {
-    if (child == null || !child.waitFor(REAPED_AFTER.toMillis(), TimeUnit.MILLISECONDS)) {
+  private static String describeExit(@Nullable Process child, Path log)
+      throws InterruptedException {
+    if (child == null || !child.waitFor(REAP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
       return "it exited";
     }
     int code = child.exitValue();
@@ -253,123 +261,126 @@ public final class Supervisor {
         ? "killed by signal " + (code - 128)
         : "it exited with code "
             + code
-            + LogFile.lastError(log).map(words -> " (" + words + ")").orElse("");
+            + ComponentLogFile.lastError(log).map(errorLine -> " (" + errorLine + ")").orElse("");
   }
 
-  private void start(Kept one, Instant now) throws InterruptedException {
-    ProcessSpec plan = one.plan;
+  private void start(ManagedProcess entry, Instant now) throws InterruptedException {
+    ProcessSpec processSpec = entry.processSpec;
     try {
-      Files.createDirectories(Objects.requireNonNull(plan.log().getParent()));
-      ProcessBuilder builder = new ProcessBuilder(plan.commandLine());
-      builder.environment().putAll(plan.environment());
+      Files.createDirectories(Objects.requireNonNull(processSpec.log().getParent()));
+      ProcessBuilder builder = new ProcessBuilder(processSpec.commandLine());
+      builder.environment().putAll(processSpec.environment());
       builder.directory(new File("/"));
       builder.redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
       builder.redirectErrorStream(true);
-      builder.redirectOutput(ProcessBuilder.Redirect.appendTo(plan.log().toFile()));
+      builder.redirectOutput(ProcessBuilder.Redirect.appendTo(processSpec.log().toFile()));
       Process child = builder.start();
       Optional<ProcessIdentity> identity = ProcessIdentity.of(child.pid());
       if (identity.isEmpty()) {
-        String reason = endOf(child, plan.log());
-        one.ended(reason, now);
-        LOG.warn("exited immediately: process={} reason={}", plan.name(), reason);
+        String reason = describeExit(child, processSpec.log());
+        entry.onExited(reason, now);
+        LOG.warn("exited immediately: process={} reason={}", processSpec.name(), reason);
         return;
       }
       children.put(identity.get(), child);
-      one.started = now;
-      one.endedBecause = "";
-      one.runs(identity.get(), now);
-      LOG.info("started: process={} pid={}", plan.name(), child.pid());
+      entry.started = now;
+      entry.stopReason = "";
+      entry.onStarted(identity.get(), now);
+      LOG.info("started: process={} pid={}", processSpec.name(), child.pid());
     } catch (IOException failed) {
-      one.ended(String.valueOf(failed.getMessage()), now);
-      LOG.error("cannot start: process={} reason={}", plan.name(), failed.getMessage());
+      entry.onExited(String.valueOf(failed.getMessage()), now);
+      LOG.error("cannot start: process={} reason={}", processSpec.name(), failed.getMessage());
     }
   }
 
-  private void ask(Kept one, Watched watched, Instant now) {
-    Component component = watched.component;
-    if (component.probe() instanceof Probe.Alive) {
-      if (!now.isBefore(one.started.plus(ALIVE_IS_WELL_AFTER))) {
-        watched.tracker.isHealthy(now);
+  private void startProbe(ManagedProcess entry, ComponentMonitor monitored, Instant now) {
+    SupervisedComponent component = monitored.component;
+    if (component.probe() instanceof HealthProbe.ProcessAlive) {
+      if (!now.isBefore(entry.started.plus(MIN_UPTIME_WITHOUT_PROBE))) {
+        monitored.tracker.onHealthy(now);
       }
       return;
     }
-    ProcessIdentity process = one.process().orElseThrow();
-    watched.asked();
+    ProcessIdentity process = entry.process().orElseThrow();
+    monitored.onProbeStarted();
     Thread.ofVirtual()
         .name("probe-" + component.name())
         .start(() -> {
-          Finding finding;
+          Outcome outcome;
           try {
-            finding = watched.prober.ask(component.probe());
+            outcome = monitored.prober.probe(component.probe());
           } catch (RuntimeException failed) {
-            finding = new Finding.Unready("the health probe failed: " + failed);
+            outcome = new Outcome.Unready("the health probe failed: " + failed);
           }
-          answers.add(new Answer(one, watched, process, finding));
+          probeResponses.add(new ProbeResponse(entry, monitored, process, outcome));
         });
   }
 
-  private void take(Answer answer) {
-    answer
-        .watched()
-        .take(answer.process(), answer.finding(), clock.instant())
-        .ifPresent(silence -> end(answer, silence));
+  private void handleProbeResponse(ProbeResponse response) {
+    response
+        .monitored()
+        .onProbeResult(response.process(), response.outcome(), clock.instant())
+        .ifPresent(unresponsiveFor -> killHungProcess(response, unresponsiveFor));
   }
 
   /**
    * Requests a thread dump into the log of a hung process, then kills it. The next pass of the loop
    * restarts it.
    */
-  private static void end(Answer answer, Duration silence) {
-    Kept one = answer.kept();
-    String name = answer.watched().component.name();
-    String who = one.watched.size() == 1 ? "it" : name;
-    one.endedBecause = who + " was unresponsive for " + silence.toSeconds() + " s and was killed";
-    LOG.error("killing hung process: component={} unresponsive={}s", name, silence.toSeconds());
+  private static void killHungProcess(ProbeResponse response, Duration unresponsiveFor) {
+    ManagedProcess entry = response.managed();
+    String name = response.monitored().component.name();
+    String subject = entry.monitored.size() == 1 ? "it" : name;
+    entry.stopReason =
+        subject + " was unresponsive for " + unresponsiveFor.toSeconds() + " s and was killed";
+    LOG.error(
+        "killing hung process: component={} unresponsive={}s", name, unresponsiveFor.toSeconds());
     Thread.ofVirtual()
         .name("end-" + name)
         .start(() -> {
           try {
-            answer.process().tellThreads();
-            TimeUnit.MILLISECONDS.sleep(TELLS_THREADS.toMillis());
+            response.process().requestThreadDump();
+            TimeUnit.MILLISECONDS.sleep(THREAD_DUMP_DELAY.toMillis());
           } catch (IOException failed) {
             LOG.warn(
                 "cannot request a thread dump of a hung process: reason={}", failed.getMessage());
-          } catch (InterruptedException ended) {
+          } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
           } finally {
-            answer.process().kill();
+            response.process().kill();
           }
         });
   }
 
-  private void boundLogs(Instant now) {
+  private void rotateLogs(Instant now) {
     if (now.isBefore(nextLogCheck)) {
       return;
     }
-    nextLogCheck = now.plus(LOG_CHECK);
-    for (Kept one : kept) {
+    nextLogCheck = now.plus(LOG_ROTATION_INTERVAL);
+    for (ManagedProcess entry : managed) {
       try {
-        LogFile.bound(one.plan.log(), LogFile.SIZE_LIMIT_BYTES);
+        ComponentLogFile.rotateIfFull(entry.processSpec.log(), ComponentLogFile.SIZE_LIMIT_BYTES);
       } catch (IOException failed) {
-        LOG.warn("cannot rotate a log: file={} reason={}", one.plan.log(), failed.getMessage());
+        LOG.warn(
+            "cannot rotate a log: file={} reason={}", entry.processSpec.log(), failed.getMessage());
       }
     }
   }
 
-  private void report() {
+  private void writeState() {
     List<ComponentReport> reports = new ArrayList<>();
-    for (Kept one : kept) {
-      for (Watched each : one.watched) {
-        reports.add(each.tracker.report(each.component.name(), one.plan.name()));
+    for (ManagedProcess entry : managed) {
+      for (ComponentMonitor monitor : entry.monitored) {
+        reports.add(monitor.tracker.report(monitor.component.name(), entry.processSpec.name()));
       }
     }
-    if (reports.equals(written)) {
+    if (reports.equals(lastReports)) {
       return;
     }
     try {
       Path file = spec.layout().state();
-      StateFile.write(file, self, reports);
-      written = reports;
+      SupervisorStateFile.write(file, self, reports);
+      lastReports = reports;
     } catch (IOException failed) {
       // The disk may be full, or the cluster is being removed. Keep supervising either way.
       LOG.warn("cannot write the state file: reason={}", failed.getMessage());

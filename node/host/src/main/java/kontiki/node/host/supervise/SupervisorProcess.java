@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Layout;
-import kontiki.node.host.machine.ClusterProcesses;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ProcessIdentity;
-import kontiki.node.host.service.ServiceControl;
+import kontiki.node.host.service.SystemdServiceControl;
 
 /**
  * Starts a cluster's supervisor as a process that outlives the command. Its JVM starts while the
@@ -35,7 +35,8 @@ public final class SupervisorProcess implements AutoCloseable {
 
   /** Replaces the running supervisor with a new one, which adopts its components. */
   public static void replace(ClusterSpec spec) throws IOException {
-    Optional<ProcessIdentity> old = new ClusterProcesses(spec.id()).component(Topology.SUPERVISOR);
+    Optional<ProcessIdentity> old =
+        new ClusterProcessFinder(spec.id()).component(ProcessTopology.SUPERVISOR);
     try (SupervisorProcess next = start(spec)) {
       old.ifPresent(process -> process.stop(STOP_TIMEOUT));
       next.begin();
@@ -44,29 +45,30 @@ public final class SupervisorProcess implements AutoCloseable {
 
   /** Starts the supervisor in a new session, with its own log. */
   public static SupervisorProcess start(ClusterSpec spec) throws IOException {
-    if (ServiceControl.isInCharge(spec.layout())) {
-      ServiceControl.Handover handover = ServiceControl.handOver();
+    if (SystemdServiceControl.isManagedByUnit(spec.layout())) {
+      SystemdServiceControl.Handover handover = SystemdServiceControl.handOver();
       return new SupervisorProcess(handover::restart, handover::close);
     }
-    Layout layout = spec.layout();
+    DataDirLayout layout = spec.layout();
     List<String> command = new ArrayList<>(List.of("setsid"));
     command.addAll(
-        Launcher.command(
+        ComponentLauncher.command(
             JvmOptions.SUPERVISE,
             layout,
             List.of("supervise", "--data-dir", spec.dataDirectory().toString())));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder
         .environment()
-        .putAll(Launcher.environment(spec, Topology.SUPERVISOR, JvmOptions.SUPERVISE));
+        .putAll(
+            ComponentLauncher.environment(spec, ProcessTopology.SUPERVISOR, JvmOptions.SUPERVISE));
     builder.directory(new File("/"));
     builder.redirectErrorStream(true);
     builder.redirectOutput(
-        ProcessBuilder.Redirect.appendTo(layout.log(Topology.SUPERVISOR).toFile()));
-    builder.environment().remove(ServiceControl.VARIABLE);
+        ProcessBuilder.Redirect.appendTo(layout.log(ProcessTopology.SUPERVISOR).toFile()));
+    builder.environment().remove(SystemdServiceControl.VARIABLE);
     Process process = builder.start();
-    if (ServiceControl.isInside()) {
-      ClusterSpec.writeWhole(ServiceControl.PID_FILE, process.pid() + "\n");
+    if (SystemdServiceControl.isInsideUnit()) {
+      ClusterSpec.writeAtomically(SystemdServiceControl.PID_FILE, process.pid() + "\n");
     }
     OutputStream input = process.getOutputStream();
     return new SupervisorProcess(

@@ -38,7 +38,7 @@ final class PodShutdown {
   private static final long DEFAULT_GRACE_SECONDS = 30;
 
   /** The time that a kubelet still gives a container after the pod's grace period has expired. */
-  private static final long LAST_SECONDS = 2;
+  private static final long MIN_GRACE_SECONDS = 2;
 
   private final CriRuntime runtime;
   private final long limitSeconds;
@@ -80,16 +80,18 @@ final class PodShutdown {
   private void stopPod(List<Container> pod) {
     long grace = graceSeconds(pod);
     long started = System.nanoTime();
-    LongSupplier left =
+    LongSupplier secondsLeft =
         () ->
             Math.max(
                 grace - TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - started),
-                Math.min(grace, LAST_SECONDS));
-    inParallel(pod.stream().filter(one -> sidecarIndex(one) < 0).toList(), one -> stop(one, left));
+                Math.min(grace, MIN_GRACE_SECONDS));
+    inParallel(
+        pod.stream().filter(container -> sidecarIndex(container) < 0).toList(),
+        container -> stop(container, secondsLeft));
     pod.stream()
-        .filter(one -> sidecarIndex(one) >= 0)
+        .filter(container -> sidecarIndex(container) >= 0)
         .sorted(Comparator.comparingInt(PodShutdown::sidecarIndex).reversed())
-        .forEachOrdered(sidecar -> stop(sidecar, left));
+        .forEachOrdered(sidecar -> stop(sidecar, secondsLeft));
   }
 
   private static int sidecarIndex(Container container) {
@@ -138,7 +140,7 @@ final class PodShutdown {
 
   private static <T> void inParallel(Collection<T> all, Consumer<T> action) {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      all.forEach(one -> threads.execute(() -> action.accept(one)));
+      all.forEach(container -> threads.execute(() -> action.accept(container)));
     }
   }
 }

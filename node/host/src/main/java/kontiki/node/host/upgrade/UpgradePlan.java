@@ -6,41 +6,42 @@ import java.util.List;
 import java.util.Map;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Release;
-import kontiki.node.host.machine.ClusterProcesses;
+import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ProcessIdentity;
-import kontiki.node.host.supervise.Component;
 import kontiki.node.host.supervise.ProcessSpec;
-import kontiki.node.host.supervise.Topology;
+import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.node.host.supervise.SupervisedComponent;
 
 /**
  * Lists the processes on a host that run a release other than the installed one.
  *
  * @param installed the release to upgrade to
- * @param parts all Kontiki processes, in restart order
+ * @param runningProcesses all Kontiki processes, in restart order
  */
-public record UpgradePlan(Release installed, List<Part> parts) {
+public record UpgradePlan(Release installed, List<RunningProcess> runningProcesses) {
   /** The release shown for a process whose environment does not name one. */
-  static final String EARLIER = "an earlier release";
+  static final String UNKNOWN_RELEASE = "an earlier release";
 
   /**
    * A running process.
    *
-   * @param roles the components that it runs; none for the supervisor
+   * @param components the components that it runs; none for the supervisor
    * @param release the release that it runs
    */
-  public record Part(String name, List<String> roles, ProcessIdentity process, String release) {
+  public record RunningProcess(
+      String name, List<String> components, ProcessIdentity process, String release) {
     /** Returns whether the process belongs to the control plane. */
-    boolean isOfControlPlane() {
+    boolean isControlPlane() {
       return !isSupervisor() && !name.contains("/");
     }
 
     boolean isSupervisor() {
-      return name.equals(Topology.SUPERVISOR);
+      return name.equals(ProcessTopology.SUPERVISOR);
     }
   }
 
   public UpgradePlan {
-    parts = List.copyOf(parts);
+    runningProcesses = List.copyOf(runningProcesses);
   }
 
   /**
@@ -50,25 +51,34 @@ public record UpgradePlan(Release installed, List<Part> parts) {
    */
   public static UpgradePlan of(ClusterSpec spec, List<ProcessSpec> processes) {
     Map<String, ProcessIdentity> running = new HashMap<>();
-    for (ProcessIdentity process : new ClusterProcesses(spec.id()).all()) {
-      ClusterProcesses.component(process).ifPresent(name -> running.put(name, process));
+    for (ProcessIdentity process : new ClusterProcessFinder(spec.id()).all()) {
+      ClusterProcessFinder.component(process).ifPresent(name -> running.put(name, process));
     }
-    List<Part> parts = new ArrayList<>();
-    add(parts, Topology.SUPERVISOR, List.of(), running);
+    List<RunningProcess> runningProcesses = new ArrayList<>();
+    add(runningProcesses, ProcessTopology.SUPERVISOR, List.of(), running);
     for (ProcessSpec process : processes) {
       if (process.environment().containsKey(Release.VARIABLE)) {
-        List<String> roles = process.components().stream().map(Component::name).toList();
-        add(parts, process.name(), roles, running);
+        List<String> components =
+            process.components().stream().map(SupervisedComponent::name).toList();
+        add(runningProcesses, process.name(), components, running);
       }
     }
-    return new UpgradePlan(Release.own(), parts);
+    return new UpgradePlan(Release.current(), runningProcesses);
   }
 
   private static void add(
-      List<Part> parts, String name, List<String> roles, Map<String, ProcessIdentity> running) {
+      List<RunningProcess> runningProcesses,
+      String name,
+      List<String> components,
+      Map<String, ProcessIdentity> running) {
     ProcessIdentity process = running.get(name);
     if (process != null) {
-      parts.add(new Part(name, roles, process, process.variable(Release.VARIABLE).orElse(EARLIER)));
+      runningProcesses.add(
+          new RunningProcess(
+              name,
+              components,
+              process,
+              process.variable(Release.VARIABLE).orElse(UNKNOWN_RELEASE)));
     }
   }
 
@@ -79,13 +89,16 @@ public record UpgradePlan(Release installed, List<Part> parts) {
   public UpgradePlan limitedTo(boolean controlPlane, boolean nodes) {
     return new UpgradePlan(
         installed,
-        parts.stream()
-            .filter(part -> part.isSupervisor() || (part.isOfControlPlane() ? controlPlane : nodes))
+        runningProcesses.stream()
+            .filter(running ->
+                running.isSupervisor() || (running.isControlPlane() ? controlPlane : nodes))
             .toList());
   }
 
   /** Returns the processes that need a restart. */
-  public List<Part> due() {
-    return parts.stream().filter(part -> !part.release().equals(installed.toString())).toList();
+  public List<RunningProcess> outdated() {
+    return runningProcesses.stream()
+        .filter(running -> !running.release().equals(installed.toString()))
+        .toList();
   }
 }

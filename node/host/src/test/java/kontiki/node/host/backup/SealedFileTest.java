@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SealedFileTest {
   private static final long SEED = Long.getLong("seed", 11);
-  private static final char[] PHRASE = "open sesame".toCharArray();
+  private static final char[] PASSPHRASE = "open sesame".toCharArray();
 
   private static byte[] content(int length) {
     byte[] content = new byte[length];
@@ -22,35 +22,42 @@ class SealedFileTest {
     return content;
   }
 
-  private static byte[] seal(byte[] content) throws IOException {
+  private static byte[] encrypt(byte[] content) throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    try (SealedOutput out = new SealedOutput(file, PHRASE)) {
+    try (EncryptingOutputStream out = new EncryptingOutputStream(file, PASSPHRASE)) {
       out.write(content);
     }
     return file.toByteArray();
   }
 
-  private static byte[] open(byte[] file, char[] phrase) throws IOException {
-    try (SealedInput in = new SealedInput(new ByteArrayInputStream(file), phrase)) {
+  private static byte[] decrypt(byte[] file, char[] phrase) throws IOException {
+    try (DecryptingInputStream in =
+        new DecryptingInputStream(new ByteArrayInputStream(file), phrase)) {
       return in.readAllBytes();
     }
   }
 
   @ParameterizedTest
   @ValueSource(
-      ints = {0, 1, Passphrase.PIECE_BYTES, Passphrase.PIECE_BYTES + 1, 3 * Passphrase.PIECE_BYTES})
-  void whatWasWrittenIsRead(int length) throws IOException {
+      ints = {
+        0,
+        1,
+        BackupCipher.CHUNK_BYTES,
+        BackupCipher.CHUNK_BYTES + 1,
+        3 * BackupCipher.CHUNK_BYTES
+      })
+  void roundTripsContent(int length) throws IOException {
     byte[] content = content(length);
-    assertThat(open(seal(content), PHRASE)).isEqualTo(content);
+    assertThat(decrypt(encrypt(content), PASSPHRASE)).isEqualTo(content);
   }
 
   @Test
-  void anotherPassphraseOpensNothing() throws IOException {
-    byte[] file = seal(content(100));
-    assertThatThrownBy(() -> open(file, "open sesami".toCharArray()))
+  void rejectsWrongPassphrase() throws IOException {
+    byte[] file = encrypt(content(100));
+    assertThatThrownBy(() -> decrypt(file, "open sesami".toCharArray()))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("the passphrase is wrong");
-    assertThatThrownBy(() -> open(new byte[100], PHRASE))
+    assertThatThrownBy(() -> decrypt(new byte[100], PASSPHRASE))
         .hasMessageContaining("not a cluster backup");
   }
 
@@ -59,39 +66,41 @@ class SealedFileTest {
    * reordered.
    */
   @Test
-  void piecesKeepTheirPlaces() throws IOException {
-    byte[] file = seal(content(3 * Passphrase.PIECE_BYTES));
-    int head = Passphrase.MAGIC.length() + Passphrase.SALT_BYTES;
-    int piece = Passphrase.PIECE_BYTES + Passphrase.TAG_BYTES;
+  void detectsMissingOrReorderedChunks() throws IOException {
+    byte[] file = encrypt(content(3 * BackupCipher.CHUNK_BYTES));
+    int head = BackupCipher.MAGIC.length() + BackupCipher.SALT_BYTES;
+    int piece = BackupCipher.CHUNK_BYTES + BackupCipher.TAG_BYTES;
     byte[] cut = Arrays.copyOf(file, head + 2 * piece);
-    assertThatThrownBy(() -> open(cut, PHRASE)).hasMessage("the file is damaged or truncated");
+    assertThatThrownBy(() -> decrypt(cut, PASSPHRASE))
+        .hasMessage("the file is damaged or truncated");
     byte[] exchanged = file.clone();
     System.arraycopy(file, head, exchanged, head + piece, piece);
     System.arraycopy(file, head + piece, exchanged, head, piece);
-    assertThatThrownBy(() -> open(exchanged, PHRASE)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> decrypt(exchanged, PASSPHRASE)).isInstanceOf(IOException.class);
   }
 
   /** Only a few cases, because key derivation is deliberately slow. */
   @Test
-  void damageIsSeenWhereverItIs() throws IOException {
+  void detectsCorruptionAnywhere() throws IOException {
     Random random = new Random(SEED);
-    byte[] file = seal(content(2 * Passphrase.PIECE_BYTES + 10));
+    byte[] file = encrypt(content(2 * BackupCipher.CHUNK_BYTES + 10));
     for (int i = 0; i < 6; i++) {
       byte[] damaged = Arrays.copyOf(file, file.length - random.nextInt(2) * random.nextInt(1000));
       damaged[random.nextInt(damaged.length)] ^= (byte) (1 + random.nextInt(255));
-      assertThatThrownBy(() -> open(damaged, PHRASE))
+      assertThatThrownBy(() -> decrypt(damaged, PASSPHRASE))
           .as("seed %d, step %d", SEED, i)
           .isInstanceOf(IOException.class);
     }
   }
 
   @Test
-  void aBackupWhosePassphraseBeganWithAByteOrderMarkOpensWithoutIt() throws IOException {
+  void opensBackupWhosePassphraseHadByteOrderMark() throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    byte[] content = content(Passphrase.PIECE_BYTES + 1);
-    try (SealedOutput out = new SealedOutput(file, ("\uFEFF" + new String(PHRASE)).toCharArray())) {
+    byte[] content = content(BackupCipher.CHUNK_BYTES + 1);
+    try (EncryptingOutputStream out =
+        new EncryptingOutputStream(file, ("\uFEFF" + new String(PASSPHRASE)).toCharArray())) {
       out.write(content);
     }
-    assertThat(open(file.toByteArray(), PHRASE)).isEqualTo(content);
+    assertThat(decrypt(file.toByteArray(), PASSPHRASE)).isEqualTo(content);
   }
 }

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Processes;
+import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.UserKubeconfig;
-import kontiki.node.host.supervise.Kubeconfigs;
+import kontiki.node.host.supervise.KubeconfigGenerator;
 import kontiki.orchestrator.client.Connection;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.CertificateSet;
@@ -21,17 +21,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code up} on a running cluster after another process has reissued its certificates. */
 class RenewedKubeconfigTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void thePersonGetsTheRenewedCertificate() throws Exception {
-    Path file = folder.resolve("config");
+  void userKubeconfigGetsRenewedCertificate() throws Exception {
+    Path file = directory.resolve("config");
     ClusterSpec spec =
         new ClusterSpec(
-            "id", "m", folder.resolve("data"), 1, 1, Processes.SHARED, Optional.of(file));
-    Bringup bringup = new Bringup(spec, new Timeline(new PrintWriter(Writer.nullWriter())));
-    PkiDirectory pki = bringup.issue();
-    Kubeconfigs kubeconfigs = new Kubeconfigs(pki, spec.site());
+            "id", "m", directory.resolve("data"), 1, 1, ProcessMode.SHARED, Optional.of(file));
+    ClusterBootstrapper bringup =
+        new ClusterBootstrapper(spec, new StepPrinter(new PrintWriter(Writer.nullWriter())));
+    PkiDirectory pki = bringup.prepareCredentials();
+    KubeconfigGenerator kubeconfigs = new KubeconfigGenerator(pki, spec.network());
     new UserKubeconfig(file).merge(kubeconfigs.admin());
     Connection before = KubeConfig.load(file).connection();
 

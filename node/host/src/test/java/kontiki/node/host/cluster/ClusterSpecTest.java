@@ -11,29 +11,29 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a cluster spec survives being saved and being moved to another host. */
 class ClusterSpecTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void aClusterThatMovesKeepsWhatItWasToldToBe() throws IOException {
+  void movedClusterKeepsItsSettings() throws IOException {
     ClusterSpec before =
         new ClusterSpec(
                 "id",
                 "old",
-                folder,
+                directory,
                 3,
                 2,
-                Processes.SEPARATE,
-                Optional.of(folder.resolve("config")))
+                ProcessMode.SEPARATE,
+                Optional.of(directory.resolve("config")))
             .withGateway()
             .withProxyMode(ProxyMode.USERSPACE);
-    ClusterSpec moved = before.movedTo("new", folder.resolve("there"), before.site());
+    ClusterSpec moved = before.movedTo("new", directory.resolve("there"), before.network());
     assertThat(moved)
         .usingRecursiveComparison()
         .ignoringFields("machine", "dataDirectory", "kubeconfig")
         .isEqualTo(before);
-    assertThat(moved.machine()).isEqualTo("new");
+    assertThat(moved.machineId()).isEqualTo("new");
     assertThat(moved.kubeconfig()).isEmpty();
-    moved.write(folder.resolve("cluster.json"));
-    assertThat(ClusterSpec.read(folder.resolve("cluster.json"))).contains(moved);
+    moved.write(directory.resolve("cluster.json"));
+    assertThat(ClusterSpec.read(directory.resolve("cluster.json"))).contains(moved);
   }
 }

@@ -34,16 +34,16 @@ class UserKubeconfigTest {
         user: {token: secret}
       """;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Path file;
 
   @BeforeEach
   void place() {
-    file = folder.resolve(".kube/config");
+    file = directory.resolve(".kube/config");
   }
 
   @Test
-  void withoutAFileOneIsMadeAndTakenAway() throws IOException {
+  void createsAndRemovesMissingFile() throws IOException {
     new UserKubeconfig(file).merge(ADDED);
     assertThat(KubeConfig.load(file).currentContext()).isEqualTo("kontiki");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -53,20 +53,20 @@ class UserKubeconfigTest {
   }
 
   @Test
-  void entriesOfOthersStayAndTheFileComesBackAsItWas() throws IOException {
+  void preservesOtherEntriesAndRestoresFile() throws IOException {
     Files.createDirectories(file.getParent());
     Files.writeString(file, OTHERS);
     new UserKubeconfig(file).merge(ADDED);
     new UserKubeconfig(file).merge(ADDED);
     assertThat(KubeConfig.load(file).contexts()).containsExactly("work", "kontiki");
-    assertThat(folder.resolve(".kube/config.before-kontiki")).hasContent(OTHERS);
+    assertThat(directory.resolve(".kube/config.before-kontiki")).hasContent(OTHERS);
     new UserKubeconfig(file).remove("kontiki");
     assertThat(Files.readString(file)).isEqualTo(OTHERS);
-    assertThat(folder.resolve(".kube/config.before-kontiki")).doesNotExist();
+    assertThat(directory.resolve(".kube/config.before-kontiki")).doesNotExist();
   }
 
   @Test
-  void whatWasAddedMeanwhileIsKept() throws IOException {
+  void keepsEntriesAddedLater() throws IOException {
     Files.createDirectories(file.getParent());
     Files.writeString(file, OTHERS);
     UserKubeconfig user = new UserKubeconfig(file);
@@ -75,11 +75,11 @@ class UserKubeconfigTest {
     KubeConfig.load(file).merge(more).write(file);
     user.remove("kontiki");
     assertThat(KubeConfig.load(file).contexts()).containsExactly("work", "new");
-    assertThat(folder.resolve(".kube/config.before-kontiki")).hasContent(OTHERS);
+    assertThat(directory.resolve(".kube/config.before-kontiki")).hasContent(OTHERS);
   }
 
   @Test
-  void aBrokenFileIsRefusedAndStaysAsItIs() throws IOException {
+  void rejectsCorruptFileWithoutChangingIt() throws IOException {
     Files.createDirectories(file.getParent());
     Files.writeString(file, "not: [yaml");
     UserKubeconfig user = new UserKubeconfig(file);
@@ -89,6 +89,6 @@ class UserKubeconfigTest {
     assertThatThrownBy(() -> user.merge(ADDED)).isInstanceOf(IOException.class);
     assertThatThrownBy(() -> user.remove("kontiki")).isInstanceOf(IOException.class);
     assertThat(file).hasContent("not: [yaml");
-    assertThat(folder.resolve(".kube/config.before-kontiki")).doesNotExist();
+    assertThat(directory.resolve(".kube/config.before-kontiki")).doesNotExist();
   }
 }

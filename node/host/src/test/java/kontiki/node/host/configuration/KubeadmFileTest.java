@@ -59,24 +59,27 @@ class KubeadmFileTest {
       skipPhases: [addon/kube-proxy, show-join-command]
       """;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
-  private Translation translate(String text, Set<KubeadmKind> kinds) throws IOException {
+  private TranslatedConfig translate(String text, Set<KubeadmKind> kinds) throws IOException {
     return translate(text.getBytes(StandardCharsets.UTF_8), kinds);
   }
 
-  private Translation translate(byte[] text, Set<KubeadmKind> kinds) throws IOException {
-    return KubeadmFile.read(Files.write(folder.resolve("file.yaml"), text)).translate(kinds);
+  private TranslatedConfig translate(byte[] text, Set<KubeadmKind> kinds) throws IOException {
+    return KubeadmFile.read(Files.write(directory.resolve("file.yaml"), text)).translate(kinds);
   }
 
-  private static List<String> words(Translation translation) {
-    return translation.flags().stream().flatMap(flag -> flag.words().stream()).sorted().toList();
+  private static List<String> args(TranslatedConfig translation) {
+    return translation.flags().stream()
+        .flatMap(flag -> flag.arguments().stream())
+        .sorted()
+        .toList();
   }
 
   @Test
-  void fieldsAreTheFlagsOfInit() throws IOException {
-    Translation translation = translate(INIT_FILE + "---\n" + CLUSTER, INIT);
-    assertThat(words(translation))
+  void translatesFieldsToInitFlags() throws IOException {
+    TranslatedConfig translation = translate(INIT_FILE + "---\n" + CLUSTER, INIT);
+    assertThat(args(translation))
         .containsExactly(
             "--apiserver-advertise-address=10.0.0.5",
             "--apiserver-bind-port=7443",
@@ -92,7 +95,7 @@ class KubeadmFileTest {
             "--skip-phases=show-join-command",
             "--token-ttl=2h0m0s",
             "--token=abcdef.0123456789abcdef");
-    assertThat(translation.withoutMeaning())
+    assertThat(translation.ignored())
         .containsExactlyInAnyOrder(
             "ClusterConfiguration.kubernetesVersion",
             "ClusterConfiguration.apiServer.extraArgs.audit-log-path",
@@ -120,8 +123,8 @@ class KubeadmFileTest {
         kind: InitConfiguration
         nodeRegistration: {kubeletExtraArgs: {pod-max-pids: "100"}}
         """;
-    Translation translation = translate(text, INIT);
-    assertThat(words(translation))
+    TranslatedConfig translation = translate(text, INIT);
+    assertThat(args(translation))
         .containsExactly(
             "--apiserver-arg=anonymous-auth=false",
             "--apiserver-arg=oidc-required-claim=a=1",
@@ -129,14 +132,14 @@ class KubeadmFileTest {
             "--etcd-arg=quota-backend-bytes=4000000000",
             "--kubelet-arg=pod-max-pids=100",
             "--scheduler-arg=scheduler-name=second");
-    assertThat(translation.withoutMeaning())
+    assertThat(translation.ignored())
         .containsExactly(
             "ClusterConfiguration.apiServer.extraArgs.profiling",
             "ClusterConfiguration.scheduler.extraArgs.bind-address");
   }
 
   @Test
-  void fieldsAreTheFlagsOfJoin() throws IOException {
+  void translatesFieldsToJoinFlags() throws IOException {
     String pin = "sha256:" + "0".repeat(64);
     String text =
         """
@@ -155,38 +158,38 @@ class KubeadmFileTest {
           localAPIEndpoint: {bindPort: 6443}
         """
             .formatted(pin, "1".repeat(64));
-    Translation translation = translate(text, Set.of(KubeadmKind.JOIN));
-    assertThat(words(translation))
+    TranslatedConfig translation = translate(text, Set.of(KubeadmKind.JOIN));
+    assertThat(args(translation))
         .containsExactly(
             "--certificate-key=" + "1".repeat(64),
             "--control-plane",
             "--discovery-token-ca-cert-hash=" + pin,
             "--token=abcdef.0123456789abcdef",
             "10.0.0.5:6443");
-    assertThat(translation.withoutMeaning()).containsExactly("JoinConfiguration.caCertPath");
+    assertThat(translation.ignored()).containsExactly("JoinConfiguration.caCertPath");
     assertThatThrownBy(() -> translate(text, INIT))
         .hasMessageEndingWith("it has no ClusterConfiguration or InitConfiguration");
   }
 
   @Test
-  void itDoesNotMatterHowItWasSaved() throws IOException {
-    List<String> plain = words(translate(CLUSTER, INIT));
+  void acceptsAnyEncoding() throws IOException {
+    List<String> plain = args(translate(CLUSTER, INIT));
     String crlf = CLUSTER.replace("\n", "\r\n");
     for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-      assertThat(words(translate(("\ufeff" + crlf).getBytes(charset), INIT))).isEqualTo(plain);
+      assertThat(args(translate(("\ufeff" + crlf).getBytes(charset), INIT))).isEqualTo(plain);
     }
     String joined = "---\n---\n# nothing yet\n---\n\ufeff" + crlf + "\r\n---\r\n...\n";
-    assertThat(words(translate(joined, INIT))).isEqualTo(plain);
+    assertThat(args(translate(joined, INIT))).isEqualTo(plain);
   }
 
   @Test
-  void whatMayBeMistypedIsNamed() throws IOException {
-    Translation translation = translate(CLUSTER.replace("podSubnet", "podSubent"), INIT);
+  void reportsPossibleTypos() throws IOException {
+    TranslatedConfig translation = translate(CLUSTER.replace("podSubnet", "podSubent"), INIT);
     assertThat(translation.unknown()).containsExactly("ClusterConfiguration.networking.podSubent");
   }
 
   @Test
-  void ofAKubeletConfigurationCountsWhatAKubeletStartsWith() throws IOException {
+  void appliesSupportedKubeletConfigurationFields() throws IOException {
     String file =
         CLUSTER
             +
@@ -199,20 +202,20 @@ staticPodPath: /etc/kubernetes/manifests
 evictionPressureTransitionPeriod: 0s
 systemReserved: {cpu: 100m}
 """;
-    Translation taken = translate(file, INIT);
+    TranslatedConfig taken = translate(file, INIT);
     assertThat(taken.flags().getLast().value())
         .contains("cpu: 100m")
         .doesNotContain("systemd", "staticPodPath", "0s");
-    assertThat(taken.withoutMeaning())
+    assertThat(taken.ignored())
         .contains("KubeletConfiguration.cgroupDriver", "KubeletConfiguration.staticPodPath");
 
-    Translation wrong = translate(file.replace("cpu:", "wind:"), INIT);
+    TranslatedConfig wrong = translate(file.replace("cpu:", "wind:"), INIT);
     assertThat(wrong.flags()).isEqualTo(translate(CLUSTER, INIT).flags());
-    assertThat(wrong.withoutMeaning().getLast()).contains("cannot reserve \"wind\"");
+    assertThat(wrong.ignored().getLast()).contains("cannot reserve \"wind\"");
   }
 
   @Test
-  void whatIsNoConfigurationIsRefusedWithItsReason() {
+  void rejectsInvalidConfigurationWithReason() {
     for (String[] one :
         new String[][] {
           {CLUSTER.replace("v1beta3", "v1beta1"), "has apiVersion kubeadm.k8s.io/v1beta1: use"},
@@ -226,11 +229,11 @@ systemReserved: {cpu: 100m}
         }) {
       assertThatThrownBy(() -> translate(one[0], INIT))
           .isInstanceOf(IOException.class)
-          .hasMessageStartingWith(folder.resolve("file.yaml") + ": ")
+          .hasMessageStartingWith(directory.resolve("file.yaml") + ": ")
           .hasMessageContaining(one[1]);
     }
-    assertThatThrownBy(() -> KubeadmFile.read(folder.resolve("none.yaml")))
-        .hasMessage("there is no file " + folder.resolve("none.yaml"));
+    assertThatThrownBy(() -> KubeadmFile.read(directory.resolve("none.yaml")))
+        .hasMessage("there is no file " + directory.resolve("none.yaml"));
   }
 
   /** A token is a secret, and must not be logged with the other fields. */
@@ -238,7 +241,7 @@ systemReserved: {cpu: 100m}
   void valuesAreNotPrinted() throws IOException {
     String all =
         translate(INIT_FILE, INIT).flags().stream()
-            .map(Translation.Flag::toString)
+            .map(TranslatedConfig.Flag::toString)
             .collect(Collectors.joining());
     assertThat(all).contains("--token").doesNotContain("abcdef");
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for cluster DNS. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class ClusterDnsTest {
   /**
    * Resolves names as programs do: through /etc/hosts, then the name server with the search list.
@@ -39,21 +39,21 @@ class ClusterDnsTest {
 
   @Test
   @DisplayName("DNS should provide DNS for the cluster")
-  void theApiServerHasAName(Space space) {
-    Traffic.tools(space, "asks", "asks", "");
+  void resolvesApiServerName(TestNamespace space) {
+    NetworkTestPods.tools(space, "asks", "asks", "");
     var unused = space.awaitReady("asks");
     String name = "kubernetes.default.svc.cluster.local";
     String address = resolve(space, "kubernetes.default");
     assertThat(address).matches("[0-9.]+");
-    assertThat(Traffic.perl(space, "asks", RESOLVE_OVER_TCP, name)).isEqualTo(address);
+    assertThat(NetworkTestPods.perl(space, "asks", RESOLVE_OVER_TCP, name)).isEqualTo(address);
   }
 
   @Test
   @DisplayName("DNS should provide /etc/hosts entries for the cluster")
-  void aPodFindsItself(Space space) {
-    Traffic.service(space, "team", "clusterIP: None, selector: {app: asks}");
-    Traffic.tools(space, "asks", "asks", "hostname: scribe, subdomain: team");
-    String address = Traffic.address(space, "asks");
+  void podResolvesOwnHostName(TestNamespace space) {
+    NetworkTestPods.service(space, "team", "clusterIP: None, selector: {app: asks}");
+    NetworkTestPods.tools(space, "asks", "asks", "hostname: scribe, subdomain: team");
+    String address = NetworkTestPods.address(space, "asks");
     assertThat(resolve(space, "scribe")).isEqualTo(address);
     assertThat(resolve(space, "scribe.team." + zone(space))).isEqualTo(address);
     assertThat(space.shell("asks", "cat /etc/hosts")).contains("scribe.team." + zone(space));
@@ -61,13 +61,13 @@ class ClusterDnsTest {
 
   @Test
   @DisplayName("DNS should provide DNS for services")
-  void servicesHaveAddressesPortsAndNames(Space space) {
-    Traffic.client(space);
-    Traffic.web(space, "web-a", "web", "");
+  void resolvesServiceRecords(TestNamespace space) {
+    NetworkTestPods.client(space);
+    NetworkTestPods.web(space, "web-a", "web", "");
     String ports = "selector: {app: web}, ports: [{name: http, port: 80, targetPort: 8080}]";
-    Traffic.service(space, "web", ports);
-    Traffic.service(space, "pods", "clusterIP: None, " + ports);
-    String pod = Traffic.address(space, "web-a");
+    NetworkTestPods.service(space, "web", ports);
+    NetworkTestPods.service(space, "pods", "clusterIP: None, " + ports);
+    String pod = NetworkTestPods.address(space, "web-a");
     String address = space.of(Service.class).get("web").getSpec().getClusterIP();
     awaitRecord(space, "web." + zone(space), "Address: " + address);
     awaitRecord(space, "pods." + zone(space), "Address: " + pod);
@@ -78,9 +78,9 @@ class ClusterDnsTest {
 
   @Test
   @DisplayName("DNS should resolve DNS of partial qualified names for services")
-  void theBeginningOfANameIsEnough(Space space) {
-    Traffic.tools(space, "asks", "asks", "");
-    Traffic.service(space, "web", "selector: {app: asks}, ports: [{port: 80}]");
+  void resolvesPartiallyQualifiedNames(TestNamespace space) {
+    NetworkTestPods.tools(space, "asks", "asks", "");
+    NetworkTestPods.service(space, "web", "selector: {app: asks}, ports: [{port: 80}]");
     var unused = space.awaitReady("asks");
     String address = space.of(Service.class).get("web").getSpec().getClusterIP();
     for (String name :
@@ -91,24 +91,27 @@ class ClusterDnsTest {
 
   @Test
   @DisplayName("DNS should provide DNS for pods for Hostname")
-  void aPodHasANameBelowItsService(Space space) {
+  void resolvesPodHostnameUnderService(TestNamespace space) {
     startNamedPod(space);
     awaitRecord(
-        space, "scribe.team." + zone(space), "Address: " + Traffic.address(space, "writes"));
+        space,
+        "scribe.team." + zone(space),
+        "Address: " + NetworkTestPods.address(space, "writes"));
   }
 
   @Test
   @DisplayName("DNS should provide DNS for pods for Subdomain")
-  void aServiceWithoutAddressHasThoseOfItsPods(Space space) {
+  void headlessServiceResolvesToPods(TestNamespace space) {
     startNamedPod(space);
-    awaitRecord(space, "team." + zone(space), "Address: " + Traffic.address(space, "writes"));
+    awaitRecord(
+        space, "team." + zone(space), "Address: " + NetworkTestPods.address(space, "writes"));
   }
 
   @Test
   @DisplayName("DNS should provide DNS for ExternalName services")
-  void aServiceMayBeAnotherName(Space space) {
-    Traffic.client(space);
-    Traffic.service(space, "other", "type: ExternalName, externalName: foo.example.com");
+  void resolvesExternalNameService(TestNamespace space) {
+    NetworkTestPods.client(space);
+    NetworkTestPods.service(space, "other", "type: ExternalName, externalName: foo.example.com");
     String alias = "-type=cname other." + zone(space);
     awaitRecord(space, alias, "canonical name = foo.example.com");
     space.merge(Service.class, "other", "{\"spec\":{\"externalName\":\"bar.example.com\"}}");
@@ -123,7 +126,7 @@ class ClusterDnsTest {
 
   @Test
   @DisplayName("DNS should support configurable pod DNS nameservers")
-  void aPodMayHaveItsOwnNameServers(Space space) {
+  void podUsesCustomNameServers(TestNamespace space) {
     assertThat(
             space.run(
                 """
@@ -135,24 +138,26 @@ class ClusterDnsTest {
   }
 
   /** Starts a client, and a pod with its own host name under a Service. */
-  private static void startNamedPod(Space space) {
-    Traffic.client(space);
-    Traffic.service(space, "team", "clusterIP: None, selector: {app: writes}, ports: [{port: 80}]");
-    Traffic.web(space, "writes", "writes", "hostname: scribe, subdomain: team");
+  private static void startNamedPod(TestNamespace space) {
+    NetworkTestPods.client(space);
+    NetworkTestPods.service(
+        space, "team", "clusterIP: None, selector: {app: writes}, ports: [{port: 80}]");
+    NetworkTestPods.web(space, "writes", "writes", "hostname: scribe, subdomain: team");
   }
 
-  private static String zone(Space space) {
+  private static String zone(TestNamespace space) {
     return space.name() + ".svc.cluster.local";
   }
 
-  private static String resolve(Space space, String name) {
-    return Traffic.perl(space, "asks", RESOLVE, name);
+  private static String resolve(TestNamespace space, String name) {
+    return NetworkTestPods.perl(space, "asks", RESOLVE, name);
   }
 
   /** Waits until the client's lookup of a name returns the expected record. */
-  static void awaitRecord(Space space, String question, String pattern) {
-    String ask = "nslookup %s 2>&1 | grep -E \"%s\"".formatted(question, pattern);
+  static void awaitRecord(TestNamespace space, String request, String pattern) {
+    String ask = "nslookup %s 2>&1 | grep -E \"%s\"".formatted(request, pattern);
     var unused =
-        space.shell(Traffic.CLIENT, "timeout 60 sh -c 'until %s; do sleep 1; done'".formatted(ask));
+        space.shell(
+            NetworkTestPods.CLIENT, "timeout 60 sh -c 'until %s; do sleep 1; done'".formatted(ask));
   }
 }

@@ -14,24 +14,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for CronJob scheduling and concurrency policies. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 @Tag("long")
 class CronJobsTest {
   @Test
   @DisplayName("CronJob should schedule multiple jobs concurrently")
-  void twoMayRunAtATime(Space space) {
+  void allowsConcurrentJobs(TestNamespace space) {
     create(space, "work", "concurrencyPolicy: Allow");
     assertThat(awaitActive(space, 2).stream().distinct()).hasSize(2);
   }
 
   @Test
   @DisplayName("CronJob should not schedule jobs when suspended")
-  void aSuspendedOneStartsNothing(Space space) {
+  void suspendedCronJobStartsNoJobs(TestNamespace space) {
     create(space, "asleep", "suspend: true");
     create(space, "work", "concurrencyPolicy: Allow");
     awaitActive(space, 2);
     CronJob asleep = space.of(CronJob.class).get("asleep");
-    assertThat(Workloads.all(space, Job.class, ""))
+    assertThat(WorkloadFixtures.all(space, Job.class, ""))
         .isNotEmpty()
         .noneMatch(job -> Owners.isControlledBy(job, asleep));
     assertThat(asleep.getStatus().getActive()).isEmpty();
@@ -39,35 +39,37 @@ class CronJobsTest {
 
   @Test
   @DisplayName("CronJob should not schedule new jobs when ForbidConcurrent")
-  void theNextWaitsForTheEndOfTheLast(Space space) {
+  void forbidPolicyWaitsForRunningJob(TestNamespace space) {
     create(space, "work", "concurrencyPolicy: Forbid");
     List<String> first = awaitActive(space, 1);
-    Workloads.awaitAll(
+    WorkloadFixtures.awaitAll(
         space,
         Event.class,
         "",
         "told of a job that was not started",
         events -> events.stream().anyMatch(event -> event.getReason().equals("JobAlreadyActive")));
-    assertThat(Workloads.all(space, Job.class, "")).map(Workloads::name).isEqualTo(first);
+    assertThat(WorkloadFixtures.all(space, Job.class, ""))
+        .map(WorkloadFixtures::name)
+        .isEqualTo(first);
   }
 
   @Test
   @DisplayName("CronJob should replace jobs when ReplaceConcurrent")
-  void theNextTakesThePlaceOfTheLast(Space space) {
+  void replacePolicyReplacesRunningJob(TestNamespace space) {
     create(space, "work", "concurrencyPolicy: Replace");
     List<String> first = awaitActive(space, 1);
-    Workloads.awaitAll(
+    WorkloadFixtures.awaitAll(
         space,
         CronJob.class,
         "",
         "had another active job",
         all -> active(all).size() == 1 && !active(all).equals(first));
-    assertThat(Workloads.all(space, Job.class, ""))
+    assertThat(WorkloadFixtures.all(space, Job.class, ""))
         .singleElement()
-        .satisfies(job -> assertThat(Workloads.name(job)).isNotEqualTo(first.getFirst()));
+        .satisfies(job -> assertThat(WorkloadFixtures.name(job)).isNotEqualTo(first.getFirst()));
   }
 
-  private static void create(Space space, String name, String policy) {
+  private static void create(TestNamespace space, String name, String policy) {
     var unused =
         space.create(
             CronJob.class,
@@ -77,12 +79,12 @@ class CronJobsTest {
               restartPolicy: OnFailure, terminationGracePeriodSeconds: 1,
               containers: [{name: main, image: '%s'}]}}}}}
             """
-                .formatted(name, policy, Workloads.IDLE));
+                .formatted(name, policy, WorkloadFixtures.IDLE));
   }
 
   /** Waits for this many active Jobs and returns their names. */
-  private static List<String> awaitActive(Space space, int count) {
-    return Workloads.awaitAll(
+  private static List<String> awaitActive(TestNamespace space, int count) {
+    return WorkloadFixtures.awaitAll(
             space,
             CronJob.class,
             "",

@@ -1,6 +1,6 @@
 package kontiki.node.host.conformance;
 
-import static kontiki.node.host.conformance.Workloads.IDLE;
+import static kontiki.node.host.conformance.WorkloadFixtures.IDLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Node;
@@ -22,33 +22,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for DaemonSets. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class DaemonSetsTest {
   private static final String HASH = "controller-revision-hash";
   private static final String ABSENT = "kontiki/absent:1";
 
   @Test
   @DisplayName("Daemon set should run and stop simple daemon")
-  void eachNodeHasOneAndGetsAnother(Space space) {
+  void runsAndRecreatesPodOnEachNode(TestNamespace space) {
     create(space, "");
-    Pod first = awaitEverywhere(space).getFirst();
-    space.of(Pod.class).delete(Workloads.name(first), DeleteOptions.DEFAULT);
-    awaitSuccessor(space, first);
+    Pod first = awaitOnAllNodes(space).getFirst();
+    space.of(Pod.class).delete(WorkloadFixtures.name(first), DeleteOptions.DEFAULT);
+    awaitReplacement(space, first);
   }
 
   @Test
   @DisplayName("Daemon set should run and stop complex daemon")
-  void theLabelsOfANodeSayWhetherItHasOne(Space space) {
+  void followsNodeSelector(TestNamespace space) {
     String key = space.name();
-    String node = Workloads.name(nodes(space).getFirst());
+    String node = WorkloadFixtures.name(nodes(space).getFirst());
     create(space, "nodeSelector: {%s: blue}, ".formatted(key));
     try {
       DaemonSet idle = awaitScheduled(space, 0);
       assertThat(idle.getStatus().getCurrentNumberScheduled()).isZero();
       label(space, node, "\"blue\"");
-      assertThat(Workloads.awaitReady(space, "web", 1)).map(Pods::nodeName).containsExactly(node);
+      assertThat(WorkloadFixtures.awaitReady(space, "web", 1))
+          .map(Pods::nodeName)
+          .containsExactly(node);
       label(space, node, "\"green\"");
-      Workloads.awaitNone(space, Pod.class, "app=web");
+      WorkloadFixtures.awaitNone(space, Pod.class, "app=web");
       patch(
           space,
           """
@@ -56,7 +58,9 @@ class DaemonSetsTest {
             "template": {"spec": {"nodeSelector": {"%s": "green"}}}}}
           """
               .formatted(key));
-      assertThat(Workloads.awaitReady(space, "web", 1)).map(Pods::nodeName).containsExactly(node);
+      assertThat(WorkloadFixtures.awaitReady(space, "web", 1))
+          .map(Pods::nodeName)
+          .containsExactly(node);
     } finally {
       label(space, node, "null");
     }
@@ -64,26 +68,28 @@ class DaemonSetsTest {
 
   @Test
   @DisplayName("Daemon set should retry creating failed daemon pods")
-  void aFailedPodIsReplaced(Space space) {
+  void replacesFailedPod(TestNamespace space) {
     create(space, "");
-    Pod first = awaitEverywhere(space).getFirst();
+    Pod first = awaitOnAllNodes(space).getFirst();
     String failed = "{\"status\":{\"phase\":\"Failed\"}}";
-    assertThat(Workloads.patch(space, Pod.class, Workloads.name(first), failed, "status"))
+    assertThat(
+            WorkloadFixtures.patch(
+                space, Pod.class, WorkloadFixtures.name(first), failed, "status"))
         .isNotNull();
-    awaitSuccessor(space, first);
-    space.awaitEnd(Pod.class, Workloads.name(first));
+    awaitReplacement(space, first);
+    space.awaitDeleted(Pod.class, WorkloadFixtures.name(first));
   }
 
   @Test
   @DisplayName(
       "Daemon set should update pod when spec was updated and update strategy is RollingUpdate")
-  void anUpdateReplacesEachPod(Space space) {
+  void rollingUpdateReplacesEachPod(TestNamespace space) {
     create(space, "");
-    List<Pod> old = awaitEverywhere(space);
+    List<Pod> old = awaitOnAllNodes(space);
     assertThat(revisions(space, "app=web")).hasSize(1);
-    setImage(space, Space.IMAGE);
-    List<Pod> updated = awaitImage(space, Space.IMAGE);
-    assertThat(updated).extracting(Workloads::uid).doesNotContainAnyElementsOf(uids(old));
+    setImage(space, TestNamespace.IMAGE);
+    List<Pod> updated = awaitImage(space, TestNamespace.IMAGE);
+    assertThat(updated).extracting(WorkloadFixtures::uid).doesNotContainAnyElementsOf(uids(old));
     List<ControllerRevision> revisions = revisions(space, "app=web");
     assertThat(revisions).hasSize(2);
     assertThat(revisions)
@@ -101,19 +107,19 @@ class DaemonSetsTest {
 
   @Test
   @DisplayName("Daemon set should rollback without unnecessary restarts")
-  void aRollbackLeavesThePodsThatWereNotUpdated(Space space) {
+  void rollbackKeepsPodsThatWereNotUpdated(TestNamespace space) {
     create(space, "");
-    List<Pod> old = awaitEverywhere(space);
+    List<Pod> old = awaitOnAllNodes(space);
     setImage(space, ABSENT);
     List<Pod> stuck =
-        Workloads.awaitAll(
+        WorkloadFixtures.awaitAll(
             space,
             Pod.class,
             "app=web",
             "were stuck in the update",
             pods ->
                 pods.size() == old.size()
-                    && pods.stream().anyMatch(pod -> Workloads.image(pod).equals(ABSENT)));
+                    && pods.stream().anyMatch(pod -> WorkloadFixtures.image(pod).equals(ABSENT)));
     Set<String> untouched = uids(stuck);
     untouched.retainAll(uids(old));
     assertThat(untouched).hasSize(old.size() - 1);
@@ -123,28 +129,29 @@ class DaemonSetsTest {
 
   @Test
   @DisplayName("Daemon set should list and delete a collection of DaemonSets")
-  void daemonSetsGoTogether(Space space) {
+  void deletesCollection(TestNamespace space) {
     create(space, "");
-    awaitEverywhere(space);
-    assertThat(Workloads.all(space, DaemonSet.class, "set=web")).hasSize(1);
+    awaitOnAllNodes(space);
+    assertThat(WorkloadFixtures.all(space, DaemonSet.class, "set=web")).hasSize(1);
     space
         .of(DaemonSet.class)
         .deleteCollection(DeleteOptions.DEFAULT, ListOptions.labels("set=web"));
-    Workloads.awaitNone(space, DaemonSet.class, "set=web");
-    Workloads.awaitNone(space, Pod.class, "app=web");
+    WorkloadFixtures.awaitNone(space, DaemonSet.class, "set=web");
+    WorkloadFixtures.awaitNone(space, Pod.class, "app=web");
   }
 
   @Test
   @DisplayName("ControllerRevision should manage the lifecycle of a ControllerRevision")
-  void revisionsAreObjectsLikeOthers(Space space) {
+  void controllerRevisionLifecycle(TestNamespace space) {
     create(space, "");
-    awaitEverywhere(space);
+    awaitOnAllNodes(space);
     DaemonSet set = space.of(DaemonSet.class).get("web");
     ControllerRevision first = revisions(space, "app=web").getFirst();
     assertThat(Owners.isControlledBy(first, set)).isTrue();
     String patch = "{\"metadata\":{\"labels\":{\"test\":\"patched\"}}}";
     ControllerRevision patched =
-        Workloads.patch(space, ControllerRevision.class, Workloads.name(first), patch);
+        WorkloadFixtures.patch(
+            space, ControllerRevision.class, WorkloadFixtures.name(first), patch);
     assertThat(patched.getMetadata().getLabels()).containsEntry("test", "patched");
 
     ControllerRevision second =
@@ -165,51 +172,51 @@ class DaemonSetsTest {
         .containsEntry("test", "updated");
     assertThat(revisions(space, "app=web")).hasSize(2);
     space.of(ControllerRevision.class).delete("web-second", DeleteOptions.DEFAULT);
-    space.awaitEnd(ControllerRevision.class, "web-second");
+    space.awaitDeleted(ControllerRevision.class, "web-second");
 
-    setImage(space, Space.IMAGE);
-    awaitImage(space, Space.IMAGE);
+    setImage(space, TestNamespace.IMAGE);
+    awaitImage(space, TestNamespace.IMAGE);
     assertThat(revisions(space, "app=web")).hasSize(2);
     space
         .of(ControllerRevision.class)
         .deleteCollection(DeleteOptions.DEFAULT, ListOptions.labels("test=patched"));
-    Workloads.awaitNone(space, ControllerRevision.class, "test=patched");
+    WorkloadFixtures.awaitNone(space, ControllerRevision.class, "test=patched");
     assertThat(revisions(space, "app=web")).hasSize(1);
   }
 
-  private static void create(Space space, String podSpec) {
+  private static void create(TestNamespace space, String podSpec) {
     var unused =
         space.create(
             DaemonSet.class,
             "metadata: {name: web, labels: {set: web}}\n"
-                + Workloads.spec("web", IDLE, "")
+                + WorkloadFixtures.spec("web", IDLE, "")
                     .replace("spec: {term", "spec: {" + podSpec + "term"));
   }
 
-  private static void setImage(Space space, String image) {
+  private static void setImage(TestNamespace space, String image) {
     String policy = image.equals(ABSENT) ? "Never" : "IfNotPresent";
-    String containers = Workloads.containers(image, policy);
+    String containers = WorkloadFixtures.containers(image, policy);
     patch(space, "{\"spec\":{\"template\":{\"spec\":{%s}}}}".formatted(containers));
   }
 
-  private static void patch(Space space, String json) {
-    assertThat(Workloads.patch(space, DaemonSet.class, "web", json)).isNotNull();
+  private static void patch(TestNamespace space, String json) {
+    assertThat(WorkloadFixtures.patch(space, DaemonSet.class, "web", json)).isNotNull();
   }
 
-  private static void label(Space space, String node, String value) {
+  private static void label(TestNamespace space, String node, String value) {
     String labels = "{\"metadata\":{\"labels\":{\"%s\":%s}}}".formatted(space.name(), value);
-    assertThat(Workloads.patch(space, Node.class, node, labels)).isNotNull();
+    assertThat(WorkloadFixtures.patch(space, Node.class, node, labels)).isNotNull();
   }
 
-  private static List<Node> nodes(Space space) {
+  private static List<Node> nodes(TestNamespace space) {
     return space.of(Node.class).list(ListOptions.ALL).items();
   }
 
-  private static List<ControllerRevision> revisions(Space space, String labels) {
-    return Workloads.all(space, ControllerRevision.class, labels);
+  private static List<ControllerRevision> revisions(TestNamespace space, String labels) {
+    return WorkloadFixtures.all(space, ControllerRevision.class, labels);
   }
 
-  private static DaemonSet awaitScheduled(Space space, int wanted) {
+  private static DaemonSet awaitScheduled(TestNamespace space, int wanted) {
     return space.await(
         DaemonSet.class,
         "web",
@@ -219,16 +226,16 @@ class DaemonSetsTest {
                 && set.getStatus().getDesiredNumberScheduled() == wanted);
   }
 
-  private static List<Pod> awaitEverywhere(Space space) {
+  private static List<Pod> awaitOnAllNodes(TestNamespace space) {
     int nodes = nodes(space).size();
-    List<Pod> pods = Workloads.awaitReady(space, "web", nodes);
+    List<Pod> pods = WorkloadFixtures.awaitReady(space, "web", nodes);
     assertThat(pods.stream().map(Pods::nodeName).distinct()).hasSize(nodes);
     return pods;
   }
 
-  private static List<Pod> awaitImage(Space space, String image) {
+  private static List<Pod> awaitImage(TestNamespace space, String image) {
     int nodes = nodes(space).size();
-    return Workloads.awaitAll(
+    return WorkloadFixtures.awaitAll(
         space,
         Pod.class,
         "app=web",
@@ -237,27 +244,27 @@ class DaemonSetsTest {
             pods.size() == nodes
                 && pods.stream()
                     .allMatch(pod ->
-                        Workloads.image(pod).equals(image)
+                        WorkloadFixtures.image(pod).equals(image)
                             && Pods.isReady(pod)
                             && Pods.isActive(pod)));
   }
 
-  private static void awaitSuccessor(Space space, Pod gone) {
+  private static void awaitReplacement(TestNamespace space, Pod gone) {
     var unused =
-        Workloads.awaitAll(
+        WorkloadFixtures.awaitAll(
             space,
             Pod.class,
             "app=web",
-            "had a successor of " + Workloads.name(gone),
+            "had a successor of " + WorkloadFixtures.name(gone),
             pods ->
                 pods.stream()
                     .anyMatch(pod ->
-                        !Workloads.uid(pod).equals(Workloads.uid(gone))
+                        !WorkloadFixtures.uid(pod).equals(WorkloadFixtures.uid(gone))
                             && Pods.nodeName(pod).equals(Pods.nodeName(gone))
                             && Pods.isReady(pod)));
   }
 
   private static Set<String> uids(List<Pod> pods) {
-    return pods.stream().map(Workloads::uid).collect(Collectors.toCollection(TreeSet::new));
+    return pods.stream().map(WorkloadFixtures::uid).collect(Collectors.toCollection(TreeSet::new));
   }
 }

@@ -1,6 +1,6 @@
 package kontiki.node.host.conformance;
 
-import static kontiki.node.host.conformance.Workloads.IDLE;
+import static kontiki.node.host.conformance.WorkloadFixtures.IDLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
@@ -18,44 +18,44 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for Deployment rollouts. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class DeploymentsTest {
   private static final String REVISION = "deployment.kubernetes.io/revision";
   private static final String ABSENT = "kontiki/absent:1";
 
   @Test
   @DisplayName("Deployment RollingUpdateDeployment should delete old pods and create new ones")
-  void aRollingUpdateAdoptsAndReplacesTheOldReplicaSet(Space space) {
+  void rollingUpdateAdoptsAndReplacesOldReplicaSet(TestNamespace space) {
     ReplicaSet old =
         space.create(
             ReplicaSet.class,
             "metadata: {name: old, labels: {app: web}, annotations: {%s: '3546343826724305832'}}\n"
                     .formatted(REVISION)
-                + Workloads.spec("web", Space.IMAGE, "replicas: 1"));
-    Workloads.awaitReady(space, "web", 1);
+                + WorkloadFixtures.spec("web", TestNamespace.IMAGE, "replicas: 1"));
+    WorkloadFixtures.awaitReady(space, "web", 1);
     Deployment made =
         space.create(
             Deployment.class,
-            "metadata: {name: web}\n" + Workloads.spec("web", IDLE, "replicas: 1"));
+            "metadata: {name: web}\n" + WorkloadFixtures.spec("web", IDLE, "replicas: 1"));
     Deployment done = awaitRollout(space, "web", 1);
     assertThat(done.getMetadata().getAnnotations()).containsEntry(REVISION, "3546343826724305833");
-    assertThat(Workloads.awaitReady(space, "web", 1).getFirst())
-        .satisfies(pod -> assertThat(Workloads.image(pod)).isEqualTo(IDLE));
-    List<ReplicaSet> sets = Workloads.all(space, ReplicaSet.class, "app=web");
+    assertThat(WorkloadFixtures.awaitReady(space, "web", 1).getFirst())
+        .satisfies(pod -> assertThat(WorkloadFixtures.image(pod)).isEqualTo(IDLE));
+    List<ReplicaSet> sets = WorkloadFixtures.all(space, ReplicaSet.class, "app=web");
     assertThat(sets).hasSize(2).allMatch(set -> Owners.isControlledBy(set, made));
     assertThat(sets)
-        .filteredOn(set -> Workloads.uid(set).equals(Workloads.uid(old)))
+        .filteredOn(set -> WorkloadFixtures.uid(set).equals(WorkloadFixtures.uid(old)))
         .singleElement()
         .satisfies(set -> assertThat(set.getSpec().getReplicas()).isZero());
   }
 
   @Test
   @DisplayName("Deployment RecreateDeployment should delete old pods and create new ones")
-  void recreateWaitsForTheEndOfAllOldPods(Space space) {
-    create(space, Space.IMAGE, "replicas: 2, strategy: {type: Recreate}");
+  void recreateWaitsForOldPodsToTerminate(TestNamespace space) {
+    create(space, TestNamespace.IMAGE, "replicas: 2, strategy: {type: Recreate}");
     awaitRollout(space, "web", 2);
     setImage(space, IDLE);
-    Workloads.awaitAll(
+    WorkloadFixtures.awaitAll(
         space,
         Pod.class,
         "app=web",
@@ -74,30 +74,30 @@ class DeploymentsTest {
 
   @Test
   @DisplayName("Deployment deployment should delete old replica sets")
-  void withoutAHistoryOldReplicaSetsGo(Space space) {
+  void deletesOldReplicaSetsBeyondHistoryLimit(TestNamespace space) {
     ReplicaSet old =
         space.create(
             ReplicaSet.class,
             "metadata: {name: old, labels: {app: web}}\n"
-                + Workloads.spec("web", Space.IMAGE, "replicas: 1"));
-    Workloads.awaitReady(space, "web", 1);
+                + WorkloadFixtures.spec("web", TestNamespace.IMAGE, "replicas: 1"));
+    WorkloadFixtures.awaitReady(space, "web", 1);
     create(space, IDLE, "replicas: 1, revisionHistoryLimit: 0");
-    space.awaitEnd(ReplicaSet.class, Workloads.name(old));
-    assertThat(Workloads.all(space, ReplicaSet.class, "app=web")).hasSize(1);
+    space.awaitDeleted(ReplicaSet.class, WorkloadFixtures.name(old));
+    assertThat(WorkloadFixtures.all(space, ReplicaSet.class, "app=web")).hasSize(1);
     awaitRollout(space, "web", 1);
   }
 
   @Test
   @DisplayName("Deployment deployment should support rollover")
-  void aChangeOvertakesARolloutThatIsUnderWay(Space space) {
+  void supportsRollover(TestNamespace space) {
     create(
         space,
-        Space.IMAGE,
+        TestNamespace.IMAGE,
         "replicas: 1, minReadySeconds: 2, strategy: {rollingUpdate: {maxUnavailable: 0,"
             + " maxSurge: 1}}");
     awaitRollout(space, "web", 1);
     setImage(space, ABSENT);
-    Workloads.awaitAll(
+    WorkloadFixtures.awaitAll(
         space,
         Pod.class,
         "app=web",
@@ -105,8 +105,8 @@ class DeploymentsTest {
         pods -> pods.stream().anyMatch(pod -> hasImage(pod, ABSENT)));
     setImage(space, IDLE);
     awaitRollout(space, "web", 1);
-    assertThat(Workloads.awaitReady(space, "web", 1)).allMatch(pod -> hasImage(pod, IDLE));
-    assertThat(Workloads.all(space, ReplicaSet.class, "app=web"))
+    assertThat(WorkloadFixtures.awaitReady(space, "web", 1)).allMatch(pod -> hasImage(pod, IDLE));
+    assertThat(WorkloadFixtures.all(space, ReplicaSet.class, "app=web"))
         .hasSize(3)
         .filteredOn(set -> set.getSpec().getReplicas() > 0)
         .hasSize(1);
@@ -115,7 +115,7 @@ class DeploymentsTest {
   @Test
   @Tag("long")
   @DisplayName("Deployment deployment should support proportional scaling")
-  void scalingDuringARolloutKeepsTheProportion(Space space) {
+  void scalesProportionallyDuringRollout(TestNamespace space) {
     create(
         space, IDLE, "replicas: 10, strategy: {rollingUpdate: {maxSurge: 3, maxUnavailable: 2}}");
     awaitRollout(space, "web", 10);
@@ -127,12 +127,12 @@ class DeploymentsTest {
 
   @Test
   @DisplayName("Deployment should run the lifecycle of a Deployment")
-  void aDeploymentLivesUntilItIsDeleted(Space space) {
+  void deploymentLifecycle(TestNamespace space) {
     var unused =
         space.create(
             Deployment.class,
             "metadata: {name: web, labels: {test: static}}\n"
-                + Workloads.spec("web", Space.IMAGE, "replicas: 1"));
+                + WorkloadFixtures.spec("web", TestNamespace.IMAGE, "replicas: 1"));
     awaitRollout(space, "web", 1);
     patch(
         space,
@@ -146,39 +146,40 @@ class DeploymentsTest {
     assertThat(space.admin().resource(Deployment.class).list(ListOptions.labels("test=patched")))
         .satisfies(found ->
             assertThat(found.items())
-                .anyMatch(one -> Workloads.uid(one).equals(Workloads.uid(patched))));
+                .anyMatch(one -> WorkloadFixtures.uid(one).equals(WorkloadFixtures.uid(patched))));
     Deployment status =
-        Workloads.patch(
+        WorkloadFixtures.patch(
             space, Deployment.class, "web", "{\"status\":{\"readyReplicas\":0}}", "status");
     assertThat(Objects.requireNonNullElse(status.getStatus().getReadyReplicas(), 0)).isZero();
     awaitRollout(space, "web", 2);
     space.of(Deployment.class).deleteCollection(DeleteOptions.DEFAULT, ListOptions.ALL);
-    space.awaitEnd(Deployment.class, "web");
-    Workloads.awaitNone(space, Pod.class, "app=web");
+    space.awaitDeleted(Deployment.class, "web");
+    WorkloadFixtures.awaitNone(space, Pod.class, "app=web");
   }
 
-  private static void create(Space space, String image, String more) {
+  private static void create(TestNamespace space, String image, String more) {
     var unused =
         space.create(
-            Deployment.class, "metadata: {name: web}\n" + Workloads.spec("web", image, more));
+            Deployment.class,
+            "metadata: {name: web}\n" + WorkloadFixtures.spec("web", image, more));
   }
 
-  private static void setImage(Space space, String image) {
+  private static void setImage(TestNamespace space, String image) {
     String policy = image.equals(ABSENT) ? "Never" : "IfNotPresent";
-    String containers = Workloads.containers(image, policy);
+    String containers = WorkloadFixtures.containers(image, policy);
     patch(space, "{\"spec\":{\"template\":{\"spec\":{%s}}}}".formatted(containers));
   }
 
-  private static void patch(Space space, String json) {
-    assertThat(Workloads.patch(space, Deployment.class, "web", json)).isNotNull();
+  private static void patch(TestNamespace space, String json) {
+    assertThat(WorkloadFixtures.patch(space, Deployment.class, "web", json)).isNotNull();
   }
 
   private static boolean hasImage(Pod pod, String image) {
-    return Workloads.image(pod).equals(image);
+    return WorkloadFixtures.image(pod).equals(image);
   }
 
   /** Waits until all pods use the newest template and are available. */
-  static Deployment awaitRollout(Space space, String name, int replicas) {
+  static Deployment awaitRollout(TestNamespace space, String name, int replicas) {
     return space.await(
         Deployment.class,
         name,
@@ -195,8 +196,8 @@ class DeploymentsTest {
     return now != null && now == wanted;
   }
 
-  private static void awaitReplicas(Space space, int old, int fresh) {
-    Workloads.awaitAll(
+  private static void awaitReplicas(TestNamespace space, int old, int fresh) {
+    WorkloadFixtures.awaitAll(
         space,
         ReplicaSet.class,
         "app=web",

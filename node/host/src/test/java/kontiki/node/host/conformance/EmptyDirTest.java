@@ -7,92 +7,92 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for emptyDir volumes, on disk and in memory. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class EmptyDirTest {
   private static final String ROOT = "0";
-  private static final String OTHER = "1001";
+  private static final String NON_ROOT = "1001";
 
   @Test
   @DisplayName("EmptyDir volumes should support (non-root,0644,default)")
-  void ofOthers0644OnDisk(Space space) {
-    keepsAFile(space, OTHER, "0644", "{}");
+  void nonRoot0644OnDisk(TestNamespace space) {
+    assertStoresFile(space, NON_ROOT, "0644", "{}");
   }
 
   @Test
   @DisplayName("EmptyDir volumes should support (non-root,0644,tmpfs)")
-  void ofOthers0644InMemory(Space space) {
-    keepsAFile(space, OTHER, "0644", "{medium: Memory}");
+  void nonRoot0644InMemory(TestNamespace space) {
+    assertStoresFile(space, NON_ROOT, "0644", "{medium: Memory}");
   }
 
   @Test
   @DisplayName("EmptyDir volumes should support (non-root,0666,default)")
-  void ofOthers0666OnDisk(Space space) {
-    keepsAFile(space, OTHER, "0666", "{}");
+  void nonRoot0666OnDisk(TestNamespace space) {
+    assertStoresFile(space, NON_ROOT, "0666", "{}");
   }
 
   @Test
   @DisplayName("EmptyDir volumes should support (non-root,0666,tmpfs)")
-  void ofOthers0666InMemory(Space space) {
-    keepsAFile(space, OTHER, "0666", "{medium: Memory}");
+  void nonRoot0666InMemory(TestNamespace space) {
+    assertStoresFile(space, NON_ROOT, "0666", "{medium: Memory}");
   }
 
   @Test
   @DisplayName("EmptyDir volumes should support (non-root,0777,default)")
-  void ofOthers0777OnDisk(Space space) {
-    keepsAFile(space, OTHER, "0777", "{}");
+  void nonRoot0777OnDisk(TestNamespace space) {
+    assertStoresFile(space, NON_ROOT, "0777", "{}");
   }
 
   @Test
   @DisplayName("EmptyDir volumes should support (non-root,0777,tmpfs)")
-  void ofOthers0777InMemory(Space space) {
-    keepsAFile(space, OTHER, "0777", "{medium: Memory}");
+  void nonRoot0777InMemory(TestNamespace space) {
+    assertStoresFile(space, NON_ROOT, "0777", "{medium: Memory}");
   }
 
   @Test
   @DisplayName("EmptyDir volumes should support (root,0644,default)")
-  void ofRoot0644OnDisk(Space space) {
-    keepsAFile(space, ROOT, "0644", "{}");
+  void root0644OnDisk(TestNamespace space) {
+    assertStoresFile(space, ROOT, "0644", "{}");
   }
 
   @Test
   @DisplayName("EmptyDir volumes should support (root,0644,tmpfs)")
-  void ofRoot0644InMemory(Space space) {
-    keepsAFile(space, ROOT, "0644", "{medium: Memory}");
+  void root0644InMemory(TestNamespace space) {
+    assertStoresFile(space, ROOT, "0644", "{medium: Memory}");
   }
 
   @Test
   @DisplayName("EmptyDir volumes should support (root,0666,default)")
-  void ofRoot0666OnDisk(Space space) {
-    keepsAFile(space, ROOT, "0666", "{}");
+  void root0666OnDisk(TestNamespace space) {
+    assertStoresFile(space, ROOT, "0666", "{}");
   }
 
   @Test
   @DisplayName("EmptyDir volumes should support (root,0666,tmpfs)")
-  void ofRoot0666InMemory(Space space) {
-    keepsAFile(space, ROOT, "0666", "{medium: Memory}");
+  void root0666InMemory(TestNamespace space) {
+    assertStoresFile(space, ROOT, "0666", "{medium: Memory}");
   }
 
   @Test
   @DisplayName("EmptyDir volumes should support (root,0777,default)")
-  void ofRoot0777OnDisk(Space space) {
-    keepsAFile(space, ROOT, "0777", "{}");
+  void root0777OnDisk(TestNamespace space) {
+    assertStoresFile(space, ROOT, "0777", "{}");
   }
 
   @Test
   @DisplayName("EmptyDir volumes should support (root,0777,tmpfs)")
-  void ofRoot0777InMemory(Space space) {
-    keepsAFile(space, ROOT, "0777", "{medium: Memory}");
+  void root0777InMemory(TestNamespace space) {
+    assertStoresFile(space, ROOT, "0777", "{medium: Memory}");
   }
 
   @Test
   @DisplayName("EmptyDir volumes volume on default medium should have the correct mode")
-  void isOpenToAllOnDisk(Space space) {
+  void isWorldWritableOnDisk(TestNamespace space) {
     assertThat(script(space, ROOT, "{}", "stat -c %a /dir")).isEqualTo("777\n");
   }
 
   @Test
   @DisplayName("EmptyDir volumes volume on tmpfs should have the correct mode")
-  void isOpenToAllInMemory(Space space) {
+  void isWorldWritableInMemory(TestNamespace space) {
     assertThat(
             script(
                 space,
@@ -104,7 +104,7 @@ class EmptyDirTest {
 
   @Test
   @DisplayName("EmptyDir volumes pod should support shared volumes between containers")
-  void isSharedByContainers(Space space) {
+  void isSharedByContainers(TestNamespace space) {
     space.pod(
         "main",
         """
@@ -123,7 +123,8 @@ class EmptyDirTest {
         .isEqualTo("hello\n");
   }
 
-  private static void keepsAFile(Space space, String user, String mode, String directory) {
+  private static void assertStoresFile(
+      TestNamespace space, String user, String mode, String directory) {
     String medium = directory.contains("Memory") ? "1" : "0";
     String made =
         "echo content > /dir/file; chmod %s /dir/file; cat /dir/file; stat -c \"%%a %%u\" /dir/file"
@@ -133,7 +134,7 @@ class EmptyDirTest {
         .isEqualTo("content\n%s %s\n%s\n".formatted(mode.substring(1), user, medium));
   }
 
-  private static String script(Space space, String user, String directory, String script) {
+  private static String script(TestNamespace space, String user, String directory, String script) {
     return space.run(
         """
         securityContext: {runAsUser: %s}

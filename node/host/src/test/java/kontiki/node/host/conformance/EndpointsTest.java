@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for the Endpoints and EndpointSlices of Services without pods. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class EndpointsTest {
   private static final String SLICES = "kubernetes.io/service-name=web";
 
@@ -21,34 +21,35 @@ class EndpointsTest {
   @DisplayName(
       "EndpointsController should create and delete Endpoints for a Service with a selector that"
           + " matches no pods")
-  void aServiceWithoutPodsHasEmptyEndpoints(Space space) {
+  void serviceWithoutPodsHasEmptyEndpoints(TestNamespace space) {
     createService(space, "selector: {app: nobody}, ");
     Endpoints endpoints = space.await(Endpoints.class, "web", "was there", _ -> true);
     assertThat(endpoints.getSubsets()).isEmpty();
     space.of(Service.class).delete("web", DeleteOptions.DEFAULT);
-    space.awaitEnd(Endpoints.class, "web");
+    space.awaitDeleted(Endpoints.class, "web");
   }
 
   @Test
   @DisplayName(
       "EndpointSlice should create and delete EndpointSlices for a Service with a selector that"
           + " matches no pods")
-  void aServiceWithoutPodsHasAnEmptySlice(Space space) {
+  void serviceWithoutPodsHasEmptySlice(TestNamespace space) {
     createService(space, "selector: {app: nobody}, ");
     List<EndpointSlice> slices =
-        Workloads.awaitAll(space, EndpointSlice.class, SLICES, "was there", all -> all.size() == 1);
+        WorkloadFixtures.awaitAll(
+            space, EndpointSlice.class, SLICES, "was there", all -> all.size() == 1);
     assertThat(slices.getFirst().getEndpoints()).isEmpty();
     assertThat(space.await(Endpoints.class, "web", "was there", _ -> true).getSubsets()).isEmpty();
     space.of(Service.class).delete("web", DeleteOptions.DEFAULT);
-    Workloads.awaitNone(space, EndpointSlice.class, SLICES);
-    space.awaitEnd(Endpoints.class, "web");
+    WorkloadFixtures.awaitNone(space, EndpointSlice.class, SLICES);
+    space.awaitDeleted(Endpoints.class, "web");
   }
 
   @Test
   @DisplayName(
       "EndpointSliceMirroring should mirror a custom Endpoints resource through create update and"
           + " delete")
-  void slicesFollowEndpointsMadeByHand(Space space) {
+  void mirrorsCustomEndpointsToSlices(TestNamespace space) {
     createService(space, "");
     var unused =
         space.create(
@@ -64,12 +65,12 @@ class EndpointsTest {
     assertThat(space.of(Endpoints.class).update(moved)).isNotNull();
     awaitAddress(space, "10.2.3.4");
     space.of(Endpoints.class).delete("web", DeleteOptions.DEFAULT);
-    Workloads.awaitNone(space, EndpointSlice.class, SLICES);
+    WorkloadFixtures.awaitNone(space, EndpointSlice.class, SLICES);
   }
 
-  private static void awaitAddress(Space space, String address) {
+  private static void awaitAddress(TestNamespace space, String address) {
     List<EndpointSlice> slices =
-        Workloads.awaitAll(
+        WorkloadFixtures.awaitAll(
             space,
             EndpointSlice.class,
             SLICES,
@@ -85,7 +86,7 @@ class EndpointsTest {
         .satisfies(port -> assertThat(port.getPort()).isEqualTo(80));
   }
 
-  private static void createService(Space space, String selector) {
+  private static void createService(TestNamespace space, String selector) {
     var unused =
         space.create(
             Service.class,

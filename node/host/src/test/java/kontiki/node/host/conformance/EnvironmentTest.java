@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for container environment variables. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class EnvironmentTest {
   private static final String FIELD = "[{name: IT, valueFrom: {fieldRef: {fieldPath: %s}}}]";
   private static final String RESOURCE =
@@ -17,40 +17,40 @@ class EnvironmentTest {
 
   @Test
   @DisplayName("ConfigMap should be consumable via environment variable")
-  void hasAKeyOfAConfigMap(Space space) {
-    KeyedVolume.CONFIG_MAP.create(space, "keys", "data-1: value-1");
+  void exposesConfigMapKey(TestNamespace space) {
+    KeyedVolumeFixture.CONFIG_MAP.create(space, "keys", "data-1: value-1");
     String env = "[{name: IT, valueFrom: {configMapKeyRef: {name: keys, key: data-1}}}]";
     assertThat(environment(space, env, "[]")).contains("IT=value-1\n");
   }
 
   @Test
   @DisplayName("ConfigMap should be consumable via the environment")
-  void hasAllKeysOfAConfigMap(Space space) {
-    KeyedVolume.CONFIG_MAP.create(space, "keys", "data_1: value-1, data_2: value-2");
+  void exposesAllConfigMapKeys(TestNamespace space) {
+    KeyedVolumeFixture.CONFIG_MAP.create(space, "keys", "data_1: value-1, data_2: value-2");
     assertThat(twice(space, "configMapRef"))
         .contains("data_1=value-1\n", "data_2=value-2\n", "p_data_1=value-1\n");
   }
 
   @Test
   @DisplayName("ConfigMap should be consumable as environment variable names with various prefixes")
-  void hasUnusualNamesOfAConfigMap(Space space) {
-    KeyedVolume.CONFIG_MAP.create(space, "keys", "data-1: value-1, 2.data: value-2");
+  void allowsUnusualConfigMapKeyNames(TestNamespace space) {
+    KeyedVolumeFixture.CONFIG_MAP.create(space, "keys", "data-1: value-1, 2.data: value-2");
     assertThat(prefixed(space, "configMapRef"))
         .contains("data-1=value-1\n", "#-data-1=value-1\n", "1-2.data=value-2\n");
   }
 
   @Test
   @DisplayName("Secrets should be consumable from pods in env vars")
-  void hasAKeyOfASecret(Space space) {
-    KeyedVolume.SECRET.create(space, "keys", "data-1: value-1");
+  void exposesSecretKey(TestNamespace space) {
+    KeyedVolumeFixture.SECRET.create(space, "keys", "data-1: value-1");
     String env = "[{name: IT, valueFrom: {secretKeyRef: {name: keys, key: data-1}}}]";
     assertThat(environment(space, env, "[]")).contains("IT=value-1\n");
   }
 
   @Test
   @DisplayName("Secrets should be consumable via the environment")
-  void hasAllKeysOfASecret(Space space) {
-    KeyedVolume.SECRET.create(space, "keys", "data_1: value-1, data_2: value-2");
+  void exposesAllSecretKeys(TestNamespace space) {
+    KeyedVolumeFixture.SECRET.create(space, "keys", "data_1: value-1, data_2: value-2");
     assertThat(twice(space, "secretRef"))
         .contains("data_1=value-1\n", "data_2=value-2\n", "p_data_1=value-1\n");
   }
@@ -59,15 +59,15 @@ class EnvironmentTest {
   @DisplayName(
       "Secrets should be consumable as environment variable names variable names with various"
           + " prefixes")
-  void hasUnusualNamesOfASecret(Space space) {
-    KeyedVolume.SECRET.create(space, "keys", "data-1: value-1, 2.data: value-2");
+  void allowsUnusualSecretKeyNames(TestNamespace space) {
+    KeyedVolumeFixture.SECRET.create(space, "keys", "data-1: value-1, 2.data: value-2");
     assertThat(prefixed(space, "secretRef"))
         .contains("data-1=value-1\n", "#-data-1=value-1\n", "1-2.data=value-2\n");
   }
 
   @Test
   @DisplayName("Downward API should provide pod name, namespace and IP address as env vars")
-  void hasNameNamespaceAndAddress(Space space) {
+  void exposesNameNamespaceAndPodIp(TestNamespace space) {
     String env =
         """
         [{name: NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}},
@@ -82,21 +82,21 @@ class EnvironmentTest {
 
   @Test
   @DisplayName("Downward API should provide host IP as an env var")
-  void hasTheAddressOfTheNode(Space space) {
+  void exposesHostIp(TestNamespace space) {
     String all = environment(space, FIELD.formatted("status.hostIP"), "[]");
     assertThat(all).contains("IT=" + pod(space).getStatus().getHostIP() + "\n");
   }
 
   @Test
   @DisplayName("Downward API should provide hostIPs as an env var")
-  void hasTheAddressesOfTheNode(Space space) {
+  void exposesHostIps(TestNamespace space) {
     String all = environment(space, FIELD.formatted("status.hostIPs"), "[]");
     assertThat(all).contains("IT=" + pod(space).getStatus().getHostIPs().getFirst().getIp());
   }
 
   @Test
   @DisplayName("Downward API should provide pod UID as env vars")
-  void hasTheUid(Space space) {
+  void exposesPodUid(TestNamespace space) {
     String all = environment(space, FIELD.formatted("metadata.uid"), "[]");
     assertThat(all).contains("IT=" + pod(space).getMetadata().getUid() + "\n");
   }
@@ -105,7 +105,7 @@ class EnvironmentTest {
   @DisplayName(
       "Downward API should provide container's limits.cpu/memory and requests.cpu/memory as env"
           + " vars")
-  void hasItsResources(Space space) {
+  void exposesRequestsAndLimits(TestNamespace space) {
     String resources = "{requests: {cpu: 10m, memory: 32Mi}, limits: {cpu: 1200m, memory: 64Mi}}";
     assertThat(resources(space, resources))
         .contains("A=2\n", "B=67108864\n", "C=1\n", "D=33554432\n");
@@ -113,7 +113,7 @@ class EnvironmentTest {
 
   @Test
   @DisplayName("Downward API should provide default limits.cpu/memory from node allocatable")
-  void hasTheResourcesOfTheNode(Space space) {
+  void defaultsLimitsToNodeAllocatable(TestNamespace space) {
     assertThat(resources(space, "{}"))
         .contains("A=" + space.allocatable("main", "cpu") + "\n")
         .contains("B=" + space.allocatable("main", "memory") + "\n");
@@ -121,7 +121,7 @@ class EnvironmentTest {
 
   @Test
   @DisplayName("Pods should contain environment variables for services")
-  void hasTheServices(Space space) {
+  void exposesServiceVariables(TestNamespace space) {
     Service service =
         space.create(
             Service.class,
@@ -135,18 +135,18 @@ class EnvironmentTest {
         .contains("FOO_SERVICE_PORT_8765_TCP_ADDR=" + ip + "\n");
   }
 
-  private static Pod pod(Space space) {
+  private static Pod pod(TestNamespace space) {
     return space.of(Pod.class).get("main");
   }
 
-  private static String twice(Space space, String reference) {
+  private static String twice(TestNamespace space, String reference) {
     return environment(
         space,
         "[]",
         "[{%1$s: {name: keys}}, {prefix: p_, %1$s: {name: keys}}]".formatted(reference));
   }
 
-  private static String prefixed(Space space, String reference) {
+  private static String prefixed(TestNamespace space, String reference) {
     return environment(
         space,
         "[]",
@@ -154,7 +154,7 @@ class EnvironmentTest {
             .formatted(reference));
   }
 
-  private static String resources(Space space, String resources) {
+  private static String resources(TestNamespace space, String resources) {
     String env =
         "[%s, %s, %s, %s]"
             .formatted(
@@ -165,7 +165,7 @@ class EnvironmentTest {
     return environment(space, env, "[]\n  resources: " + resources);
   }
 
-  private static String environment(Space space, String env, String envFrom) {
+  private static String environment(TestNamespace space, String env, String envFrom) {
     return space.run(
         """
         containers:

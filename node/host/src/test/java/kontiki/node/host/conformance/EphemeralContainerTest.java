@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for ephemeral containers. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class EphemeralContainerTest {
   @Test
   @DisplayName("Ephemeral Containers will start an ephemeral container in an existing pod")
-  void oneComes(Space space) {
+  void startsEphemeralContainer(TestNamespace space) {
     start(space);
     add(space, "debugger", "echo polo; exec sleep 600");
     assertThat(space.kubectl("exec", "main", "-c", "debugger", "--", "hostname"))
@@ -24,7 +24,7 @@ class EphemeralContainerTest {
 
   @Test
   @DisplayName("Ephemeral Containers should update the ephemeral containers in an existing pod")
-  void anotherComes(Space space) {
+  void addsSecondEphemeralContainer(TestNamespace space) {
     start(space);
     add(space, "first", "exec sleep 600");
     add(space, "second", "exec sleep 600");
@@ -33,18 +33,18 @@ class EphemeralContainerTest {
         .containsExactly("first", "second");
   }
 
-  private static void start(Space space) {
+  private static void start(TestNamespace space) {
     space.pod("main", "containers: [{name: main, image: kontiki/kubia}]");
     var unused = space.awaitReady("main");
   }
 
-  private static void add(Space space, String name, String script) {
+  private static void add(TestNamespace space, String name, String script) {
     String patch =
         """
         {"spec": {"ephemeralContainers":
           [{"name": "%s", "image": "%s", "command": ["sh", "-c", "%s"]}]}}
         """
-            .formatted(name, Space.IMAGE, script);
+            .formatted(name, TestNamespace.IMAGE, script);
     var unused =
         space
             .of(Pod.class)

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Conformance test with a three-tier application whose tiers find each other through DNS. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class GuestbookTest {
   private static final String SCRIPTS =
       """
@@ -70,8 +70,8 @@ class GuestbookTest {
 
   @Test
   @DisplayName("Kubectl client Guestbook application should create and stop a working application")
-  void keepsAnEntry(Space space, @TempDir Path folder) throws IOException {
-    Path application = folder.resolve("guestbook.yaml");
+  void storesEntry(TestNamespace space, @TempDir Path directory) throws IOException {
+    Path application = directory.resolve("guestbook.yaml");
     var unused =
         Files.writeString(
             application,
@@ -80,15 +80,15 @@ class GuestbookTest {
                 + TIER.formatted("follower", 2)
                 + TIER.formatted("frontend", 3));
     assertThat(space.kubectl("create", "-f", application.toString())).contains("frontend created");
-    Traffic.client(space);
+    NetworkTestPods.client(space);
     String book = "timeout 5 wget -qO- http://frontend/cgi-bin/book";
     assertThat(
             space.shell(
-                Traffic.CLIENT,
+                NetworkTestPods.CLIENT,
                 "timeout 120 sh -c 'until %1$s?hello && %1$s | grep hello; do sleep 1; done'"
                     .formatted(book)))
         .contains("hello");
     assertThat(space.kubectl("delete", "-f", application.toString())).contains("deleted");
-    Workloads.awaitNone(space, Pod.class, "part=guestbook");
+    WorkloadFixtures.awaitNone(space, Pod.class, "part=guestbook");
   }
 }

@@ -7,27 +7,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for a container's {@code /etc/hosts}. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class HostsFileTest {
-  private static final String OURS = "# Kubernetes-managed hosts file.";
+  private static final String MANAGED_HEADER = "# Kubernetes-managed hosts file.";
 
   @Test
   @DisplayName(
       "Kubelet when scheduling an agnhost Pod with hostAliases should write entries to /etc/hosts")
-  void hasTheAliases(Space space) {
+  void containsHostAliases(TestNamespace space) {
     assertThat(
             space.run(
                 """
                 hostAliases: [{ip: 123.45.67.89, hostnames: [foo, bar]}]
                 containers: [{name: main, image: kontiki/kubia, command: [cat, /etc/hosts]}]
                 """))
-        .contains(OURS)
+        .contains(MANAGED_HEADER)
         .containsPattern("(?m)^123\\.45\\.67\\.89\\s+foo\\s+bar$");
   }
 
   @Test
   @DisplayName("KubeletManagedEtcHosts should test kubelet managed /etc/hosts file")
-  void isManagedInThePodsNetworkOnly(Space space) {
+  void isManagedOnlyInPodNetwork(TestNamespace space) {
     space.pod(
         "own",
         """
@@ -46,10 +46,10 @@ class HostsFileTest {
         containers: [{name: main, image: kontiki/kubia, command: [sleep, '600']}]
         """);
     var unused = space.awaitReady("own");
-    assertThat(space.shell("own", "cat /etc/hosts")).startsWith(OURS);
+    assertThat(space.shell("own", "cat /etc/hosts")).startsWith(MANAGED_HEADER);
     assertThat(space.kubectl("exec", "own", "-c", "mounts", "--", "cat", "/etc/hosts"))
-        .doesNotContain(OURS);
+        .doesNotContain(MANAGED_HEADER);
     var _ = space.awaitReady("hosts");
-    assertThat(space.shell("hosts", "cat /etc/hosts")).doesNotContain(OURS);
+    assertThat(space.shell("hosts", "cat /etc/hosts")).doesNotContain(MANAGED_HEADER);
   }
 }

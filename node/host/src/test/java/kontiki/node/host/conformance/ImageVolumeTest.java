@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests image volumes. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class ImageVolumeTest {
 
   @Test
   @DisplayName("ImageVolume should succeed with pod and pull policy of Always")
-  void isReadAndNeverWritten(Space space) {
-    space.once(
+  void isReadOnly(TestNamespace space) {
+    space.oneShotPod(
         "main",
         """
         containers:

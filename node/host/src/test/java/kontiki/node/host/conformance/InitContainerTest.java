@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for init containers. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class InitContainerTest {
   @Test
   @DisplayName("InitContainer should invoke init containers on a RestartAlways pod")
-  void runBeforeWhatStays(Space space) {
+  void runFirstWithRestartAlways(TestNamespace space) {
     space.pod("main", containers("Always", "true", "exec sleep 600"));
     Pod pod = space.awaitReady("main");
     assertThat(inits(pod)).allMatch(one -> one.getState().getTerminated().getExitCode() == 0);
@@ -24,8 +24,8 @@ class InitContainerTest {
 
   @Test
   @DisplayName("InitContainer should invoke init containers on a RestartNever pod")
-  void runBeforeWhatEnds(Space space) {
-    space.once("main", containers("", "true", "echo main"));
+  void runFirstWithRestartNever(TestNamespace space) {
+    space.oneShotPod("main", containers("", "true", "echo main"));
     Pod pod = space.await(Pod.class, "main", "ended", Pods::isFinished);
     assertThat(Pods.phase(pod)).isEqualTo("Succeeded");
     assertThat(inits(pod))
@@ -37,8 +37,8 @@ class InitContainerTest {
   @DisplayName(
       "InitContainer should not start app containers and fail the pod if init containers fail on a"
           + " RestartNever pod")
-  void failThePodThatNeverRestarts(Space space) {
-    space.once("main", containers("", "false", "echo main"));
+  void failureFailsPodWithRestartNever(TestNamespace space) {
+    space.oneShotPod("main", containers("", "false", "echo main"));
     Pod pod = space.await(Pod.class, "main", "ended", Pods::isFinished);
     assertThat(Pods.phase(pod)).isEqualTo("Failed");
     assertThat(inits(pod).getLast().getState().getTerminated().getExitCode()).isEqualTo(1);
@@ -49,7 +49,7 @@ class InitContainerTest {
   @DisplayName(
       "InitContainer should not start app containers if init containers fail on a RestartAlways"
           + " pod")
-  void areStartedAgainUntilTheySucceed(Space space) {
+  void areRestartedUntilTheySucceed(TestNamespace space) {
     space.pod("main", containers("Always", "false", "exec sleep 600"));
     Pod pod =
         space.await(

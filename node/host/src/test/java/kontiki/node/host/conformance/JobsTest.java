@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for Job completion and pod ownership. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class JobsTest {
   static final String FOREVER = "exec sleep 3600";
   private static final String INDEXED = "completionMode: Indexed, completions: ";
@@ -26,7 +26,7 @@ class JobsTest {
   @Test
   @DisplayName(
       "Job should run a job to completion when tasks sometimes fail and are locally restarted")
-  void failedContainersStartAgainInTheirPods(Space space) {
+  void restartsFailedContainersInPlace(TestNamespace space) {
     var unused =
         space.create(
             Job.class,
@@ -46,7 +46,7 @@ class JobsTest {
                     volumeMounts: [{name: data, mountPath: /data}]
                   volumes: [{name: data, emptyDir: {}}]
             """
-                .formatted(Space.IMAGE));
+                .formatted(TestNamespace.IMAGE));
     awaitCondition(space, "Complete");
     assertThat(pods(space))
         .hasSize(4)
@@ -57,7 +57,7 @@ class JobsTest {
   @Test
   @DisplayName(
       "Job should create pods for an Indexed job with completion indexes and specified hostname")
-  void podsOfAnIndexedJobKnowTheirIndex(Space space) {
+  void indexedJobPodsGetTheirIndex(TestNamespace space) {
     create(space, INDEXED + "4, parallelism: 4", "test $(hostname) = work-$JOB_COMPLETION_INDEX");
     Job done = awaitCondition(space, "Complete");
     assertThat(done.getStatus().getCompletedIndexes()).isEqualTo("0-3");
@@ -69,25 +69,25 @@ class JobsTest {
 
   @Test
   @DisplayName("Job should delete a job")
-  void withAJobItsPodsGo(Space space) {
+  void deletingJobDeletesItsPods(TestNamespace space) {
     create(space, "parallelism: 2, completions: 2", FOREVER);
-    Workloads.awaitReady(space, "work", 2);
+    WorkloadFixtures.awaitReady(space, "work", 2);
     space.of(Job.class).delete("work", DeleteOptions.DEFAULT.propagating("Background"));
-    space.awaitEnd(Job.class, "work");
-    Workloads.awaitNone(space, Pod.class, "app=work");
+    space.awaitDeleted(Job.class, "work");
+    WorkloadFixtures.awaitNone(space, Pod.class, "app=work");
   }
 
   @Test
   @DisplayName("Job should adopt matching orphans and release non-matching pods")
-  void aJobAdoptsAndReleases(Space space) {
+  void adoptsAndReleasesPods(TestNamespace space) {
     create(space, "parallelism: 2, completions: 2", FOREVER);
-    List<Pod> pods = Workloads.awaitReady(space, "work", 2);
+    List<Pod> pods = WorkloadFixtures.awaitReady(space, "work", 2);
     Job job = space.of(Job.class).get("work");
-    String first = Workloads.name(pods.getFirst());
+    String first = WorkloadFixtures.name(pods.getFirst());
     patch(space, first, "{\"metadata\":{\"ownerReferences\":null}}");
     var adopted =
         space.await(Pod.class, first, "was adopted", pod -> Owners.isControlledBy(pod, job));
-    assertThat(Workloads.uid(adopted)).isEqualTo(Workloads.uid(pods.getFirst()));
+    assertThat(WorkloadFixtures.uid(adopted)).isEqualTo(WorkloadFixtures.uid(pods.getFirst()));
     patch(
         space,
         first,
@@ -102,32 +102,32 @@ class JobsTest {
 
   @Test
   @DisplayName("Job should manage the lifecycle of a job")
-  void aSuspendedJobIsChangedStartedAndDeleted(Space space) {
+  void jobLifecycle(TestNamespace space) {
     create(space, "suspend: true, parallelism: 2, completions: 2", FOREVER);
     awaitCondition(space, "Suspended");
     assertThat(pods(space)).isEmpty();
     Job patched =
-        Workloads.patch(
+        WorkloadFixtures.patch(
             space, Job.class, "work", "{\"metadata\":{\"labels\":{\"test\":\"patched\"}}}");
     assertThat(patched.getMetadata().getLabels()).containsEntry("test", "patched");
     Job replaced = space.of(Job.class).get("work");
     replaced.getMetadata().setResourceVersion(null);
     replaced.getSpec().setSuspend(false);
     assertThat(space.of(Job.class).update(replaced).getSpec().getSuspend()).isFalse();
-    Workloads.awaitReady(space, "work", 2);
+    WorkloadFixtures.awaitReady(space, "work", 2);
     assertThat(space.admin().resource(Job.class).list(ListOptions.labels("test=patched")).items())
-        .anyMatch(job -> Workloads.uid(job).equals(Workloads.uid(replaced)));
+        .anyMatch(job -> WorkloadFixtures.uid(job).equals(WorkloadFixtures.uid(replaced)));
     space
         .of(Job.class)
         .deleteCollection(
             DeleteOptions.DEFAULT.propagating("Background"), ListOptions.labels("test=patched"));
-    space.awaitEnd(Job.class, "work");
-    Workloads.awaitNone(space, Pod.class, "app=work");
+    space.awaitDeleted(Job.class, "work");
+    WorkloadFixtures.awaitNone(space, Pod.class, "app=work");
   }
 
   @Test
   @DisplayName("Job with successPolicy should succeeded when all indexes succeeded")
-  void thePolicyMayAskForAllIndexes(Space space) {
+  void successPolicyWithAllIndexes(TestNamespace space) {
     create(
         space,
         INDEXED + "2, parallelism: 2, successPolicy: {rules: [{succeededIndexes: 0-1}]}",
@@ -139,7 +139,7 @@ class JobsTest {
   @DisplayName(
       "Job with successPolicy succeededIndexes rule should succeeded even when some indexes remain"
           + " pending")
-  void thePolicyMayAskForCertainIndexes(Space space) {
+  void successPolicyWithSucceededIndexes(TestNamespace space) {
     create(
         space,
         INDEXED + "2, parallelism: 2, successPolicy: {rules: [{succeededIndexes: '0'}]}",
@@ -151,7 +151,7 @@ class JobsTest {
   @DisplayName(
       "Job with successPolicy succeededCount rule should succeeded even when some indexes remain"
           + " pending")
-  void thePolicyMayAskForSoManyIndexes(Space space) {
+  void successPolicyWithSucceededCount(TestNamespace space) {
     create(
         space,
         INDEXED + "2, parallelism: 2, successPolicy: {rules: [{succeededCount: 1}]}",
@@ -160,7 +160,7 @@ class JobsTest {
   }
 
   /** Returns the indexes that had succeeded when the success policy completed the Job. */
-  private static String succeeded(Space space) {
+  private static String succeeded(TestNamespace space) {
     Job done = awaitCondition(space, "Complete");
     assertThat(condition(done, "SuccessCriteriaMet").map(JobCondition::getReason))
         .contains("SuccessPolicy");
@@ -170,7 +170,7 @@ class JobsTest {
   }
 
   /** Creates a Job named {@code work} whose pods run a script once. */
-  static void create(Space space, String spec, String script) {
+  static void create(TestNamespace space, String spec, String script) {
     var unused =
         space.create(
             Job.class,
@@ -180,10 +180,10 @@ class JobsTest {
               restartPolicy: Never, terminationGracePeriodSeconds: 1,
               containers: [{name: main, image: %s, command: [sh, -c, '%s']}]}}}
             """
-                .formatted(spec, Space.IMAGE, script));
+                .formatted(spec, TestNamespace.IMAGE, script));
   }
 
-  static Job awaitCondition(Space space, String type) {
+  static Job awaitCondition(TestNamespace space, String type) {
     return space.await(Job.class, "work", "was " + type, job -> condition(job, type).isPresent());
   }
 
@@ -195,12 +195,12 @@ class JobsTest {
             .findFirst();
   }
 
-  static List<Pod> pods(Space space) {
-    return Workloads.all(space, Pod.class, "app=work");
+  static List<Pod> pods(TestNamespace space) {
+    return WorkloadFixtures.all(space, Pod.class, "app=work");
   }
 
-  private static void patch(Space space, String pod, String json) {
-    Pod patched = Workloads.patch(space, Pod.class, pod, json);
+  private static void patch(TestNamespace space, String pod, String json) {
+    Pod patched = WorkloadFixtures.patch(space, Pod.class, pod, json);
     assertThat(patched.getMetadata().getName()).as(Json.text(patched)).isEqualTo(pod);
   }
 }

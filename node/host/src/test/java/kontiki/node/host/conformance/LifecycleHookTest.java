@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for postStart and preStop hooks, observed from another pod. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class LifecycleHookTest {
   private static final String LISTENER =
       """
@@ -22,7 +22,7 @@ class LifecycleHookTest {
   @DisplayName(
       "Container Lifecycle Hook when create a pod with lifecycle hook should execute poststart exec"
           + " hook properly")
-  void startRunsACommand(Space space) {
+  void runsPostStartExecHook(TestNamespace space) {
     start(space, "postStart: {exec: {command: [wget, -qO, /dev/null, 'http://%s:8080/told']}}");
     space.awaitLines("listener", "/told", 1);
   }
@@ -31,7 +31,7 @@ class LifecycleHookTest {
   @DisplayName(
       "Container Lifecycle Hook when create a pod with lifecycle hook should execute poststart http"
           + " hook properly")
-  void startAsksAServer(Space space) {
+  void runsPostStartHttpHook(TestNamespace space) {
     start(space, "postStart: {httpGet: {host: %s, port: 8080, path: '/told'}}");
     space.awaitLines("listener", "/told", 1);
   }
@@ -40,39 +40,40 @@ class LifecycleHookTest {
   @DisplayName(
       "Container Lifecycle Hook when create a pod with lifecycle hook should execute prestop exec"
           + " hook properly")
-  void endRunsACommand(Space space) {
-    endTells(space, "preStop: {exec: {command: [wget, -qO, /dev/null, 'http://%s:8080/told']}}");
+  void runsPreStopExecHook(TestNamespace space) {
+    assertPreStopNotifies(
+        space, "preStop: {exec: {command: [wget, -qO, /dev/null, 'http://%s:8080/told']}}");
   }
 
   @Test
   @DisplayName(
       "Container Lifecycle Hook when create a pod with lifecycle hook should execute prestop http"
           + " hook properly")
-  void endAsksAServer(Space space) {
-    endTells(space, "preStop: {httpGet: {host: %s, port: 8080, path: '/told'}}");
+  void runsPreStopHttpHook(TestNamespace space) {
+    assertPreStopNotifies(space, "preStop: {httpGet: {host: %s, port: 8080, path: '/told'}}");
   }
 
   @Test
   @DisplayName("PreStop should call prestop when killing a pod")
-  void endTellsBeforeItComes(Space space) {
+  void callsPreStopWhenKillingPod(TestNamespace space) {
     start(
         space,
         "preStop: {exec: {command: [sh, -c, 'wget -qO- \"http://%1$s:8080/told\"; sleep 1; wget"
             + " -qO- \"http://%1$s:8080/again\"']}}");
     space.of(Pod.class).delete("main", DeleteOptions.DEFAULT);
     space.awaitLines("listener", "/again", 1);
-    space.awaitEnd(Pod.class, "main");
+    space.awaitDeleted(Pod.class, "main");
   }
 
-  private static void endTells(Space space, String hook) {
+  private static void assertPreStopNotifies(TestNamespace space, String hook) {
     start(space, hook);
     space.delete(Pod.class, "main");
     space.awaitLines("listener", "/told", 1);
   }
 
   /** Starts a pod with a hook that calls a listener. */
-  private static void start(Space space, String hook) {
-    space.once("listener", LISTENER);
+  private static void start(TestNamespace space, String hook) {
+    space.oneShotPod("listener", LISTENER);
     String address = space.awaitReady("listener").getStatus().getPodIP();
     var unused =
         space.create(

@@ -15,31 +15,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for the objects that are created and deleted with a namespace. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class NamespacesTest {
   private static final String CA = "kube-root-ca.crt";
 
   @Test
   @DisplayName("Namespaces should ensure that all pods are removed when a namespace is deleted")
-  void podsGoWithTheirNamespace(Space space) {
-    Pod pod = Workloads.idlePod(space, "web", "web", "");
-    assertThat(space.awaitReady("web").getMetadata().getUid()).isEqualTo(Workloads.uid(pod));
-    renew(space);
+  void deletesPodsWithNamespace(TestNamespace space) {
+    Pod pod = WorkloadFixtures.idlePod(space, "web", "web", "");
+    assertThat(space.awaitReady("web").getMetadata().getUid()).isEqualTo(WorkloadFixtures.uid(pod));
+    recreate(space);
     assertThat(space.of(Pod.class).find("web")).isEmpty();
   }
 
   @Test
   @DisplayName("Namespaces should ensure that all services are removed when a namespace is deleted")
-  void servicesGoWithTheirNamespace(Space space) {
+  void deletesServicesWithNamespace(TestNamespace space) {
     var unused =
         space.create(Service.class, "metadata: {name: web}\nspec: {ports: [{port: 80}]}\n");
-    renew(space);
+    recreate(space);
     assertThat(space.of(Service.class).find("web")).isEmpty();
   }
 
   @Test
   @DisplayName("OrderedNamespaceDeletion namespace deletion should delete pod first")
-  void podsGoFirst(Space space) {
+  void deletesPodsFirst(TestNamespace space) {
     String finalizer = "metadata: {name: %s, labels: {app: web}, finalizers: [conformance/test]}\n";
     var configuration =
         space.create(ConfigMap.class, finalizer.formatted("web") + "data: {a: b}\n");
@@ -48,7 +48,7 @@ class NamespacesTest {
             Pod.class,
             finalizer.formatted("web")
                 + "spec: {terminationGracePeriodSeconds: 1, containers: [{name: main, image: '%s'}]}"
-                    .formatted(Workloads.IDLE));
+                    .formatted(WorkloadFixtures.IDLE));
     space.admin().resource(Namespace.class).delete(space.name(), DeleteOptions.DEFAULT);
     assertThat(
             space.await(
@@ -56,13 +56,14 @@ class NamespacesTest {
                 "web",
                 "was asked to go",
                 one -> one.getMetadata().getDeletionTimestamp() != null))
-        .satisfies(one -> assertThat(Workloads.uid(one)).isEqualTo(Workloads.uid(pod)));
+        .satisfies(
+            one -> assertThat(WorkloadFixtures.uid(one)).isEqualTo(WorkloadFixtures.uid(pod)));
     awaitCondition(space, "NamespaceContentRemaining");
     assertThat(space.of(ConfigMap.class).get("web").getMetadata())
-        .satisfies(meta -> assertThat(meta.getUid()).isEqualTo(Workloads.uid(configuration)))
+        .satisfies(meta -> assertThat(meta.getUid()).isEqualTo(WorkloadFixtures.uid(configuration)))
         .satisfies(meta -> assertThat(meta.getDeletionTimestamp()).isNull());
     String free = "{\"metadata\":{\"finalizers\":null}}";
-    assertThat(Workloads.patch(space, Pod.class, "web", free)).isNotNull();
+    assertThat(WorkloadFixtures.patch(space, Pod.class, "web", free)).isNotNull();
     assertThat(
             space.await(
                 ConfigMap.class,
@@ -71,28 +72,28 @@ class NamespacesTest {
                 one -> one.getMetadata().getDeletionTimestamp() != null))
         .isNotNull();
     assertThat(space.of(Pod.class).find("web")).isEmpty();
-    assertThat(Workloads.patch(space, ConfigMap.class, "web", free)).isNotNull();
-    space.awaitEnd(Namespace.class, space.name());
+    assertThat(WorkloadFixtures.patch(space, ConfigMap.class, "web", free)).isNotNull();
+    space.awaitDeleted(Namespace.class, space.name());
   }
 
   @Test
   @DisplayName("ServiceAccounts should guarantee kube-root-ca.crt exist in any namespace")
-  void eachHasTheAuthority(Space space) {
-    ConfigMap first = awaitAuthority(space);
+  void everyNamespaceHasRootCa(TestNamespace space) {
+    ConfigMap first = awaitRootCa(space);
     space.of(ConfigMap.class).delete(CA, DeleteOptions.DEFAULT);
     ConfigMap second =
         space.await(
             ConfigMap.class,
             CA,
             "was made again",
-            one -> !Workloads.uid(one).equals(Workloads.uid(first)));
+            one -> !WorkloadFixtures.uid(one).equals(WorkloadFixtures.uid(first)));
     assertThat(second.getData()).isEqualTo(first.getData());
     assertThat(space.of(ConfigMap.class).mergePatch(CA, Map.of("data", Map.of("ca.crt", ""))))
         .isNotNull();
-    assertThat(awaitAuthority(space).getData()).isEqualTo(first.getData());
+    assertThat(awaitRootCa(space).getData()).isEqualTo(first.getData());
   }
 
-  private static ConfigMap awaitAuthority(Space space) {
+  private static ConfigMap awaitRootCa(TestNamespace space) {
     return space.await(
         ConfigMap.class,
         CA,
@@ -100,7 +101,7 @@ class NamespacesTest {
         one -> Objects.requireNonNullElse(one.getData().get("ca.crt"), "").contains("BEGIN"));
   }
 
-  private static void awaitCondition(Space space, String type) {
+  private static void awaitCondition(TestNamespace space, String type) {
     var unused =
         space.await(
             Namespace.class,
@@ -112,9 +113,9 @@ class NamespacesTest {
   }
 
   /** Deletes the namespace, waits until it is gone, and creates another with the same name. */
-  private static void renew(Space space) {
+  private static void recreate(TestNamespace space) {
     space.admin().resource(Namespace.class).delete(space.name(), DeleteOptions.DEFAULT);
-    space.awaitEnd(Namespace.class, space.name());
+    space.awaitDeleted(Namespace.class, space.name());
     Namespace again =
         new NamespaceBuilder().withNewMetadata().withName(space.name()).endMetadata().build();
     assertThat(space.of(Namespace.class).create(again)).isNotNull();

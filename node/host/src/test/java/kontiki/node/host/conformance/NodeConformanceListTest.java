@@ -26,7 +26,7 @@ class NodeConformanceListTest {
   private static final String END = "<!-- end -->\n";
 
   @Test
-  void thePageSaysWhatIsShown() throws IOException {
+  void documentationMatchesTests() throws IOException {
     Map<String, String> tests = tests();
     int shown = 0;
     StringBuilder table =

@@ -10,40 +10,40 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for a pod's generation and observedGeneration. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class PodGenerationTest {
   @Test
   @DisplayName(
       "Pods Extended (pod generation) Pod Generation pod generation should start at 1 and increment"
           + " per update")
-  void countsChangesOfTheSpec(Space space) {
+  void incrementsOnSpecChange(TestNamespace space) {
     assertThat(start(space)).isEqualTo(1);
     space.merge(Pod.class, "main", "{\"metadata\": {\"labels\": {\"color\": \"blue\"}}}");
-    awaitSeen(space, 1);
+    awaitObserved(space, 1);
     space.merge(Pod.class, "main", "{\"spec\": {\"activeDeadlineSeconds\": 4999}}");
-    awaitSeen(space, 2);
-    space.kubectl("set", "image", "pod/main", "main=docker.io/" + Space.IMAGE + ":latest");
-    awaitSeen(space, 3);
+    awaitObserved(space, 2);
+    space.kubectl("set", "image", "pod/main", "main=docker.io/" + TestNamespace.IMAGE + ":latest");
+    awaitObserved(space, 3);
     String toleration =
         "[{\"op\": \"add\", \"path\": \"/spec/tolerations/-\", \"value\": {\"operator\":"
             + " \"Exists\"}}]";
     space.kubectl("patch", "pod", "main", "--type", "json", "--patch", toleration);
-    awaitSeen(space, 4);
+    awaitObserved(space, 4);
     space.merge(Pod.class, "main", "{\"spec\": {\"activeDeadlineSeconds\": 4999}}");
-    awaitSeen(space, 4);
+    awaitObserved(space, 4);
   }
 
   @Test
   @DisplayName(
       "Pods Extended (pod generation) Pod Generation custom-set generation on new pods and graceful"
           + " delete")
-  void startsAtOneAndCountsTheEnd(Space space) {
+  void startsAtOneAndIncrementsOnDeletion(TestNamespace space) {
     assertThat(start(space)).isEqualTo(1);
     space.merge(Pod.class, "main", "{\"metadata\": {\"finalizers\": [\"test.io/wait\"]}}");
     space.of(Pod.class).delete("main", DeleteOptions.DEFAULT);
     assertThat(space.of(Pod.class).get("main").getMetadata().getGeneration()).isEqualTo(2);
     space.merge(Pod.class, "main", "{\"metadata\": {\"finalizers\": null}}");
-    space.awaitEnd(Pod.class, "main");
+    space.awaitDeleted(Pod.class, "main");
   }
 
   @Test
@@ -51,7 +51,7 @@ class PodGenerationTest {
   @DisplayName(
       "Pods Extended (pod generation) Pod Generation issue 500 podspec updates and verify"
           + " generation and observedGeneration eventually converge")
-  void keepsUpWithManyChanges(Space space) {
+  void observedGenerationConverges(TestNamespace space) {
     assertThat(start(space)).isEqualTo(1);
     for (int change = 1; change < 500; change++) {
       space.merge(
@@ -59,11 +59,11 @@ class PodGenerationTest {
           "main",
           "{\"spec\": {\"activeDeadlineSeconds\": %d}}".formatted(5000 - change));
     }
-    awaitSeen(space, 500);
+    awaitObserved(space, 500);
   }
 
   /** Creates a pod with a custom generation, and returns the generation that it actually gets. */
-  private static long start(Space space) {
+  private static long start(TestNamespace space) {
     var unused =
         space.create(
             Pod.class,
@@ -77,7 +77,7 @@ class PodGenerationTest {
     return space.awaitReady("main").getMetadata().getGeneration();
   }
 
-  private static void awaitSeen(Space space, long generation) {
+  private static void awaitObserved(TestNamespace space, long generation) {
     assertThat(space.of(Pod.class).get("main").getMetadata().getGeneration()).isEqualTo(generation);
     var unused =
         space.await(

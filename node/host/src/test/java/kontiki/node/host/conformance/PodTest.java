@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for the pod lifecycle and pod updates. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class PodTest {
   private static final String POD =
       """
@@ -28,7 +28,7 @@ class PodTest {
 
   @Test
   @DisplayName("Pods should be submitted and removed")
-  void comesAndGoes(Space space) {
+  void createsAndDeletesPod(TestNamespace space) {
     String before = space.of(Pod.class).list(RED).resourceVersion();
     try (Watch<Pod> watch = space.of(Pod.class).watch(RED.watchFrom(before, 120))) {
       start(space, "main");
@@ -47,7 +47,7 @@ class PodTest {
 
   @Test
   @DisplayName("Pods should be updated")
-  void getsAnotherLabel(Space space) {
+  void updatesLabel(TestNamespace space) {
     start(space, "main");
     space.merge(Pod.class, "main", "{\"metadata\": {\"labels\": {\"color\": \"blue\"}}}");
     assertThat(space.of(Pod.class).list(RED).items()).isEmpty();
@@ -57,7 +57,7 @@ class PodTest {
 
   @Test
   @DisplayName("Pods should allow activeDeadlineSeconds to be updated")
-  void endsAtADeadlineThatComesLater(Space space) {
+  void honorsUpdatedActiveDeadline(TestNamespace space) {
     start(space, "main");
     space.merge(Pod.class, "main", "{\"spec\": {\"activeDeadlineSeconds\": 5}}");
     Pod ended = space.await(Pod.class, "main", "ended", Pods::isFinished);
@@ -67,18 +67,18 @@ class PodTest {
 
   @Test
   @DisplayName("Pods should delete a collection of pods")
-  void goesWithOthers(Space space) {
+  void deletesCollection(TestNamespace space) {
     List<String> names = List.of("one", "two", "three");
     names.forEach(name -> space.create(Pod.class, POD.formatted(name)));
     names.forEach(space::awaitReady);
     space.of(Pod.class).deleteCollection(DeleteOptions.DEFAULT, RED);
-    names.forEach(name -> space.awaitEnd(Pod.class, name));
+    names.forEach(name -> space.awaitDeleted(Pod.class, name));
     assertThat(space.of(Pod.class).list(RED).items()).isEmpty();
   }
 
   @Test
   @DisplayName("Pods should get a host IP")
-  void knowsTheAddressOfItsNode(Space space) {
+  void reportsHostIp(TestNamespace space) {
     Pod pod = start(space, "main");
     assertThat(pod.getStatus().getHostIP()).matches("[0-9.]+|[0-9a-f:]+");
     assertThat(pod.getStatus().getHostIPs().getFirst().getIp())
@@ -87,7 +87,7 @@ class PodTest {
 
   @Test
   @DisplayName("Pods should patch a pod status")
-  void hasAPatchedStatus(Space space) {
+  void patchesStatus(TestNamespace space) {
     start(space, "main");
     String patch = "{\"status\": {\"message\": \"Patched by a test\", \"reason\": \"Test\"}}";
     space.merge(Pod.class, "main", patch, "status");
@@ -98,9 +98,9 @@ class PodTest {
 
   @Test
   @DisplayName("Pods should run through the lifecycle of Pods and PodStatus")
-  void isPatchedReplacedAndDeleted(Space space) {
+  void isPatchedReplacedAndDeleted(TestNamespace space) {
     start(space, "main");
-    String other = "docker.io/" + Space.IMAGE + ":latest";
+    String other = "docker.io/" + TestNamespace.IMAGE + ":latest";
     space.kubectl(
         "patch",
         "pod",
@@ -131,14 +131,14 @@ class PodTest {
         .extracting(PodCondition::getStatus)
         .containsExactly("False", "False");
     space.of(Pod.class).deleteCollection(DeleteOptions.DEFAULT, RED);
-    space.awaitEnd(Pod.class, "main");
+    space.awaitDeleted(Pod.class, "main");
   }
 
   @Test
   @DisplayName(
       "Pods Extended Pods Set QOS Class should be set on Pods with matching resource requests and"
           + " limits for memory and cpu")
-  void isGuaranteedWhatItAsksFor(Space space) {
+  void hasGuaranteedQosClass(TestNamespace space) {
     String amounts = "{cpu: 100m, memory: 100Mi}";
     space.pod(
         "main",
@@ -147,7 +147,7 @@ class PodTest {
     assertThat(space.of(Pod.class).get("main").getStatus().getQosClass()).isEqualTo("Guaranteed");
   }
 
-  private static Pod start(Space space, String name) {
+  private static Pod start(TestNamespace space, String name) {
     var unused = space.create(Pod.class, POD.formatted(name));
     return space.awaitReady(name);
   }

@@ -8,37 +8,37 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for pod-to-pod and node-to-pod traffic, between all pairs. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class PodTrafficTest {
   private static final int HOST_PORT = 54323;
 
   @Test
   @DisplayName("Networking Granular Checks: Pods should function for intra-pod communication: http")
-  void podsReachPodsOverTcp(Space space) {
+  void podsReachPodsOverTcp(TestNamespace space) {
     Map<String, String> nodes = startServers(space);
     nodes.keySet().forEach(from -> assertTcp(space, "pod-" + from, nodes));
   }
 
   @Test
   @DisplayName("Networking Granular Checks: Pods should function for intra-pod communication: udp")
-  void podsReachPodsOverUdp(Space space) {
+  void podsReachPodsOverUdp(TestNamespace space) {
     Map<String, String> nodes = startServers(space);
     nodes.keySet().forEach(from -> assertUdp(space, "pod-" + from, nodes));
   }
 
   @Test
   @DisplayName("Networking Granular Checks: Pods should function for node-pod communication: http")
-  void nodesReachPodsOverTcp(Space space) {
+  void nodesReachPodsOverTcp(TestNamespace space) {
     Map<String, String> nodes = startServers(space);
-    nodes.keySet().forEach(node -> Traffic.toolsOfNode(space, "host-" + node, node));
+    nodes.keySet().forEach(node -> NetworkTestPods.hostNetworkTools(space, "host-" + node, node));
     nodes.keySet().forEach(from -> assertTcp(space, "host-" + from, nodes));
   }
 
   @Test
   @DisplayName("Networking Granular Checks: Pods should function for node-pod communication: udp")
-  void nodesReachPodsOverUdp(Space space) {
+  void nodesReachPodsOverUdp(TestNamespace space) {
     Map<String, String> nodes = startServers(space);
-    nodes.keySet().forEach(node -> Traffic.toolsOfNode(space, "host-" + node, node));
+    nodes.keySet().forEach(node -> NetworkTestPods.hostNetworkTools(space, "host-" + node, node));
     nodes.keySet().forEach(from -> assertUdp(space, "host-" + from, nodes));
   }
 
@@ -46,50 +46,57 @@ class PodTrafficTest {
   @DisplayName(
       "HostPort validates that there is no conflict between pods with same hostPort but different"
           + " hostIP and protocol")
-  void oneHostPortMayBeThree(Space space) {
-    Map.Entry<String, String> node = Traffic.nodes(space).entrySet().iterator().next();
+  void sharesHostPortAcrossIpsAndProtocols(TestNamespace space) {
+    Map.Entry<String, String> node = NetworkTestPods.nodes(space).entrySet().iterator().next();
     String address = node.getValue();
-    Traffic.toolsOfNode(space, "asks", node.getKey());
+    NetworkTestPods.hostNetworkTools(space, "asks", node.getKey());
     startAt(space, "local", node.getKey(), 8080, "hostIP: 127.0.0.1");
     startAt(space, "outside", node.getKey(), 8080, "hostIP: '%s'".formatted(address));
     startAt(
         space,
         "datagrams",
         node.getKey(),
-        Traffic.UDP_PORT,
+        NetworkTestPods.UDP_PORT,
         "hostIP: '%s', protocol: UDP".formatted(address));
     var unused = space.awaitReady("asks");
-    Traffic.awaitPods(space, "asks", "http://127.0.0.1:" + HOST_PORT + "/", "local");
-    Traffic.awaitPods(space, "asks", "http://%s:%d/".formatted(address, HOST_PORT), "outside");
+    NetworkTestPods.awaitPods(space, "asks", "http://127.0.0.1:" + HOST_PORT + "/", "local");
+    NetworkTestPods.awaitPods(
+        space, "asks", "http://%s:%d/".formatted(address, HOST_PORT), "outside");
     var _ = space.awaitReady("datagrams");
-    assertThat(Traffic.askOverUdp(space, "asks", address, HOST_PORT)).isEqualTo("datagrams");
+    assertThat(NetworkTestPods.queryOverUdp(space, "asks", address, HOST_PORT))
+        .isEqualTo("datagrams");
   }
 
-  private static void startAt(Space space, String name, String node, int port, String more) {
+  private static void startAt(
+      TestNamespace space, String name, String node, int port, String more) {
     String ports = "{hostPort: %d, containerPort: %d, %s}".formatted(HOST_PORT, port, more);
-    Traffic.toolsWithPort(space, name, name, Traffic.at(node), ports);
+    NetworkTestPods.toolsWithPort(space, name, name, NetworkTestPods.pinnedTo(node), ports);
   }
 
   /** Starts a server pod on each node. */
-  private static Map<String, String> startServers(Space space) {
-    Map<String, String> nodes = Traffic.nodes(space);
-    nodes.keySet().forEach(node -> Traffic.tools(space, "pod-" + node, "pod", Traffic.at(node)));
+  private static Map<String, String> startServers(TestNamespace space) {
+    Map<String, String> nodes = NetworkTestPods.nodes(space);
+    nodes
+        .keySet()
+        .forEach(node ->
+            NetworkTestPods.tools(space, "pod-" + node, "pod", NetworkTestPods.pinnedTo(node)));
     return nodes;
   }
 
-  private static void assertTcp(Space space, String from, Map<String, String> nodes) {
+  private static void assertTcp(TestNamespace space, String from, Map<String, String> nodes) {
     var unused = space.awaitReady(from);
     for (String to : nodes.keySet()) {
-      String url = "http://%s:8080/".formatted(Traffic.address(space, "pod-" + to));
-      Traffic.awaitPods(space, from, url, "pod-" + to);
+      String url = "http://%s:8080/".formatted(NetworkTestPods.address(space, "pod-" + to));
+      NetworkTestPods.awaitPods(space, from, url, "pod-" + to);
     }
   }
 
-  private static void assertUdp(Space space, String from, Map<String, String> nodes) {
+  private static void assertUdp(TestNamespace space, String from, Map<String, String> nodes) {
     var unused = space.awaitReady(from);
     for (String to : nodes.keySet()) {
-      String address = Traffic.address(space, "pod-" + to);
-      assertThat(Traffic.askOverUdp(space, from, address, Traffic.UDP_PORT)).isEqualTo("pod-" + to);
+      String address = NetworkTestPods.address(space, "pod-" + to);
+      assertThat(NetworkTestPods.queryOverUdp(space, from, address, NetworkTestPods.UDP_PORT))
+          .isEqualTo("pod-" + to);
     }
   }
 }

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for liveness and readiness probes. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class ProbeTest {
   private static final String WEB =
       "touch /tmp/index.html /tmp/health; exec httpd -f -vv -p 8080 -h /tmp";
-  private static final String SICKENS =
+  private static final String BECOMES_UNHEALTHY =
       "touch /tmp/index.html /tmp/health; (sleep 4; rm /tmp/health) & exec httpd -f -p 8080 -h"
           + " /tmp";
 
@@ -48,58 +48,58 @@ class ProbeTest {
 
   @Test
   @DisplayName("Probing container should *not* be restarted with a /healthz http liveness probe")
-  void livesWhileHttpAnswers(Space space) {
+  void notRestartedWhileHttpProbeSucceeds(TestNamespace space) {
     start(space, WEB, "livenessProbe: {httpGet: {path: /health, port: 8080}, ");
-    stays(space, "/health");
+    assertNotRestarted(space, "/health");
   }
 
   @Test
   @DisplayName("Probing container should *not* be restarted with a tcp:8080 liveness probe")
-  void livesWhileItsPortIsOpen(Space space) {
+  void notRestartedWhileTcpProbeSucceeds(TestNamespace space) {
     start(
         space,
         "exec nc -ll -p 8080 -e sh -c 'echo probed >/proc/1/fd/1'",
         "livenessProbe: {tcpSocket: {port: 8080}, ");
-    stays(space, "probed");
+    assertNotRestarted(space, "probed");
   }
 
   @Test
   @DisplayName(
       "Probing container should *not* be restarted with a exec \"cat /tmp/health\" liveness probe")
-  void livesWhileACommandSucceeds(Space space) {
+  void notRestartedWhileExecProbeSucceeds(TestNamespace space) {
     start(
         space,
         WEB,
         "livenessProbe: {exec: {command: [sh, -c, 'cat /tmp/health && echo probed >/proc/1/fd/1']},"
             + " ");
-    stays(space, "probed");
+    assertNotRestarted(space, "probed");
   }
 
   @Test
   @DisplayName("Probing container should *not* be restarted with a GRPC liveness probe")
-  void livesWhileGrpcAnswers(Space space) {
+  void notRestartedWhileGrpcProbeSucceeds(TestNamespace space) {
     startGrpc(space, 8080);
-    stays(space, "probed");
+    assertNotRestarted(space, "probed");
   }
 
   @Test
   @DisplayName("Probing container should be restarted with a /healthz http liveness probe")
-  void restartsWhenHttpFails(Space space) {
-    start(space, SICKENS, "livenessProbe: {httpGet: {path: /health, port: 8080}, ");
+  void restartsWhenHttpFails(TestNamespace space) {
+    start(space, BECOMES_UNHEALTHY, "livenessProbe: {httpGet: {path: /health, port: 8080}, ");
     assertThat(awaitRestart(space, 0)).isPositive();
   }
 
   @Test
   @DisplayName(
       "Probing container should be restarted with a exec \"cat /tmp/health\" liveness probe")
-  void restartsWhenACommandFails(Space space) {
-    start(space, SICKENS, "livenessProbe: {exec: {command: [cat, /tmp/health]}, ");
+  void restartsWhenExecFails(TestNamespace space) {
+    start(space, BECOMES_UNHEALTHY, "livenessProbe: {exec: {command: [cat, /tmp/health]}, ");
     assertThat(awaitRestart(space, 0)).isPositive();
   }
 
   @Test
   @DisplayName("Probing container should be restarted with a GRPC liveness probe")
-  void restartsWhenGrpcFails(Space space) {
+  void restartsWhenGrpcFails(TestNamespace space) {
     startGrpc(space, 8081);
     assertThat(awaitRestart(space, 0)).isPositive();
   }
@@ -107,8 +107,8 @@ class ProbeTest {
   @Test
   @Tag("long")
   @DisplayName("Probing container should have monotonically increasing restart count")
-  void countsItsRestarts(Space space) {
-    start(space, SICKENS, "livenessProbe: {httpGet: {path: /health, port: 8080}, ");
+  void restartCountIncreasesMonotonically(TestNamespace space) {
+    start(space, BECOMES_UNHEALTHY, "livenessProbe: {httpGet: {path: /health, port: 8080}, ");
     for (int count = 0; count < 5; ) {
       count = awaitRestart(space, count);
     }
@@ -118,7 +118,7 @@ class ProbeTest {
   @DisplayName(
       "Probing container with readiness probe should not be ready before initial delay and never"
           + " restart")
-  void isReadyAfterTheDelay(Space space) {
+  void isReadyAfterInitialDelay(TestNamespace space) {
     start(
         space,
         WEB,
@@ -134,18 +134,18 @@ class ProbeTest {
   @Test
   @DisplayName(
       "Probing container with readiness probe that fails should never be ready and never restart")
-  void isNotReadyWhileItFails(Space space) {
+  void isNotReadyWhileProbeFails(TestNamespace space) {
     start(
         space,
         WEB,
         "readinessProbe: {exec: {command: [sh, -c, 'echo probed >/proc/1/fd/1; false']}, ");
-    assertThat(Pods.isReady(stays(space, "probed"))).isFalse();
+    assertThat(Pods.isReady(assertNotRestarted(space, "probed"))).isFalse();
   }
 
   /**
    * Starts a container that is probed every second. The probe is given without its closing brace.
    */
-  private static void start(Space space, String script, String probe) {
+  private static void start(TestNamespace space, String script, String probe) {
     space.pod(
         "main",
         """
@@ -162,7 +162,7 @@ class ProbeTest {
             .formatted(script, probe));
   }
 
-  private static void startGrpc(Space space, int port) {
+  private static void startGrpc(TestNamespace space, int port) {
     var unused = space.create(ConfigMap.class, GRPC);
     space.pod(
         "main",
@@ -182,7 +182,7 @@ class ProbeTest {
   /**
    * Waits until the log shows five probes, asserts that the pod was not restarted, and returns it.
    */
-  private static Pod stays(Space space, String probed) {
+  private static Pod assertNotRestarted(TestNamespace space, String probed) {
     space.awaitLines("main", probed, 5);
     Pod pod = space.of(Pod.class).get("main");
     ContainerStatus status = pod.getStatus().getContainerStatuses().getFirst();
@@ -192,7 +192,7 @@ class ProbeTest {
   }
 
   /** Waits for another restart and returns the restart count, which must never decrease. */
-  private static int awaitRestart(Space space, int before) {
+  private static int awaitRestart(TestNamespace space, int before) {
     Pod pod =
         space.await(
             Pod.class,

@@ -7,67 +7,70 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for projected ConfigMap volumes. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class ProjectedConfigMapTest {
-  private static final KeyedVolume VOLUME = KeyedVolume.PROJECTED_CONFIG_MAP;
+  private static final KeyedVolumeFixture VOLUME = KeyedVolumeFixture.PROJECTED_CONFIG_MAP;
 
   @Test
   @DisplayName("Projected configMap should be consumable from pods in volume")
-  void hasAFileForEachKey(Space space) {
-    assertThat(VOLUME.file(space, KeyedVolume.ALL, "data-1")).isEqualTo("value-1 644");
+  void hasFileForEachKey(TestNamespace space) {
+    assertThat(VOLUME.file(space, KeyedVolumeFixture.ALL, "data-1")).isEqualTo("value-1 644");
   }
 
   @Test
   @DisplayName("Projected configMap should be consumable from pods in volume as non-root")
-  void isReadByOthersThanRoot(Space space) {
-    assertThat(VOLUME.file(space, KeyedVolume.ALL, "data-1", KeyedVolume.AS_1000))
+  void isReadableAsNonRoot(TestNamespace space) {
+    assertThat(VOLUME.file(space, KeyedVolumeFixture.ALL, "data-1", KeyedVolumeFixture.AS_1000))
         .isEqualTo("value-1 644");
   }
 
   @Test
   @DisplayName("Projected configMap should be consumable from pods in volume with defaultMode set")
-  void hasTheModeOfTheVolume(Space space) {
-    assertThat(VOLUME.file(space, KeyedVolume.OF_0400, "data-1")).isEqualTo("value-1 400");
+  void appliesDefaultMode(TestNamespace space) {
+    assertThat(VOLUME.file(space, KeyedVolumeFixture.MODE_0400, "data-1")).isEqualTo("value-1 400");
   }
 
   @Test
   @DisplayName("Projected configMap should be consumable from pods in volume with mappings")
-  void putsAKeyWhereItIsWanted(Space space) {
-    assertThat(VOLUME.file(space, KeyedVolume.MAPPED, "path/to/data-2")).isEqualTo("value-2 644");
+  void mapsKeyToPath(TestNamespace space) {
+    assertThat(VOLUME.file(space, KeyedVolumeFixture.MAPPED, "path/to/data-2"))
+        .isEqualTo("value-2 644");
   }
 
   @Test
   @DisplayName(
       "Projected configMap should be consumable from pods in volume with mappings and Item mode"
           + " set")
-  void hasTheModeOfTheItem(Space space) {
-    assertThat(VOLUME.file(space, KeyedVolume.MAPPED_0400, "path/to/data-2"))
+  void appliesItemMode(TestNamespace space) {
+    assertThat(VOLUME.file(space, KeyedVolumeFixture.MAPPED_0400, "path/to/data-2"))
         .isEqualTo("value-2 400");
   }
 
   @Test
   @DisplayName(
       "Projected configMap should be consumable from pods in volume with mappings as non-root")
-  void putsAKeyWhereOthersThanRootReadIt(Space space) {
-    assertThat(VOLUME.file(space, KeyedVolume.MAPPED, "path/to/data-2", KeyedVolume.AS_1000))
+  void mappedKeyIsReadableAsNonRoot(TestNamespace space) {
+    assertThat(
+            VOLUME.file(
+                space, KeyedVolumeFixture.MAPPED, "path/to/data-2", KeyedVolumeFixture.AS_1000))
         .isEqualTo("value-2 644");
   }
 
   @Test
   @DisplayName("Projected configMap should be consumable in multiple volumes in the same pod")
-  void isMountedTwice(Space space) {
-    VOLUME.isMountedTwice(space);
+  void isMountedTwice(TestNamespace space) {
+    VOLUME.assertMountsTwice(space);
   }
 
   @Test
   @DisplayName("Projected configMap optional updates should be reflected in volume")
-  void followsObjectsThatComeAndGo(Space space) {
-    VOLUME.followsObjectsThatComeAndGo(space);
+  void reflectsOptionalObjectChanges(TestNamespace space) {
+    VOLUME.assertReflectsOptionalObjects(space);
   }
 
   @Test
   @DisplayName("Projected configMap updates should be reflected in volume")
-  void followsItsObject(Space space) {
-    VOLUME.followsItsObject(space);
+  void reflectsUpdates(TestNamespace space) {
+    VOLUME.assertReflectsUpdates(space);
   }
 }

@@ -7,31 +7,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for projected downward API volumes. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class ProjectedDownwardTest {
-  private static final DownwardVolume VOLUME = DownwardVolume.PROJECTED;
+  private static final DownwardApiVolumeFixture VOLUME = DownwardApiVolumeFixture.PROJECTED;
 
   @Test
   @DisplayName("Projected downwardAPI should provide container's cpu limit")
-  void hasTheCpuLimit(Space space) {
+  void exposesCpuLimit(TestNamespace space) {
     assertThat(VOLUME.resource(space, "limits.cpu")).isEqualTo("2");
   }
 
   @Test
   @DisplayName("Projected downwardAPI should provide container's cpu request")
-  void hasTheCpuRequest(Space space) {
+  void exposesCpuRequest(TestNamespace space) {
     assertThat(VOLUME.resource(space, "requests.cpu")).isEqualTo("1");
   }
 
   @Test
   @DisplayName("Projected downwardAPI should provide container's memory limit")
-  void hasTheMemoryLimit(Space space) {
+  void exposesMemoryLimit(TestNamespace space) {
     assertThat(VOLUME.resource(space, "limits.memory")).isEqualTo("67108864");
   }
 
   @Test
   @DisplayName("Projected downwardAPI should provide container's memory request")
-  void hasTheMemoryRequest(Space space) {
+  void exposesMemoryRequest(TestNamespace space) {
     assertThat(VOLUME.resource(space, "requests.memory")).isEqualTo("33554432");
   }
 
@@ -39,50 +39,54 @@ class ProjectedDownwardTest {
   @DisplayName(
       "Projected downwardAPI should provide node allocatable (cpu) as default cpu limit if the"
           + " limit is not set")
-  void hasTheCpuOfTheNode(Space space) {
-    VOLUME.hasAllOfTheNode(space, "cpu");
+  void defaultsCpuLimitToNodeAllocatable(TestNamespace space) {
+    VOLUME.assertDefaultsToNodeAllocatable(space, "cpu");
   }
 
   @Test
   @DisplayName(
       "Projected downwardAPI should provide node allocatable (memory) as default memory limit if"
           + " the limit is not set")
-  void hasTheMemoryOfTheNode(Space space) {
-    VOLUME.hasAllOfTheNode(space, "memory");
+  void defaultsMemoryLimitToNodeAllocatable(TestNamespace space) {
+    VOLUME.assertDefaultsToNodeAllocatable(space, "memory");
   }
 
   @Test
   @DisplayName("Projected downwardAPI should provide podname only")
-  void hasTheName(Space space) {
-    assertThat(VOLUME.file(space, "{path: it, %s}".formatted(DownwardVolume.NAME), ""))
+  void exposesPodName(TestNamespace space) {
+    assertThat(VOLUME.file(space, "{path: it, %s}".formatted(DownwardApiVolumeFixture.NAME), ""))
         .isEqualTo("main 644");
   }
 
   @Test
   @DisplayName("Projected downwardAPI should set DefaultMode on files")
-  void hasTheModeOfTheVolume(Space space) {
+  void appliesDefaultMode(TestNamespace space) {
     assertThat(
             VOLUME.file(
-                space, "{path: it, %s}".formatted(DownwardVolume.NAME), "defaultMode: 0400, "))
+                space,
+                "{path: it, %s}".formatted(DownwardApiVolumeFixture.NAME),
+                "defaultMode: 0400, "))
         .isEqualTo("main 400");
   }
 
   @Test
   @DisplayName("Projected downwardAPI should set mode on item file")
-  void hasTheModeOfTheItem(Space space) {
-    assertThat(VOLUME.file(space, "{path: it, mode: 0400, %s}".formatted(DownwardVolume.NAME), ""))
+  void appliesItemMode(TestNamespace space) {
+    assertThat(
+            VOLUME.file(
+                space, "{path: it, mode: 0400, %s}".formatted(DownwardApiVolumeFixture.NAME), ""))
         .isEqualTo("main 400");
   }
 
   @Test
   @DisplayName("Projected downwardAPI should update annotations on modification")
-  void followsAnnotations(Space space) {
-    VOLUME.follows(space, "annotations");
+  void reflectsAnnotationUpdates(TestNamespace space) {
+    VOLUME.assertReflectsUpdates(space, "annotations");
   }
 
   @Test
   @DisplayName("Projected downwardAPI should update labels on modification")
-  void followsLabels(Space space) {
-    VOLUME.follows(space, "labels");
+  void reflectsLabelUpdates(TestNamespace space) {
+    VOLUME.assertReflectsUpdates(space, "labels");
   }
 }

@@ -1,6 +1,6 @@
 package kontiki.node.host.conformance;
 
-import static kontiki.node.host.conformance.Workloads.IDLE;
+import static kontiki.node.host.conformance.WorkloadFixtures.IDLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -23,72 +23,75 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Conformance tests for the replicas and pod ownership of ReplicaSets and ReplicationControllers.
  */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class ReplicasTest {
   @Test
   @DisplayName(
       "ReplicationController should serve a basic image on each replica with a public image")
-  void eachPodOfAReplicationControllerAnswers(Space space) {
-    createController(space, Space.IMAGE, 2);
-    eachAnswers(space);
+  void eachReplicationControllerPodServes(TestNamespace space) {
+    createController(space, TestNamespace.IMAGE, 2);
+    assertEachPodServes(space);
   }
 
   @Test
   @DisplayName("ReplicaSet should serve a basic image on each replica with a public image")
-  void eachPodOfAReplicaSetAnswers(Space space) {
-    createSet(space, Space.IMAGE, 2);
-    eachAnswers(space);
+  void eachReplicaSetPodServes(TestNamespace space) {
+    createSet(space, TestNamespace.IMAGE, 2);
+    assertEachPodServes(space);
   }
 
-  private static void eachAnswers(Space space) {
-    for (Pod pod : Workloads.awaitReady(space, "web", 2)) {
+  private static void assertEachPodServes(TestNamespace space) {
+    for (Pod pod : WorkloadFixtures.awaitReady(space, "web", 2)) {
       String path =
-          space.of(Pod.class).ref().path(space.name(), Workloads.name(pod) + ":8080", "proxy/");
+          space
+              .of(Pod.class)
+              .ref()
+              .path(space.name(), WorkloadFixtures.name(pod) + ":8080", "proxy/");
       assertThat(new String(space.admin().get(path), StandardCharsets.UTF_8))
-          .isEqualTo("You've hit " + Workloads.name(pod) + "\n");
+          .isEqualTo("You've hit " + WorkloadFixtures.name(pod) + "\n");
     }
   }
 
   @Test
   @DisplayName(
       "ReplicaSet should adopt matching pods on creation and release no longer matching pods")
-  void aReplicaSetAdoptsAndReleases(Space space) {
-    Pod orphan = Workloads.idlePod(space, "orphan", "web", "");
+  void replicaSetAdoptsAndReleasesPods(TestNamespace space) {
+    Pod orphan = WorkloadFixtures.idlePod(space, "orphan", "web", "");
     createSet(space, IDLE, 1);
     awaitOwner(space, space.of(ReplicaSet.class).get("web"));
-    releases(space, orphan);
+    assertReleases(space, orphan);
   }
 
   @Test
   @DisplayName("ReplicationController should adopt matching pods on creation")
-  void aReplicationControllerAdopts(Space space) {
-    Pod orphan = Workloads.idlePod(space, "orphan", "web", "");
+  void replicationControllerAdoptsPods(TestNamespace space) {
+    Pod orphan = WorkloadFixtures.idlePod(space, "orphan", "web", "");
     createController(space, IDLE, 1);
     awaitOwner(space, space.of(ReplicationController.class).get("web"));
-    assertThat(Workloads.awaitReady(space, "web", 1))
-        .map(Workloads::uid)
-        .containsExactly(Workloads.uid(orphan));
+    assertThat(WorkloadFixtures.awaitReady(space, "web", 1))
+        .map(WorkloadFixtures::uid)
+        .containsExactly(WorkloadFixtures.uid(orphan));
   }
 
   @Test
   @DisplayName("ReplicationController should release no longer matching pods")
-  void aReplicationControllerReleases(Space space) {
+  void replicationControllerReleasesPods(TestNamespace space) {
     createController(space, IDLE, 1);
-    releases(space, Workloads.awaitReady(space, "web", 1).getFirst());
+    assertReleases(space, WorkloadFixtures.awaitReady(space, "web", 1).getFirst());
   }
 
   @Test
   @DisplayName("ReplicaSet Replace and Patch tests")
-  void aReplicaSetIsReplacedAndPatched(Space space) {
-    createSet(space, Space.IMAGE, 1);
-    Workloads.awaitReady(space, "web", 1);
+  void replacesAndPatchesReplicaSet(TestNamespace space) {
+    createSet(space, TestNamespace.IMAGE, 1);
+    WorkloadFixtures.awaitReady(space, "web", 1);
     ReplicaSet two = space.of(ReplicaSet.class).get("web");
     two.getMetadata().setResourceVersion(null);
     two.getSpec().setReplicas(2);
     assertThat(space.of(ReplicaSet.class).update(two).getSpec().getReplicas()).isEqualTo(2);
-    Workloads.awaitReady(space, "web", 2);
+    WorkloadFixtures.awaitReady(space, "web", 2);
     ReplicaSet patched =
-        Workloads.patch(
+        WorkloadFixtures.patch(
             space,
             ReplicaSet.class,
             "web",
@@ -98,8 +101,8 @@ class ReplicasTest {
             """
                 .formatted(IDLE));
     assertThat(patched.getMetadata().getLabels()).containsEntry("test", "patched");
-    assertThat(Workloads.awaitReady(space, "web", 3))
-        .filteredOn(pod -> Workloads.image(pod).equals(IDLE))
+    assertThat(WorkloadFixtures.awaitReady(space, "web", 3))
+        .filteredOn(pod -> WorkloadFixtures.image(pod).equals(IDLE))
         .hasSize(1);
     var unused =
         space.await(
@@ -111,22 +114,22 @@ class ReplicasTest {
 
   @Test
   @DisplayName("ReplicaSet should list and delete a collection of ReplicaSets")
-  void replicaSetsGoTogether(Space space) {
+  void deletesReplicaSetCollection(TestNamespace space) {
     createSet(space, IDLE, 3);
-    Workloads.awaitReady(space, "web", 3);
+    WorkloadFixtures.awaitReady(space, "web", 3);
     assertThat(space.of(ReplicaSet.class).list(ListOptions.labels("set=web")).items()).hasSize(1);
     space
         .of(ReplicaSet.class)
         .deleteCollection(DeleteOptions.DEFAULT, ListOptions.labels("set=web"));
-    Workloads.awaitNone(space, ReplicaSet.class, "set=web");
-    Workloads.awaitNone(space, Pod.class, "app=web");
+    WorkloadFixtures.awaitNone(space, ReplicaSet.class, "set=web");
+    WorkloadFixtures.awaitNone(space, Pod.class, "app=web");
   }
 
   @Test
   @DisplayName(
       "ReplicationController should surface a failure condition on a common issue like exceeded"
           + " quota")
-  void aReplicationControllerSaysThatTheQuotaIsExceeded(Space space) {
+  void replicationControllerReportsExceededQuota(TestNamespace space) {
     var unused =
         space.create(ResourceQuota.class, "metadata: {name: two}\nspec: {hard: {pods: '2'}}\n");
     var counted =
@@ -141,7 +144,7 @@ class ReplicasTest {
         space.await(ReplicationController.class, "web", "said so", one -> failure(one).isPresent());
     assertThat(failure(failed).orElseThrow().getReason()).isEqualTo("FailedCreate");
     assertThat(
-            Workloads.patch(
+            WorkloadFixtures.patch(
                 space, ReplicationController.class, "web", "{\"spec\":{\"replicas\":2}}"))
         .isNotNull();
     var well =
@@ -152,16 +155,16 @@ class ReplicasTest {
 
   @Test
   @DisplayName("ReplicationController should test the lifecycle of a ReplicationController")
-  void aReplicationControllerLivesUntilItIsDeleted(Space space) {
+  void replicationControllerLifecycle(TestNamespace space) {
     createController(space, IDLE, 1);
-    Workloads.awaitReady(space, "web", 1);
+    WorkloadFixtures.awaitReady(space, "web", 1);
     ReplicationController patched =
         patch(space, "{\"metadata\":{\"labels\":{\"test\":\"patched\"}}}");
     assertThat(patched.getMetadata().getLabels()).containsEntry("test", "patched");
     ReplicationController status = patch(space, "{\"status\":{\"readyReplicas\":0}}", "status");
     assertThat(Objects.requireNonNullElse(status.getStatus().getReadyReplicas(), 0)).isZero();
     assertThat(patch(space, "{\"spec\":{\"replicas\":2}}", "scale")).isNotNull();
-    Workloads.awaitReady(space, "web", 2);
+    WorkloadFixtures.awaitReady(space, "web", 2);
     ReplicationController ready =
         space.await(
             ReplicationController.class,
@@ -178,61 +181,66 @@ class ReplicasTest {
                 .resource(ReplicationController.class)
                 .list(ListOptions.labels("test=patched"))
                 .items())
-        .anyMatch(one -> Workloads.uid(one).equals(Workloads.uid(ready)));
+        .anyMatch(one -> WorkloadFixtures.uid(one).equals(WorkloadFixtures.uid(ready)));
     space
         .of(ReplicationController.class)
         .deleteCollection(
             DeleteOptions.DEFAULT.propagating("Background"), ListOptions.labels("test=patched"));
-    space.awaitEnd(ReplicationController.class, "web");
-    Workloads.awaitNone(space, Pod.class, "app=web");
+    space.awaitDeleted(ReplicationController.class, "web");
+    WorkloadFixtures.awaitNone(space, Pod.class, "app=web");
   }
 
-  private static ReplicationController patch(Space space, String json, String... subresource) {
-    return Workloads.patch(space, ReplicationController.class, "web", json, subresource);
+  private static ReplicationController patch(
+      TestNamespace space, String json, String... subresource) {
+    return WorkloadFixtures.patch(space, ReplicationController.class, "web", json, subresource);
   }
 
-  private static void createSet(Space space, String image, int replicas) {
+  private static void createSet(TestNamespace space, String image, int replicas) {
     var unused =
         space.create(
             ReplicaSet.class,
             "metadata: {name: web, labels: {set: web}}\n"
-                + answering(image, Workloads.spec("web", image, "replicas: " + replicas)));
+                + servingTemplate(
+                    image, WorkloadFixtures.spec("web", image, "replicas: " + replicas)));
   }
 
-  private static void createController(Space space, String image, int replicas) {
+  private static void createController(TestNamespace space, String image, int replicas) {
     var unused =
         space.create(
             ReplicationController.class,
             "metadata: {name: web}\nspec: {replicas: %d, selector: {app: web}, template: %s}\n"
-                .formatted(replicas, answering(image, Workloads.template("web", image))));
+                .formatted(
+                    replicas, servingTemplate(image, WorkloadFixtures.template("web", image))));
   }
 
-  private static String answering(String image, String template) {
-    return image.equals(Space.IMAGE) ? Workloads.answering(template) : template;
+  private static String servingTemplate(String image, String template) {
+    return image.equals(TestNamespace.IMAGE)
+        ? WorkloadFixtures.servingTemplate(template)
+        : template;
   }
 
-  private static void awaitOwner(Space space, HasMetadata owner) {
+  private static void awaitOwner(TestNamespace space, HasMetadata owner) {
     var unused =
         space.await(Pod.class, "orphan", "was adopted", pod -> Owners.isControlledBy(pod, owner));
   }
 
   /** Asserts that a pod which no longer matches loses its owner and is replaced. */
-  private static void releases(Space space, Pod pod) {
+  private static void assertReleases(TestNamespace space, Pod pod) {
     assertThat(
-            Workloads.patch(
+            WorkloadFixtures.patch(
                 space,
                 Pod.class,
-                Workloads.name(pod),
+                WorkloadFixtures.name(pod),
                 "{\"metadata\":{\"labels\":{\"app\":\"other\"}}}"))
         .isNotNull();
     Pod free =
         space.await(
             Pod.class,
-            Workloads.name(pod),
+            WorkloadFixtures.name(pod),
             "was released",
             one -> Owners.controllerOf(one).isEmpty());
-    assertThat(Workloads.awaitReady(space, "web", 1))
-        .noneMatch(one -> Workloads.uid(one).equals(Workloads.uid(free)));
+    assertThat(WorkloadFixtures.awaitReady(space, "web", 1))
+        .noneMatch(one -> WorkloadFixtures.uid(one).equals(WorkloadFixtures.uid(free)));
   }
 
   private static Optional<ReplicationControllerCondition> failure(ReplicationController one) {

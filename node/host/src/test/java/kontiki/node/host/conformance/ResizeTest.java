@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for in-place pod resize. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class ResizeTest {
   private static final String PREFIX = "Pod InPlace Resize Container ";
   private static final String THREE = PREFIX + "guaranteed pods with multiple containers ";
@@ -48,7 +48,7 @@ class ResizeTest {
   @DisplayName(
       THREE
           + "3 containers - increase cpu & mem on c1, c2, decrease cpu & mem on c3 - net increase")
-  void growsAsAWhole(Space space) {
+  void resizesWithNetIncrease(TestNamespace space) {
     resize(
         space,
         List.of(Size.guaranteed(20, 20), Size.guaranteed(22, 22), Size.guaranteed(24, 24)),
@@ -59,7 +59,7 @@ class ResizeTest {
   @DisplayName(
       THREE
           + "3 containers - increase cpu & mem on c1, decrease cpu & mem on c2, c3 - net decrease")
-  void shrinksAsAWhole(Space space) {
+  void resizesWithNetDecrease(TestNamespace space) {
     resize(
         space,
         List.of(Size.guaranteed(20, 20), Size.guaranteed(32, 32), Size.guaranteed(34, 34)),
@@ -68,7 +68,7 @@ class ResizeTest {
 
   @Test
   @DisplayName(THREE + "3 containers - increase: CPU (c1,c3), memory (c2, c3) ; decrease: CPU (c2)")
-  void changesEachAmountByItself(Space space) {
+  void resizesResourcesIndependently(TestNamespace space) {
     resize(
         space,
         List.of(Size.guaranteed(20, 20), Size.guaranteed(22, 22), Size.guaranteed(24, 24)),
@@ -80,7 +80,7 @@ class ResizeTest {
       PREFIX
           + "burstable pods - extended 6 containers - various operations performed (including"
           + " adding limits and requests)")
-  void getsAmountsThatItHadNot(Space space) {
+  void addsRequestsAndLimits(TestNamespace space) {
     resize(
         space,
         List.of(
@@ -101,7 +101,7 @@ class ResizeTest {
 
   @Test
   @DisplayName(PREFIX + "burstable pods - extended resize with equivalents")
-  void takesOtherWordsForTheSame(Space space) {
+  void acceptsEquivalentQuantities(TestNamespace space) {
     List<Size> sizes = List.of(new Size(20, 30, 20, 30));
     Pod started = start(space, sizes);
     patch(
@@ -113,26 +113,27 @@ class ResizeTest {
 
   @Test
   @DisplayName(PREFIX + "resize pod via the replace endpoint")
-  void isReplaced(Space space) {
+  void resizesThroughReplace(TestNamespace space) {
     Pod pod = start(space, List.of(Size.guaranteed(20, 20)));
     Map<String, Quantity> more = Map.of("cpu", new Quantity("25m"), "memory", new Quantity("25Mi"));
     ResourceRequirements wanted = pod.getSpec().getContainers().getFirst().getResources();
     wanted.setRequests(more);
     wanted.setLimits(more);
     pod.getMetadata().setResourceVersion(null);
-    byte[] answer = space.of(Pod.class).subresource("PUT", "main", "resize", pod);
-    assertThat(answer).isNotEmpty();
+    byte[] response = space.of(Pod.class).subresource("PUT", "main", "resize", pod);
+    assertThat(response).isNotEmpty();
     awaitSizes(space, pod, List.of(Size.guaranteed(25, 25)));
   }
 
-  private static void resize(Space space, List<Size> from, List<Size> to) {
+  private static void resize(TestNamespace space, List<Size> from, List<Size> to) {
     Pod started = start(space, from);
     patch(space, containers(to, ""));
     awaitSizes(space, started, to);
   }
 
-  private static Pod start(Space space, List<Size> sizes) {
-    space.pod("main", "containers: " + containers(sizes, "\"image\": \"" + Space.IMAGE + "\", "));
+  private static Pod start(TestNamespace space, List<Size> sizes) {
+    space.pod(
+        "main", "containers: " + containers(sizes, "\"image\": \"" + TestNamespace.IMAGE + "\", "));
     return space.awaitReady("main");
   }
 
@@ -146,7 +147,7 @@ class ResizeTest {
     return containers.toString();
   }
 
-  private static void patch(Space space, String containers) {
+  private static void patch(TestNamespace space, String containers) {
     space.kubectl(
         "patch",
         "pod",
@@ -161,7 +162,7 @@ class ResizeTest {
    * Waits until the node reports the resize as complete, then checks the containers, which must not
    * restart.
    */
-  private static void awaitSizes(Space space, Pod started, List<Size> sizes) {
+  private static void awaitSizes(TestNamespace space, Pod started, List<Size> sizes) {
     Pod pod =
         space.await(
             Pod.class,
@@ -171,7 +172,7 @@ class ResizeTest {
                 Pods.isReady(one)
                     && Pods.condition(one, "PodResizePending").isEmpty()
                     && Pods.condition(one, "PodResizeInProgress").isEmpty()
-                    && told(one).equals(wanted(one)));
+                    && reported(one).equals(expected(one)));
     assertThat(ids(pod)).isEqualTo(ids(started));
     for (int i = 0; i < sizes.size(); i++) {
       Size size = sizes.get(i);
@@ -187,16 +188,16 @@ class ResizeTest {
   }
 
   /** Returns the container's cgroup limits, for cgroup v1 or v2. */
-  private static String cgroup(Space space, int container, String file, String unified) {
+  private static String cgroup(TestNamespace space, int container, String file, String unified) {
     String script = "cd /sys/fs/cgroup; cat %s 2>/dev/null || cat %s".formatted(file, unified);
     return space.kubectl("exec", "main", "-c", "c" + container, "--", "sh", "-c", script).strip();
   }
 
-  private static List<ResourceRequirements> wanted(Pod pod) {
+  private static List<ResourceRequirements> expected(Pod pod) {
     return pod.getSpec().getContainers().stream().map(Container::getResources).toList();
   }
 
-  private static List<ResourceRequirements> told(Pod pod) {
+  private static List<ResourceRequirements> reported(Pod pod) {
     return pod.getStatus().getContainerStatuses().stream()
         .map(ContainerStatus::getResources)
         .toList();

@@ -13,24 +13,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for RuntimeClasses. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class RuntimeClassTest {
   @Test
   @DisplayName("RuntimeClass should schedule a Pod requesting a RuntimeClass without PodOverhead")
-  void costsNothingMore(Space space) {
+  void schedulesPodWithoutOverhead(TestNamespace space) {
     assertThat(overhead(space, "")).isNullOrEmpty();
   }
 
   @Test
   @DisplayName(
       "RuntimeClass should schedule a Pod requesting a RuntimeClass and initialize its Overhead")
-  void costsWhatTheClassSays(Space space) {
+  void initializesPodOverhead(TestNamespace space) {
     assertThat(overhead(space, "overhead: {podFixed: {cpu: 10m, memory: 1Mi}}"))
         .isEqualTo(Map.of("cpu", new Quantity("10m"), "memory", new Quantity("1Mi")));
   }
 
   /** Returns the overhead of a scheduled pod that uses a new RuntimeClass. */
-  private static Map<String, Quantity> overhead(Space space, String fields) {
+  private static Map<String, Quantity> overhead(TestNamespace space, String fields) {
     var made =
         space.create(
             RuntimeClass.class,

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for scheduling predicates. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class SchedulingTest {
   @Test
   @DisplayName("Conformance Tests should have at least two untainted nodes")
-  void twoNodesTakePods(Space space) {
+  void hasTwoSchedulableNodes(TestNamespace space) {
     List<Node> nodes = space.of(Node.class).list(ListOptions.ALL).items();
     assertThat(nodes)
         .filteredOn(node -> !Boolean.TRUE.equals(node.getSpec().getUnschedulable()))
@@ -26,8 +26,8 @@ class SchedulingTest {
 
   @Test
   @DisplayName("SchedulerPredicates validates resource limits of pods that are allowed to run")
-  void aPodThatAsksForTooMuchWaits(Space space) {
-    try (NodeOffer offer = new NodeOffer(space, 5)) {
+  void oversizedPodStaysPending(TestNamespace space) {
+    try (ExtendedResourceFixture offer = new ExtendedResourceFixture(space, 5)) {
       offer.pod("first", 3, "");
       assertThat(Pods.nodeName(space.awaitReady("first"))).isEqualTo(offer.node());
       offer.pod("second", 3, "");
@@ -39,24 +39,29 @@ class SchedulingTest {
 
   @Test
   @DisplayName("SchedulerPredicates validates that NodeSelector is respected if not matching")
-  void aPodForNoNodeWaits(Space space) {
-    Pod pod = Workloads.idlePod(space, "lost", "lost", "nodeSelector: {label: nonempty}");
-    awaitUnschedulable(space, Workloads.name(pod));
+  void unmatchedNodeSelectorStaysPending(TestNamespace space) {
+    Pod pod = WorkloadFixtures.idlePod(space, "lost", "lost", "nodeSelector: {label: nonempty}");
+    awaitUnschedulable(space, WorkloadFixtures.name(pod));
   }
 
   @Test
   @DisplayName("SchedulerPredicates validates that NodeSelector is respected if matching")
-  void aPodGoesToTheNodeWithItsLabel(Space space) {
+  void respectsNodeSelector(TestNamespace space) {
     String node = anyNode(space);
     String label = "{\"metadata\":{\"labels\":{\"%s\":%s}}}";
-    assertThat(Workloads.patch(space, Node.class, node, label.formatted(space.name(), "\"42\"")))
+    assertThat(
+            WorkloadFixtures.patch(
+                space, Node.class, node, label.formatted(space.name(), "\"42\"")))
         .isNotNull();
     try {
       Pod pod =
-          Workloads.idlePod(space, "at", "at", "nodeSelector: {%s: '42'}".formatted(space.name()));
-      assertThat(Pods.nodeName(space.awaitReady(Workloads.name(pod)))).isEqualTo(node);
+          WorkloadFixtures.idlePod(
+              space, "at", "at", "nodeSelector: {%s: '42'}".formatted(space.name()));
+      assertThat(Pods.nodeName(space.awaitReady(WorkloadFixtures.name(pod)))).isEqualTo(node);
     } finally {
-      assertThat(Workloads.patch(space, Node.class, node, label.formatted(space.name(), "null")))
+      assertThat(
+              WorkloadFixtures.patch(
+                  space, Node.class, node, label.formatted(space.name(), "null")))
           .isNotNull();
     }
   }
@@ -65,7 +70,7 @@ class SchedulingTest {
   @DisplayName(
       "SchedulerPredicates validates that there exists conflict between pods with same hostPort and"
           + " protocol but one using 0.0.0.0 hostIP")
-  void aPortOfAllAddressesIsTakenOnEach(Space space) {
+  void wildcardHostPortConflictsWithSpecificIp(TestNamespace space) {
     String node = anyNode(space);
     hostPort(space, "all", node, "0.0.0.0");
     assertThat(Pods.nodeName(space.awaitReady("all"))).isEqualTo(node);
@@ -73,7 +78,7 @@ class SchedulingTest {
     awaitUnschedulable(space, "one");
   }
 
-  private static void hostPort(Space space, String name, String node, String address) {
+  private static void hostPort(TestNamespace space, String name, String node, String address) {
     var unused =
         space.create(
             Pod.class,
@@ -83,14 +88,14 @@ class SchedulingTest {
               containers: [{name: main, image: '%s',
                 ports: [{containerPort: 8080, hostPort: 24322, hostIP: %s}]}]}
             """
-                .formatted(name, node, Workloads.IDLE, address));
+                .formatted(name, node, WorkloadFixtures.IDLE, address));
   }
 
-  private static String anyNode(Space space) {
-    return Workloads.name(space.of(Node.class).list(ListOptions.ALL).items().getLast());
+  private static String anyNode(TestNamespace space) {
+    return WorkloadFixtures.name(space.of(Node.class).list(ListOptions.ALL).items().getLast());
   }
 
-  private static void awaitUnschedulable(Space space, String pod) {
+  private static void awaitUnschedulable(TestNamespace space, String pod) {
     Pod waiting =
         space.await(
             Pod.class,

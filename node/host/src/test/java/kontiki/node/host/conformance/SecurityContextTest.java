@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for security contexts. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class SecurityContextTest {
   @Test
   @DisplayName(
       "Security Context When creating a container with runAsUser should run the container with uid"
           + " 65534")
-  void runsAsTheUser(Space space) {
+  void appliesRunAsUser(TestNamespace space) {
     assertThat(run(space, "{}", "{runAsUser: 65534}", "id -u")).isEqualTo("65534\n");
   }
 
@@ -21,7 +21,7 @@ class SecurityContextTest {
   @DisplayName(
       "Security Context should support container.SecurityContext.RunAsUser And"
           + " container.SecurityContext.RunAsGroup")
-  void runsAsUserAndGroupOfTheContainer(Space space) {
+  void appliesContainerUserAndGroup(TestNamespace space) {
     assertThat(run(space, "{}", "{runAsUser: 1001, runAsGroup: 2002}", "id -u; id -g"))
         .isEqualTo("1001\n2002\n");
   }
@@ -30,7 +30,7 @@ class SecurityContextTest {
   @DisplayName(
       "Security Context should support pod.Spec.SecurityContext.RunAsUser And"
           + " pod.Spec.SecurityContext.RunAsGroup")
-  void runsAsUserAndGroupOfThePod(Space space) {
+  void appliesPodUserAndGroup(TestNamespace space) {
     assertThat(run(space, "{runAsUser: 1001, runAsGroup: 2002}", "{}", "id -u; id -g"))
         .isEqualTo("1001\n2002\n");
   }
@@ -39,7 +39,7 @@ class SecurityContextTest {
   @DisplayName(
       "Security Context When creating a pod with privileged should run the container as"
           + " unprivileged when false")
-  void mayNotChangeTheNetwork(Space space) {
+  void unprivilegedContainerCannotChangeNetwork(TestNamespace space) {
     assertThat(
             run(
                 space,
@@ -53,7 +53,7 @@ class SecurityContextTest {
   @DisplayName(
       "Security Context When creating a pod with readOnlyRootFilesystem should run the container"
           + " with writable rootfs when readOnlyRootFilesystem=false")
-  void writesToItsRoot(Space space) {
+  void rootFilesystemIsWritable(TestNamespace space) {
     assertThat(
             run(space, "{}", "{readOnlyRootFilesystem: false}", "echo content > /file; cat /file"))
         .isEqualTo("content\n");
@@ -63,7 +63,7 @@ class SecurityContextTest {
   @DisplayName(
       "Security Context when creating containers with AllowPrivilegeEscalation should not allow"
           + " privilege escalation when false")
-  void gainsNoPrivileges(Space space) {
+  void deniesPrivilegeEscalation(TestNamespace space) {
     assertThat(
             run(
                 space,
@@ -75,7 +75,7 @@ class SecurityContextTest {
 
   @Test
   @DisplayName("Sysctls should support sysctls")
-  void hasTheKernelParameters(Space space) {
+  void appliesSysctls(TestNamespace space) {
     assertThat(
             run(
                 space,
@@ -85,7 +85,7 @@ class SecurityContextTest {
         .isEqualTo("1\n");
   }
 
-  private static String run(Space space, String pod, String container, String script) {
+  private static String run(TestNamespace space, String pod, String container, String script) {
     return space.run(
         """
         securityContext: %s

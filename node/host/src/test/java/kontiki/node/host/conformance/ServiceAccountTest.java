@@ -26,13 +26,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for service account tokens in pods. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class ServiceAccountTest {
   private static final String MOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
   @Test
   @DisplayName("ServiceAccounts should mount an API token into pods")
-  void theTokenIsThatOfAccountPodAndNode(Space space) {
+  void tokenIdentifiesAccountPodAndNode(TestNamespace space) {
     var account = space.create(ServiceAccount.class, "metadata: {name: mount-test}");
     space.pod(
         "main", "serviceAccountName: mount-test\ncontainers: [{name: main, image: kontiki/kubia}]");
@@ -65,7 +65,7 @@ class ServiceAccountTest {
 
   @Test
   @DisplayName("ServiceAccounts should allow opting out of API token automount")
-  void thePodSaysMoreThanTheAccount(Space space) {
+  void podAutomountOverridesAccount(TestNamespace space) {
     for (String account : List.of("true", "false")) {
       var unused =
           space.create(
@@ -82,7 +82,7 @@ class ServiceAccountTest {
 
   @Test
   @DisplayName("ServiceAccounts should mount projected service account token")
-  void aTokenIsProjected(Space space) {
+  void projectsToken(TestNamespace space) {
     assertThat(
             space.run(
                 """
@@ -102,7 +102,8 @@ class ServiceAccountTest {
   @DisplayName(
       "ServiceAccounts ServiceAccountIssuerDiscovery should support OIDC discovery of service"
           + " account issuer")
-  void theIssuersKeysProveTheToken(Space space) throws IOException, ParseException, JOSEException {
+  void issuerKeysVerifyToken(TestNamespace space)
+      throws IOException, ParseException, JOSEException {
     space.pod("main", "containers: [{name: main, image: kontiki/kubia}]");
     var unused = space.awaitReady("main");
     String token = space.shell("main", "cat " + MOUNT + "/token");
@@ -118,7 +119,7 @@ class ServiceAccountTest {
   }
 
   /** Returns whether a new pod mounts the service account's token. */
-  private static boolean mounts(Space space, String account, String wanted) {
+  private static boolean mounts(TestNamespace space, String account, String wanted) {
     String name = account + "-" + wanted;
     space.pod(
         name,

@@ -18,38 +18,39 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for a Service's endpoints, both in the API and as clients see them. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class ServiceEndpointsTest {
   @Test
   @DisplayName("Services should serve a basic endpoint from pods")
-  void podsComeAndGo(Space space) {
-    Traffic.client(space);
-    Traffic.service(space, "web", "selector: {app: web}, ports: [{port: 80, targetPort: 8080}]");
+  void endpointsFollowPods(TestNamespace space) {
+    NetworkTestPods.client(space);
+    NetworkTestPods.service(
+        space, "web", "selector: {app: web}, ports: [{port: 80, targetPort: 8080}]");
     awaitSlices(space, "web", Map.of());
-    Traffic.web(space, "web-a", "web", "");
-    Traffic.awaitPods(space, Traffic.CLIENT, "http://web/", "web-a");
-    Traffic.web(space, "web-b", "web", "");
-    Traffic.awaitPods(space, Traffic.CLIENT, "http://web/", "web-a", "web-b");
+    NetworkTestPods.web(space, "web-a", "web", "");
+    NetworkTestPods.awaitPods(space, NetworkTestPods.CLIENT, "http://web/", "web-a");
+    NetworkTestPods.web(space, "web-b", "web", "");
+    NetworkTestPods.awaitPods(space, NetworkTestPods.CLIENT, "http://web/", "web-a", "web-b");
     space.delete(Pod.class, "web-a");
-    Traffic.awaitPods(space, Traffic.CLIENT, "http://web/", "web-b");
+    NetworkTestPods.awaitPods(space, NetworkTestPods.CLIENT, "http://web/", "web-b");
     space.delete(Pod.class, "web-b");
     awaitSlices(space, "web", Map.of());
   }
 
   @Test
   @DisplayName("Services should serve multiport endpoints from pods")
-  void eachPodServesItsOwnPort(Space space) {
-    Traffic.service(
+  void eachPodServesItsOwnPort(TestNamespace space) {
+    NetworkTestPods.service(
         space,
         "web",
         "selector: {app: web}, ports: [{name: one, port: 80, targetPort: first},"
             + " {name: two, port: 81, targetPort: second}]");
     awaitSlices(space, "web", Map.of());
     idle(space, "a", "{name: first, containerPort: 100}");
-    String a = Traffic.address(space, "a");
+    String a = NetworkTestPods.address(space, "a");
     awaitSlices(space, "web", Map.of(100, Set.of(a)));
     idle(space, "b", "{name: second, containerPort: 101}");
-    String b = Traffic.address(space, "b");
+    String b = NetworkTestPods.address(space, "b");
     awaitSlices(space, "web", Map.of(100, Set.of(a), 101, Set.of(b)));
     space.delete(Pod.class, "a");
     awaitSlices(space, "web", Map.of(101, Set.of(b)));
@@ -57,9 +58,9 @@ class ServiceEndpointsTest {
 
   @Test
   @DisplayName("Services should serve endpoints on same port and different protocols")
-  void oneNumberMayBeTwoPorts(Space space) {
-    Traffic.tools(space, "one", "both", "");
-    Traffic.service(
+  void servesSamePortOnTwoProtocols(TestNamespace space) {
+    NetworkTestPods.tools(space, "one", "both", "");
+    NetworkTestPods.service(
         space,
         "both",
         """
@@ -67,16 +68,16 @@ class ServiceEndpointsTest {
           {name: tcp, port: 80, targetPort: 8080, protocol: TCP},
           {name: udp, port: 80, targetPort: %d, protocol: UDP}]
         """
-            .formatted(Traffic.UDP_PORT));
+            .formatted(NetworkTestPods.UDP_PORT));
     var unused = space.awaitReady("one");
-    Traffic.awaitPods(space, "one", "http://both/", "one");
-    assertThat(Traffic.askOverUdp(space, "one", "both", 80)).isEqualTo("one");
+    NetworkTestPods.awaitPods(space, "one", "http://both/", "one");
+    assertThat(NetworkTestPods.queryOverUdp(space, "one", "both", 80)).isEqualTo("one");
   }
 
   @Test
   @DisplayName(
       "EndpointSlice should create Endpoints and EndpointSlices for Pods matching a Service")
-  void slicesHaveThePodsByTheirPorts(Space space) {
+  void slicesGroupPodsByPort(TestNamespace space) {
     Map<Integer, Set<String>> wanted = startNamedPorts(space);
     awaitSlices(space, "named", wanted);
     awaitSlices(space, "numbered", Map.of(100, addresses(space)));
@@ -85,7 +86,7 @@ class ServiceEndpointsTest {
 
   @Test
   @DisplayName("EndpointsController should create Endpoints for Pods matching a Service")
-  void endpointsHaveThePodsByTheirPorts(Space space) {
+  void endpointsGroupPodsByPort(TestNamespace space) {
     Map<Integer, Set<String>> wanted = startNamedPorts(space);
     awaitEndpoints(space, "named", wanted);
     awaitEndpoints(space, "numbered", Map.of(100, addresses(space)));
@@ -96,33 +97,33 @@ class ServiceEndpointsTest {
   @DisplayName(
       "EndpointSlice should support a Service with multiple endpoint IPs specified in multiple"
           + " EndpointSlices")
-  void severalSlicesAreOneService(Space space) {
-    startByHand(space, "ports: [{port: 80}]");
+  void combinesEndpointsOfSeveralSlices(TestNamespace space) {
+    startWithoutSelector(space, "ports: [{port: 80}]");
     slice(space, "web-a", "{port: 8080}");
     slice(space, "web-b", "{port: 8080}");
-    Traffic.awaitPods(space, Traffic.CLIENT, "http://hand/", "web-a", "web-b");
+    NetworkTestPods.awaitPods(space, NetworkTestPods.CLIENT, "http://hand/", "web-a", "web-b");
   }
 
   @Test
   @DisplayName(
       "EndpointSlice should support a Service with multiple ports specified in multiple"
           + " EndpointSlices")
-  void aSliceMayHaveOneOfThePorts(Space space) {
-    startByHand(space, "ports: [{name: one, port: 80}, {name: two, port: 81}]");
+  void combinesPortsOfSeveralSlices(TestNamespace space) {
+    startWithoutSelector(space, "ports: [{name: one, port: 80}, {name: two, port: 81}]");
     slice(space, "web-a", "{name: one, port: 8080}");
     slice(space, "web-b", "{name: two, port: 8080}");
-    Traffic.awaitPods(space, Traffic.CLIENT, "http://hand/", "web-a");
-    Traffic.awaitPods(space, Traffic.CLIENT, "http://hand:81/", "web-b");
+    NetworkTestPods.awaitPods(space, NetworkTestPods.CLIENT, "http://hand/", "web-a");
+    NetworkTestPods.awaitPods(space, NetworkTestPods.CLIENT, "http://hand:81/", "web-b");
   }
 
-  private static void startByHand(Space space, String ports) {
-    Traffic.client(space);
-    Traffic.web(space, "web-a", "web", "");
-    Traffic.web(space, "web-b", "web", "");
-    Traffic.service(space, "hand", ports);
+  private static void startWithoutSelector(TestNamespace space, String ports) {
+    NetworkTestPods.client(space);
+    NetworkTestPods.web(space, "web-a", "web", "");
+    NetworkTestPods.web(space, "web-b", "web", "");
+    NetworkTestPods.service(space, "hand", ports);
   }
 
-  private static void slice(Space space, String pod, String port) {
+  private static void slice(TestNamespace space, String pod, String port) {
     var unused =
         space.create(
             EndpointSlice.class,
@@ -132,26 +133,30 @@ class ServiceEndpointsTest {
             ports: [%s]
             endpoints: [{addresses: ['%s']}]
             """
-                .formatted(pod, port, Traffic.address(space, pod)));
+                .formatted(pod, port, NetworkTestPods.address(space, pod)));
   }
 
   /** Starts three Services and two pods that use the same name for different ports. */
-  private static Map<Integer, Set<String>> startNamedPorts(Space space) {
+  private static Map<Integer, Set<String>> startNamedPorts(TestNamespace space) {
     idle(space, "a", "{name: web, containerPort: 100}");
     idle(space, "b", "{name: web, containerPort: 200}");
-    Traffic.service(space, "named", "selector: {app: web}, ports: [{port: 80, targetPort: web}]");
-    Traffic.service(
+    NetworkTestPods.service(
+        space, "named", "selector: {app: web}, ports: [{port: 80, targetPort: web}]");
+    NetworkTestPods.service(
         space, "numbered", "selector: {app: web}, ports: [{port: 80, targetPort: 100}]");
-    Traffic.service(space, "nobody", "selector: {app: nobody}, ports: [{port: 80}]");
+    NetworkTestPods.service(space, "nobody", "selector: {app: nobody}, ports: [{port: 80}]");
     return Map.of(
-        100, Set.of(Traffic.address(space, "a")), 200, Set.of(Traffic.address(space, "b")));
+        100,
+        Set.of(NetworkTestPods.address(space, "a")),
+        200,
+        Set.of(NetworkTestPods.address(space, "b")));
   }
 
-  private static Set<String> addresses(Space space) {
-    return Set.of(Traffic.address(space, "a"), Traffic.address(space, "b"));
+  private static Set<String> addresses(TestNamespace space) {
+    return Set.of(NetworkTestPods.address(space, "a"), NetworkTestPods.address(space, "b"));
   }
 
-  private static void idle(Space space, String name, String port) {
+  private static void idle(TestNamespace space, String name, String port) {
     var unused =
         space.create(
             Pod.class,
@@ -159,12 +164,13 @@ class ServiceEndpointsTest {
             metadata: {name: %s, labels: {app: web}}
             spec: {terminationGracePeriodSeconds: 1, containers: [{name: main, image: '%s', ports: [%s]}]}
             """
-                .formatted(name, Workloads.IDLE, port));
+                .formatted(name, WorkloadFixtures.IDLE, port));
   }
 
-  private static void awaitSlices(Space space, String service, Map<Integer, Set<String>> wanted) {
+  private static void awaitSlices(
+      TestNamespace space, String service, Map<Integer, Set<String>> wanted) {
     var unused =
-        Workloads.awaitAll(
+        WorkloadFixtures.awaitAll(
             space,
             EndpointSlice.class,
             "kubernetes.io/service-name=" + service,
@@ -184,7 +190,7 @@ class ServiceEndpointsTest {
   }
 
   private static void awaitEndpoints(
-      Space space, String service, Map<Integer, Set<String>> wanted) {
+      TestNamespace space, String service, Map<Integer, Set<String>> wanted) {
     var unused =
         space.await(
             Endpoints.class,

@@ -18,24 +18,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance test for how quickly a new Service gets its endpoints. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class ServiceLatencyTest {
   private static final int SERVICES = 100;
-  private static final int PATIENCE_SECONDS = 200;
+  private static final int TIMEOUT_SECONDS = 200;
 
   @Test
   @DisplayName("Service endpoints latency should not be very high")
-  void aNewServiceSoonHasItsPods(Space space) {
-    Traffic.web(space, "web", "web", "");
+  void endpointLatencyIsLow(TestNamespace space) {
+    NetworkTestPods.web(space, "web", "web", "");
     var unused = space.awaitReady("web");
     ResourceList<EndpointSlice> none = space.of(EndpointSlice.class).list(ListOptions.ALL);
     Map<String, Instant> made = new HashMap<>();
     Map<String, Duration> took = new TreeMap<>();
-    ListOptions next = ListOptions.ALL.watchFrom(none.resourceVersion(), PATIENCE_SECONDS);
+    ListOptions next = ListOptions.ALL.watchFrom(none.resourceVersion(), TIMEOUT_SECONDS);
     try (Watch<EndpointSlice> watch = space.of(EndpointSlice.class).watch(next)) {
       for (int i = 0; i < SERVICES; i++) {
         made.put("web-" + i, Instant.now());
-        Traffic.service(space, "web-" + i, "selector: {app: web}, ports: [{port: 80}]");
+        NetworkTestPods.service(space, "web-" + i, "selector: {app: web}, ports: [{port: 80}]");
       }
       for (WatchEvent<EndpointSlice> event = watch.next();
           event != null && took.size() < SERVICES;

@@ -9,69 +9,69 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for Service types and changes between them. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class ServiceTypesTest {
   private static final String PORTS =
       "\"selector\":{\"app\":\"web\"},\"ports\":[{\"port\":80,\"targetPort\":8080}]";
 
   @Test
   @DisplayName("Services should be able to create a functioning NodePort service")
-  void aNodePortIsOpenOnEachNode(Space space) {
-    Traffic.client(space);
-    Traffic.web(space, "web-a", "web", "");
-    Traffic.web(space, "web-b", "web", "");
-    Traffic.service(
+  void nodePortIsOpenOnEachNode(TestNamespace space) {
+    NetworkTestPods.client(space);
+    NetworkTestPods.web(space, "web-a", "web", "");
+    NetworkTestPods.web(space, "web-b", "web", "");
+    NetworkTestPods.service(
         space,
         "web",
         "type: NodePort, selector: {app: web}, ports: [{port: 80, targetPort: 8080}]");
     ServiceSpec spec = space.of(Service.class).get("web").getSpec();
-    Traffic.awaitPods(space, Traffic.CLIENT, "http://web/", "web-a", "web-b");
-    Traffic.awaitPods(
-        space, Traffic.CLIENT, "http://" + spec.getClusterIP() + "/", "web-a", "web-b");
+    NetworkTestPods.awaitPods(space, NetworkTestPods.CLIENT, "http://web/", "web-a", "web-b");
+    NetworkTestPods.awaitPods(
+        space, NetworkTestPods.CLIENT, "http://" + spec.getClusterIP() + "/", "web-a", "web-b");
     awaitAtEachNode(space, spec, "web-a", "web-b");
   }
 
   @Test
   @DisplayName("Services should be able to change the type from ExternalName to ClusterIP")
-  void anotherNameBecomesAnAddress(Space space) {
-    Traffic.client(space);
-    Traffic.web(space, "web-a", "web", "");
-    Traffic.service(space, "moves", "type: ExternalName, externalName: example.com");
+  void changesExternalNameToClusterIp(TestNamespace space) {
+    NetworkTestPods.client(space);
+    NetworkTestPods.web(space, "web-a", "web", "");
+    NetworkTestPods.service(space, "moves", "type: ExternalName, externalName: example.com");
     Service changed = change(space, "{\"type\":\"ClusterIP\",\"externalName\":null," + PORTS + "}");
     assertThat(changed.getSpec().getClusterIP()).isNotEmpty();
-    Traffic.awaitPods(space, Traffic.CLIENT, "http://moves/", "web-a");
+    NetworkTestPods.awaitPods(space, NetworkTestPods.CLIENT, "http://moves/", "web-a");
   }
 
   @Test
   @DisplayName("Services should be able to change the type from ExternalName to NodePort")
-  void anotherNameBecomesAPortOfTheNodes(Space space) {
-    Traffic.client(space);
-    Traffic.web(space, "web-a", "web", "");
-    Traffic.service(space, "moves", "type: ExternalName, externalName: example.com");
+  void changesExternalNameToNodePort(TestNamespace space) {
+    NetworkTestPods.client(space);
+    NetworkTestPods.web(space, "web-a", "web", "");
+    NetworkTestPods.service(space, "moves", "type: ExternalName, externalName: example.com");
     Service changed = change(space, "{\"type\":\"NodePort\",\"externalName\":null," + PORTS + "}");
     assertThat(changed.getSpec().getClusterIP()).isNotEmpty();
-    Traffic.awaitPods(space, Traffic.CLIENT, "http://moves/", "web-a");
+    NetworkTestPods.awaitPods(space, NetworkTestPods.CLIENT, "http://moves/", "web-a");
     awaitAtEachNode(space, changed.getSpec(), "web-a");
   }
 
   @Test
   @DisplayName("Services should be able to change the type from ClusterIP to ExternalName")
-  void anAddressBecomesAnotherName(Space space) {
-    becomesAnotherName(space, "type: ClusterIP");
+  void changesClusterIpToExternalName(TestNamespace space) {
+    assertBecomesExternalName(space, "type: ClusterIP");
   }
 
   @Test
   @DisplayName("Services should be able to change the type from NodePort to ExternalName")
-  void aPortOfTheNodesBecomesAnotherName(Space space) {
-    becomesAnotherName(space, "type: NodePort");
+  void changesNodePortToExternalName(TestNamespace space) {
+    assertBecomesExternalName(space, "type: NodePort");
   }
 
-  private static void becomesAnotherName(Space space, String type) {
-    Traffic.client(space);
-    Traffic.web(space, "web-a", "web", "");
+  private static void assertBecomesExternalName(TestNamespace space, String type) {
+    NetworkTestPods.client(space);
+    NetworkTestPods.web(space, "web-a", "web", "");
     String ports = "selector: {app: web}, ports: [{port: 8080}]";
-    Traffic.service(space, "target", ports);
-    Traffic.service(space, "moves", type + ", " + ports);
+    NetworkTestPods.service(space, "target", ports);
+    NetworkTestPods.service(space, "moves", type + ", " + ports);
     String target = "target.%s.svc.cluster.local".formatted(space.name());
     Service changed =
         change(
@@ -84,17 +84,18 @@ class ServiceTypesTest {
         .allSatisfy(port -> assertThat(port.getNodePort()).isNull());
     ClusterDnsTest.awaitRecord(
         space, "moves.%s.svc.cluster.local".formatted(space.name()), "canonical name = " + target);
-    Traffic.awaitPods(space, Traffic.CLIENT, "http://moves:8080/", "web-a");
+    NetworkTestPods.awaitPods(space, NetworkTestPods.CLIENT, "http://moves:8080/", "web-a");
   }
 
-  private static Service change(Space space, String spec) {
-    return Workloads.patch(space, Service.class, "moves", "{\"spec\":" + spec + "}");
+  private static Service change(TestNamespace space, String spec) {
+    return WorkloadFixtures.patch(space, Service.class, "moves", "{\"spec\":" + spec + "}");
   }
 
-  private static void awaitAtEachNode(Space space, ServiceSpec spec, String... pods) {
+  private static void awaitAtEachNode(TestNamespace space, ServiceSpec spec, String... pods) {
     int port = spec.getPorts().getFirst().getNodePort();
-    for (String node : Traffic.nodes(space).values()) {
-      Traffic.awaitPods(space, Traffic.CLIENT, "http://%s:%d/".formatted(node, port), pods);
+    for (String node : NetworkTestPods.nodes(space).values()) {
+      NetworkTestPods.awaitPods(
+          space, NetworkTestPods.CLIENT, "http://%s:%d/".formatted(node, port), pods);
     }
   }
 }

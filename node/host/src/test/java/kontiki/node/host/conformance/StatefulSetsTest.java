@@ -1,6 +1,6 @@
 package kontiki.node.host.conformance;
 
-import static kontiki.node.host.conformance.Workloads.IDLE;
+import static kontiki.node.host.conformance.WorkloadFixtures.IDLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for the order in which a StatefulSet creates, updates and deletes pods. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class StatefulSetsTest {
   private static final String REVISION = "controller-revision-hash";
 
@@ -30,10 +30,10 @@ class StatefulSetsTest {
   @DisplayName(
       "StatefulSet Basic StatefulSet functionality Scaling should happen in predictable order and"
           + " halt if any stateful pod is unhealthy")
-  void podsComeAndGoOneAfterTheOtherWhileAllAreWell(Space space) {
+  void scalesInOrderAndHaltsOnUnhealthyPod(TestNamespace space) {
     createWithHealth(space, "replicas: 1");
-    Workloads.awaitReady(space, "web", 1);
-    fallIll(space, "web-0");
+    WorkloadFixtures.awaitReady(space, "web", 1);
+    makeUnready(space, "web-0");
     scaleAndSettle(space, 3, 1);
     recover(space, "web-0");
     await(
@@ -42,12 +42,12 @@ class StatefulSetsTest {
         pods -> {
           for (int i = 1; i < pods.size(); i++) {
             assertThat(Pods.isReady(pods.get(i - 1)) || Pods.isReady(pods.get(i)))
-                .as("a pod before %s is ready", Workloads.name(pods.get(i)))
+                .as("a pod before %s is ready", WorkloadFixtures.name(pods.get(i)))
                 .isTrue();
           }
           return pods.size() == 3 && pods.stream().allMatch(Pods::isReady);
         });
-    List.of("web-0", "web-1", "web-2").forEach(pod -> fallIll(space, pod));
+    List.of("web-0", "web-1", "web-2").forEach(pod -> makeUnready(space, pod));
     scaleAndSettle(space, 0, 3);
     recover(space, "web-0");
     recover(space, "web-1");
@@ -56,7 +56,7 @@ class StatefulSetsTest {
         space,
         "went in order",
         pods -> {
-          Set<String> left = new TreeSet<>(pods.stream().map(Workloads::name).toList());
+          Set<String> left = new TreeSet<>(pods.stream().map(WorkloadFixtures::name).toList());
           if (states.isEmpty() || !states.getLast().equals(left)) {
             states.add(left);
           }
@@ -71,18 +71,18 @@ class StatefulSetsTest {
   @DisplayName(
       "StatefulSet Basic StatefulSet functionality Burst scaling should run to completion even with"
           + " unhealthy pods")
-  void inParallelAnIllPodHoldsNobodyUp(Space space) {
+  void parallelScalingIgnoresUnhealthyPod(TestNamespace space) {
     createWithHealth(space, "podManagementPolicy: Parallel, replicas: 1");
-    Workloads.awaitReady(space, "web", 1);
-    fallIll(space, "web-0");
+    WorkloadFixtures.awaitReady(space, "web", 1);
+    makeUnready(space, "web-0");
     scale(space, 3);
     await(
         space,
         "were three, the first of them ill",
         pods -> pods.stream().map(Pods::isReady).toList().equals(List.of(false, true, true)));
-    fallIll(space, "web-1");
+    makeUnready(space, "web-1");
     scale(space, 0);
-    Workloads.awaitNone(space, Pod.class, "app=web");
+    WorkloadFixtures.awaitNone(space, Pod.class, "app=web");
   }
 
   @Test
@@ -90,15 +90,15 @@ class StatefulSetsTest {
   @DisplayName(
       "StatefulSet Basic StatefulSet functionality should perform rolling updates and roll backs of"
           + " template modifications")
-  void updatesRollFromTheLastPodToTheFirst(Space space) {
+  void rollsUpdatesInReverseOrder(TestNamespace space) {
     create(space, "replicas: 3");
-    Workloads.awaitReady(space, "web", 3);
+    WorkloadFixtures.awaitReady(space, "web", 3);
     StatefulSet before = awaitOneRevision(space, 3);
-    updates(space, IDLE);
+    assertRollingUpdate(space, IDLE);
     StatefulSet after = awaitOneRevision(space, 3);
     assertThat(after.getStatus().getUpdateRevision())
         .isNotEqualTo(before.getStatus().getUpdateRevision());
-    updates(space, Space.IMAGE);
+    assertRollingUpdate(space, TestNamespace.IMAGE);
     assertThat(awaitOneRevision(space, 3).getStatus().getUpdateRevision())
         .isEqualTo(before.getStatus().getUpdateRevision());
   }
@@ -108,9 +108,9 @@ class StatefulSetsTest {
   @DisplayName(
       "StatefulSet Basic StatefulSet functionality should perform canary updates and phased rolling"
           + " updates of template modifications")
-  void aPartitionHoldsAnUpdateBack(Space space) {
+  void partitionLimitsUpdate(TestNamespace space) {
     create(space, "replicas: 3, updateStrategy: {rollingUpdate: {partition: 3}}");
-    Workloads.awaitReady(space, "web", 3);
+    WorkloadFixtures.awaitReady(space, "web", 3);
     StatefulSet old = awaitOneRevision(space, 3);
     setImage(space, IDLE);
     StatefulSet held =
@@ -122,20 +122,20 @@ class StatefulSetsTest {
                 !set.getStatus().getUpdateRevision().equals(set.getStatus().getCurrentRevision()));
     assertThat(held.getStatus().getCurrentRevision())
         .isEqualTo(old.getStatus().getCurrentRevision());
-    assertThat(imagesOf(Workloads.awaitReady(space, "web", 3)))
-        .containsExactly(Space.IMAGE, Space.IMAGE, Space.IMAGE);
+    assertThat(imagesOf(WorkloadFixtures.awaitReady(space, "web", 3)))
+        .containsExactly(TestNamespace.IMAGE, TestNamespace.IMAGE, TestNamespace.IMAGE);
 
     setPartition(space, 2);
-    awaitImages(space, Space.IMAGE, Space.IMAGE, IDLE);
+    awaitImages(space, TestNamespace.IMAGE, TestNamespace.IMAGE, IDLE);
     for (String pod : List.of("web-0", "web-2")) {
-      String uid = Workloads.uid(space.of(Pod.class).get(pod));
+      String uid = WorkloadFixtures.uid(space.of(Pod.class).get(pod));
       space.of(Pod.class).delete(pod, DeleteOptions.DEFAULT);
-      awaitSuccessor(space, pod, uid);
+      awaitReplacement(space, pod, uid);
     }
-    awaitImages(space, Space.IMAGE, Space.IMAGE, IDLE);
+    awaitImages(space, TestNamespace.IMAGE, TestNamespace.IMAGE, IDLE);
 
     setPartition(space, 1);
-    awaitImages(space, Space.IMAGE, IDLE, IDLE);
+    awaitImages(space, TestNamespace.IMAGE, IDLE, IDLE);
     setPartition(space, 0);
     awaitImages(space, IDLE, IDLE, IDLE);
     assertThat(awaitOneRevision(space, 3).getStatus().getCurrentRevision())
@@ -144,7 +144,7 @@ class StatefulSetsTest {
 
   @Test
   @DisplayName("StatefulSet Basic StatefulSet functionality Should recreate evicted statefulset")
-  void aPodThatTheNodeRefusesIsMadeAgain(Space space) {
+  void recreatesPodRejectedByNode(TestNamespace space) {
     Pod first =
         space.create(
             Pod.class,
@@ -155,7 +155,7 @@ class StatefulSetsTest {
               containers: [{name: main, image: '%s', ports: [{containerPort: 80, hostPort: 21017}]}]
             """
                 .formatted(IDLE));
-    String node = Pods.nodeName(space.awaitReady(Workloads.name(first)));
+    String node = Pods.nodeName(space.awaitReady(WorkloadFixtures.name(first)));
     var unused =
         space.create(
             StatefulSet.class,
@@ -179,11 +179,11 @@ class StatefulSetsTest {
         space,
         "had a successor",
         pods -> {
-          pods.forEach(pod -> seen.add(Workloads.uid(pod)));
+          pods.forEach(pod -> seen.add(WorkloadFixtures.uid(pod)));
           return seen.size() > 1;
         });
     space.of(Pod.class).delete("first", DeleteOptions.DEFAULT);
-    space.awaitEnd(Pod.class, "first");
+    space.awaitDeleted(Pod.class, "first");
     assertThat(Pods.nodeName(space.awaitReady("web-0"))).isEqualTo(node);
   }
 
@@ -191,11 +191,11 @@ class StatefulSetsTest {
   @DisplayName(
       "StatefulSet Basic StatefulSet functionality should list, patch and delete a collection of"
           + " StatefulSets")
-  void statefulSetsGoTogether(Space space) {
+  void deletesCollection(TestNamespace space) {
     create(space, "replicas: 1");
-    Workloads.awaitReady(space, "web", 1);
+    WorkloadFixtures.awaitReady(space, "web", 1);
     StatefulSet patched =
-        Workloads.patch(
+        WorkloadFixtures.patch(
             space,
             StatefulSet.class,
             "web",
@@ -206,26 +206,26 @@ class StatefulSetsTest {
                 .formatted(IDLE));
     assertThat(patched.getMetadata().getLabels()).containsEntry("test", "patched");
     awaitImages(space, IDLE, IDLE);
-    assertThat(Workloads.all(space, StatefulSet.class, "test=patched"))
-        .map(Workloads::name)
+    assertThat(WorkloadFixtures.all(space, StatefulSet.class, "test=patched"))
+        .map(WorkloadFixtures::name)
         .containsExactly("web");
     space
         .of(StatefulSet.class)
         .deleteCollection(DeleteOptions.DEFAULT, ListOptions.labels("test=patched"));
-    Workloads.awaitNone(space, StatefulSet.class, "test=patched");
-    Workloads.awaitNone(space, Pod.class, "app=web");
+    WorkloadFixtures.awaitNone(space, StatefulSet.class, "test=patched");
+    WorkloadFixtures.awaitNone(space, Pod.class, "app=web");
   }
 
-  private static void create(Space space, String more) {
+  private static void create(TestNamespace space, String more) {
     var unused =
         space.create(
             StatefulSet.class,
             "metadata: {name: web}\n"
-                + Workloads.spec("web", Space.IMAGE, "serviceName: web, " + more));
+                + WorkloadFixtures.spec("web", TestNamespace.IMAGE, "serviceName: web, " + more));
   }
 
   /** Creates a StatefulSet whose pods are ready while a certain file exists. */
-  private static void createWithHealth(Space space, String more) {
+  private static void createWithHealth(TestNamespace space, String more) {
     var unused =
         space.create(
             StatefulSet.class,
@@ -239,26 +239,26 @@ class StatefulSetsTest {
                   readinessProbe: {exec: {command: [test, -f, /tmp/well]}, periodSeconds: 1,
                     timeoutSeconds: 10, failureThreshold: 1}}]}}}
             """
-                .formatted(more, Space.IMAGE));
+                .formatted(more, TestNamespace.IMAGE));
   }
 
-  private static void fallIll(Space space, String pod) {
+  private static void makeUnready(TestNamespace space, String pod) {
     space.kubectl("exec", pod, "--", "rm", "/tmp/well");
     var unused = space.await(Pod.class, pod, "fell ill", one -> !Pods.isReady(one));
   }
 
-  private static void recover(Space space, String pod) {
+  private static void recover(TestNamespace space, String pod) {
     space.kubectl("exec", pod, "--", "touch", "/tmp/well");
   }
 
-  private static void scale(Space space, int replicas) {
+  private static void scale(TestNamespace space, int replicas) {
     patch(space, "{\"spec\":{\"replicas\":%d}}".formatted(replicas));
   }
 
   /**
    * Scales a StatefulSet that has an unready pod, and checks that the controller makes no progress.
    */
-  private static void scaleAndSettle(Space space, int wanted, int left) {
+  private static void scaleAndSettle(TestNamespace space, int wanted, int left) {
     scale(space, wanted);
     StatefulSet settled =
         space.await(
@@ -268,19 +268,21 @@ class StatefulSetsTest {
             set ->
                 set.getMetadata().getGeneration().equals(set.getStatus().getObservedGeneration()));
     assertThat(settled.getStatus().getReplicas()).isEqualTo(left);
-    assertThat(Workloads.all(space, Pod.class, "app=web")).hasSize(left).allMatch(Pods::isActive);
+    assertThat(WorkloadFixtures.all(space, Pod.class, "app=web"))
+        .hasSize(left)
+        .allMatch(Pods::isActive);
   }
 
-  private static void patch(Space space, String json) {
-    assertThat(Workloads.patch(space, StatefulSet.class, "web", json)).isNotNull();
+  private static void patch(TestNamespace space, String json) {
+    assertThat(WorkloadFixtures.patch(space, StatefulSet.class, "web", json)).isNotNull();
   }
 
-  private static void setImage(Space space, String image) {
-    String containers = Workloads.containers(image, "IfNotPresent");
+  private static void setImage(TestNamespace space, String image) {
+    String containers = WorkloadFixtures.containers(image, "IfNotPresent");
     patch(space, "{\"spec\":{\"template\":{\"spec\":{%s}}}}".formatted(containers));
   }
 
-  private static void setPartition(Space space, int partition) {
+  private static void setPartition(TestNamespace space, int partition) {
     patch(
         space,
         "{\"spec\":{\"updateStrategy\":{\"rollingUpdate\":{\"partition\":%d}}}}"
@@ -288,14 +290,14 @@ class StatefulSetsTest {
   }
 
   /** Changes the image, and checks that pods are replaced in reverse ordinal order. */
-  private static void updates(Space space, String image) {
+  private static void assertRollingUpdate(TestNamespace space, String image) {
     setImage(space, image);
     await(
         space,
         "were all of the image " + image,
         pods -> {
           List<Boolean> fresh =
-              pods.stream().map(pod -> Workloads.image(pod).equals(image)).toList();
+              pods.stream().map(pod -> WorkloadFixtures.image(pod).equals(image)).toList();
           assertThat(fresh).as("new ones, from the first to the last").isSorted();
           return pods.size() == 3
               && !fresh.contains(false)
@@ -303,7 +305,7 @@ class StatefulSetsTest {
         });
   }
 
-  private static StatefulSet awaitOneRevision(Space space, int replicas) {
+  private static StatefulSet awaitOneRevision(TestNamespace space, int replicas) {
     StatefulSet settled =
         space.await(
             StatefulSet.class,
@@ -315,14 +317,14 @@ class StatefulSetsTest {
                     && set.getStatus()
                         .getUpdateRevision()
                         .equals(set.getStatus().getCurrentRevision()));
-    assertThat(Workloads.all(space, Pod.class, "app=web"))
+    assertThat(WorkloadFixtures.all(space, Pod.class, "app=web"))
         .allMatch(pod -> Owners.isControlledBy(pod, settled))
         .map(pod -> pod.getMetadata().getLabels().get(REVISION))
         .containsOnly(settled.getStatus().getCurrentRevision());
     return settled;
   }
 
-  private static void awaitImages(Space space, String... images) {
+  private static void awaitImages(TestNamespace space, String... images) {
     await(
         space,
         "had the images " + List.of(images),
@@ -331,20 +333,20 @@ class StatefulSetsTest {
                 && pods.stream().allMatch(pod -> Pods.isReady(pod) && Pods.isActive(pod)));
   }
 
-  private static void awaitSuccessor(Space space, String pod, String uid) {
+  private static void awaitReplacement(TestNamespace space, String pod, String uid) {
     var unused =
         space.await(
             Pod.class,
             pod,
             "had a successor",
-            one -> !Workloads.uid(one).equals(uid) && Pods.isReady(one));
+            one -> !WorkloadFixtures.uid(one).equals(uid) && Pods.isReady(one));
   }
 
   private static List<String> imagesOf(List<Pod> pods) {
-    return pods.stream().map(Workloads::image).toList();
+    return pods.stream().map(WorkloadFixtures::image).toList();
   }
 
-  private static void await(Space space, String what, Predicate<List<Pod>> wanted) {
-    Workloads.awaitAll(space, Pod.class, "app=web", what, wanted);
+  private static void await(TestNamespace space, String what, Predicate<List<Pod>> wanted) {
+    WorkloadFixtures.awaitAll(space, Pod.class, "app=web", what, wanted);
   }
 }

@@ -7,51 +7,51 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for subpaths of atomic writer volumes. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class SubPathTest {
 
   @Test
   @DisplayName("Subpath Atomic writer volumes should support subpaths with configmap pod")
-  void isOfAConfigMap(Space space) {
-    isRead(space, KeyedVolume.CONFIG_MAP, "/mnt/file");
+  void supportsConfigMap(TestNamespace space) {
+    assertReadable(space, KeyedVolumeFixture.CONFIG_MAP, "/mnt/file");
   }
 
   @Test
   @DisplayName(
       "Subpath Atomic writer volumes should support subpaths with configmap pod with mountPath of"
           + " existing file")
-  void coversAFileOfTheImage(Space space) {
-    isRead(space, KeyedVolume.CONFIG_MAP, "/etc/passwd");
+  void mountsOverExistingFile(TestNamespace space) {
+    assertReadable(space, KeyedVolumeFixture.CONFIG_MAP, "/etc/passwd");
   }
 
   @Test
   @DisplayName("Subpath Atomic writer volumes should support subpaths with secret pod")
-  void isOfASecret(Space space) {
-    isRead(space, KeyedVolume.SECRET, "/mnt/file");
+  void supportsSecret(TestNamespace space) {
+    assertReadable(space, KeyedVolumeFixture.SECRET, "/mnt/file");
   }
 
   @Test
   @DisplayName("Subpath Atomic writer volumes should support subpaths with projected pod")
-  void isOfAProjection(Space space) {
-    isRead(space, KeyedVolume.PROJECTED_CONFIG_MAP, "/mnt/file");
+  void supportsProjectedVolume(TestNamespace space) {
+    assertReadable(space, KeyedVolumeFixture.PROJECTED_CONFIG_MAP, "/mnt/file");
   }
 
   @Test
   @DisplayName("Subpath Atomic writer volumes should support subpaths with downward pod")
-  void isOfThePod(Space space) {
+  void supportsDownwardApi(TestNamespace space) {
     String item = "{path: data-1, fieldRef: {fieldPath: metadata.name}}";
     read(space, "downwardAPI: {items: [%s]}".formatted(item), "/mnt/file");
     assertThat(space.output("main")).isEqualTo("main\nmain\n");
   }
 
-  private static void isRead(Space space, KeyedVolume volume, String path) {
+  private static void assertReadable(TestNamespace space, KeyedVolumeFixture volume, String path) {
     volume.create(space, "keys", "data-1: value-1");
-    read(space, volume.volume(KeyedVolume.ALL, "keys"), path);
+    read(space, volume.volume(KeyedVolumeFixture.ALL, "keys"), path);
     assertThat(space.output("main")).isEqualTo("value-1\nvalue-1\n");
   }
 
-  private static void read(Space space, String source, String path) {
-    space.once(
+  private static void read(TestNamespace space, String source, String path) {
+    space.oneShotPod(
         "main",
         """
         containers:

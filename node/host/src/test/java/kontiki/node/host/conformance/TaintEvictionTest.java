@@ -16,20 +16,20 @@ import org.junit.jupiter.api.parallel.Isolated;
  */
 @Isolated
 @Tag("long")
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class TaintEvictionTest {
   private static final String TAINT = "test.io/evict=yes:NoExecute";
 
   @Test
   @DisplayName("NoExecuteTaintManager Multiple Pods evicts pods with minTolerationSeconds")
-  void leaveWhenTheirTimeIsOver(Space space) {
+  void evictsAfterTolerationSeconds(TestNamespace space) {
     String node = start(space, "early", "", 3);
     start(space, "late", node, 15);
     space.kubectl("taint", "node", node, TAINT);
     try {
-      space.awaitEnd(Pod.class, "early");
+      space.awaitDeleted(Pod.class, "early");
       assertThat(Pods.isActive(space.of(Pod.class).get("late"))).isTrue();
-      space.awaitEnd(Pod.class, "late");
+      space.awaitDeleted(Pod.class, "late");
     } finally {
       space.kubectl("taint", "node", node, TAINT + "-");
     }
@@ -37,19 +37,20 @@ class TaintEvictionTest {
 
   @Test
   @DisplayName("NoExecuteTaintManager Single Pod removing taint cancels eviction")
-  void stayWhenTheTaintGoesInTime(Space space) {
+  void removingTaintCancelsEviction(TestNamespace space) {
     String node = start(space, "main", "", 10);
     space.kubectl("taint", "node", node, TAINT);
     assertThat(space.of(Node.class).get(node).getSpec().getTaints())
         .anyMatch(taint -> taint.getKey().equals("test.io/evict"));
     space.kubectl("taint", "node", node, TAINT + "-");
-    space.once("clock", "containers: [{name: main, image: kontiki/kubia, command: [sleep, '15']}]");
+    space.oneShotPod(
+        "clock", "containers: [{name: main, image: kontiki/kubia, command: [sleep, '15']}]");
     assertThat(space.output("clock")).isEmpty();
     assertThat(Pods.isActive(space.of(Pod.class).get("main"))).isTrue();
   }
 
   /** Starts a pod that tolerates the taint for some seconds, and returns its node. */
-  private static String start(Space space, String name, String node, int seconds) {
+  private static String start(TestNamespace space, String name, String node, int seconds) {
     space.pod(
         name,
         """

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for the status and termination messages of containers that have exited. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class TerminationTest {
   private static final String MESSAGES =
       "Container Runtime blackbox test on terminated container should report termination message ";
@@ -23,33 +23,36 @@ class TerminationTest {
   @DisplayName(
       MESSAGES
           + "as empty when pod succeeds and TerminationMessagePolicy FallbackToLogsOnError is set")
-  void aGoodEndDoesNotQuoteTheLog(Space space) {
-    assertThat(end(space, "echo DONE", FALLBACK).getMessage()).isNull();
+  void successDoesNotFallBackToLogs(TestNamespace space) {
+    assertThat(terminatedState(space, "echo DONE", FALLBACK).getMessage()).isNull();
   }
 
   @Test
   @DisplayName(
       MESSAGES
           + "from file when pod succeeds and TerminationMessagePolicy FallbackToLogsOnError is set")
-  void theFileComesFirst(Space space) {
+  void messageFileTakesPrecedenceOverLogs(TestNamespace space) {
     String script = "printf OK > /dev/termination-log; echo DONE";
-    assertThat(end(space, script, FALLBACK).getMessage()).isEqualTo("OK");
+    assertThat(terminatedState(space, script, FALLBACK).getMessage()).isEqualTo("OK");
   }
 
   @Test
   @DisplayName(
       MESSAGES + "from log output if TerminationMessagePolicy FallbackToLogsOnError is set")
-  void aBadEndQuotesTheLog(Space space) {
-    assertThat(end(space, "printf DONE; exit 1", FALLBACK).getMessage()).isEqualTo("DONE");
+  void failureFallsBackToLogs(TestNamespace space) {
+    assertThat(terminatedState(space, "printf DONE; exit 1", FALLBACK).getMessage())
+        .isEqualTo("DONE");
   }
 
   @Test
   @DisplayName(
       MESSAGES + "if TerminationMessagePath is set as non-root user and at a non-default path")
-  void theFileIsWhereItIsWanted(Space space) {
+  void usesCustomMessagePath(TestNamespace space) {
     String fields =
         "terminationMessagePath: /dev/termination-custom-log\n  securityContext: {runAsUser: 1000}";
-    assertThat(end(space, "printf DONE > /dev/termination-custom-log", fields).getMessage())
+    assertThat(
+            terminatedState(space, "printf DONE > /dev/termination-custom-log", fields)
+                .getMessage())
         .isEqualTo("DONE");
   }
 
@@ -58,7 +61,7 @@ class TerminationTest {
   @DisplayName(
       "Container Runtime blackbox test when starting a container that exits should run with the"
           + " expected status")
-  void thePolicySaysWhetherItStartsAgain(Space space) {
+  void followsRestartPolicy(TestNamespace space) {
     // The container first fails, then succeeds, then keeps running.
     String script =
         "echo >> /runs/count; case $(wc -l < /runs/count) in 1) exit 1 ;; 2) exit 0 ;; esac; exec"
@@ -88,7 +91,7 @@ class TerminationTest {
 
   @Test
   @DisplayName("Kubelet when scheduling a busybox command in a pod should print the output to logs")
-  void theLogHasWhatIsPrinted(Space space) {
+  void logContainsOutput(TestNamespace space) {
     assertThat(space.run(container("echo Hello World", ""))).isEqualTo("Hello World\n");
   }
 
@@ -96,10 +99,14 @@ class TerminationTest {
   @DisplayName(
       "Kubelet when scheduling a busybox command that always fails in a pod should be possible to"
           + " delete")
-  void whatAlwaysFailsIsDeleted(Space space) {
+  void deletesAlwaysFailingPod(TestNamespace space) {
     space.pod("main", container("exit 1", ""));
     var unused =
-        space.await(Pod.class, "main", "waited", pod -> Space.waitsFor(pod, "CrashLoopBackOff"));
+        space.await(
+            Pod.class,
+            "main",
+            "waited",
+            pod -> TestNamespace.isWaitingWithReason(pod, "CrashLoopBackOff"));
     space.delete(Pod.class, "main");
   }
 
@@ -107,8 +114,8 @@ class TerminationTest {
   @DisplayName(
       "Kubelet when scheduling a busybox command that always fails in a pod should have an"
           + " terminated reason")
-  void whatFailsHasAReason(Space space) {
-    ContainerStateTerminated end = end(space, "exit 1", "");
+  void failedContainerHasReason(TestNamespace space) {
+    ContainerStateTerminated end = terminatedState(space, "exit 1", "");
     assertThat(end.getExitCode()).isEqualTo(1);
     assertThat(end.getReason()).isEqualTo("Error");
   }
@@ -116,13 +123,14 @@ class TerminationTest {
   @Test
   @DisplayName(
       "Kubelet when scheduling a read only busybox container should not write to root filesystem")
-  void aReadOnlyRootIsNotWritten(Space space) {
+  void readOnlyRootIsNotWritable(TestNamespace space) {
     String script = "echo test > /file; test -e /file || echo none";
     assertThat(space.run(container(script, "securityContext: {readOnlyRootFilesystem: true}")))
         .contains("Read-only file system", "none");
   }
 
-  private static ContainerStatus awaitPhase(Space space, String pod, String phase, int restarts) {
+  private static ContainerStatus awaitPhase(
+      TestNamespace space, String pod, String phase, int restarts) {
     return space
         .await(
             Pod.class,
@@ -139,8 +147,9 @@ class TerminationTest {
         .getFirst();
   }
 
-  private static ContainerStateTerminated end(Space space, String script, String fields) {
-    space.once("main", container(script, fields));
+  private static ContainerStateTerminated terminatedState(
+      TestNamespace space, String script, String fields) {
+    space.oneShotPod("main", container(script, fields));
     return space
         .await(Pod.class, "main", "ended", Pods::isFinished)
         .getStatus()

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for exec and logs over WebSockets. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class WebSocketTest {
   private static final String POD =
       """
@@ -29,7 +29,7 @@ class WebSocketTest {
 
   @Test
   @DisplayName("Pods should support remote command execution over websockets")
-  void runsACommand(Space space) throws Exception {
+  void execsCommand(TestNamespace space) throws Exception {
     space.pod("main", POD);
     var unused = space.awaitReady("main");
     String query = "exec?stdout=1&stderr=1&container=main&command=echo&command=remote%20test";
@@ -41,7 +41,7 @@ class WebSocketTest {
 
   @Test
   @DisplayName("Pods should support retrieving logs from the container over websockets")
-  void readsTheLog(Space space) throws Exception {
+  void readsLog(TestNamespace space) throws Exception {
     space.pod("main", POD);
     var unused = space.awaitReady("main");
     assertThat(receive(space, "log?container=main", "binary.k8s.io"))
@@ -49,7 +49,8 @@ class WebSocketTest {
   }
 
   /** Returns all data received until the server closes the connection. */
-  private static String receive(Space space, String part, String protocol) throws Exception {
+  private static String receive(TestNamespace space, String part, String protocol)
+      throws Exception {
     ByteArrayOutputStream received = new ByteArrayOutputStream();
     CompletableFuture<Integer> closed = new CompletableFuture<>();
     WebSocket.Listener listener =

@@ -10,16 +10,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for pods with many volumes, or a volume with many sources. */
-@ExtendWith(OnCluster.class)
+@ExtendWith(LiveClusterExtension.class)
 class WrapperVolumeTest {
   private static final int VOLUMES = 50;
   private static final int PODS = 5;
 
   @Test
   @DisplayName("EmptyDir wrapper volumes should not conflict")
-  void twoKindsInOnePod(Space space) {
-    KeyedVolume.SECRET.create(space, "keys", "data-1: secret");
-    KeyedVolume.CONFIG_MAP.create(space, "keys", "data-1: open");
+  void secretAndConfigMapDoNotConflict(TestNamespace space) {
+    KeyedVolumeFixture.SECRET.create(space, "keys", "data-1: secret");
+    KeyedVolumeFixture.CONFIG_MAP.create(space, "keys", "data-1: open");
     assertThat(
             space.run(
                 """
@@ -40,9 +40,9 @@ class WrapperVolumeTest {
   @Test
   @Tag("long")
   @DisplayName("EmptyDir wrapper volumes should not cause race condition when used for configmaps")
-  void manyInManyPods(Space space) {
+  void mountsManyVolumesInManyPods(TestNamespace space) {
     for (int volume = 0; volume < VOLUMES; volume++) {
-      KeyedVolume.CONFIG_MAP.create(space, "map-" + volume, "data-1: '" + volume + " '");
+      KeyedVolumeFixture.CONFIG_MAP.create(space, "map-" + volume, "data-1: '" + volume + " '");
     }
     String spec =
         """
@@ -57,7 +57,7 @@ class WrapperVolumeTest {
                 each("{name: v%1$d, mountPath: /etc/maps/%1$d}"),
                 each("{name: v%1$d, configMap: {name: map-%1$d}}"));
     for (int pod = 0; pod < PODS; pod++) {
-      space.once("pod-" + pod, spec);
+      space.oneShotPod("pod-" + pod, spec);
     }
     for (int pod = 0; pod < PODS; pod++) {
       assertThat(space.output("pod-" + pod).split(" ")).hasSize(VOLUMES);
@@ -66,9 +66,9 @@ class WrapperVolumeTest {
 
   @Test
   @DisplayName("Projected combined should project all components that make up the projection API")
-  void allSourcesInOneVolume(Space space) {
-    KeyedVolume.SECRET.create(space, "keys", "data-1: secret");
-    KeyedVolume.CONFIG_MAP.create(space, "keys", "data-1: open");
+  void projectsAllSourcesIntoOneVolume(TestNamespace space) {
+    KeyedVolumeFixture.SECRET.create(space, "keys", "data-1: secret");
+    KeyedVolumeFixture.CONFIG_MAP.create(space, "keys", "data-1: open");
     assertThat(
             space.run(
                 """

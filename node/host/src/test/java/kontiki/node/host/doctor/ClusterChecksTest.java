@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import kontiki.node.host.Main;
-import kontiki.node.host.doctor.Result.Status;
+import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -35,7 +35,7 @@ class ClusterChecksTest {
   void nodesMustBeReadyAndWithoutPressure() {
     JsonObject healthy = node("a", "True", "False");
     assertThat(ClusterChecks.nodes(List.of(healthy)).status()).isEqualTo(Status.OK);
-    Result result =
+    CheckResult result =
         ClusterChecks.nodes(
             List.of(healthy, node("b", "Unknown", "False"), node("c", "True", "True")));
     assertThat(result.status()).isEqualTo(Status.FAIL);
@@ -43,7 +43,7 @@ class ClusterChecksTest {
   }
 
   @Test
-  void aFewReadyNodesAreProbedAndThisMachinesComesFirst() {
+  void probesFewReadyNodesLocalFirst() {
     List<JsonObject> nodes =
         IntStream.range(0, 100)
             .mapToObj(i -> node("n" + i, i == 1 ? "False" : "True", ""))
@@ -77,27 +77,28 @@ class ClusterChecksTest {
   }
 
   @Test
-  void aTimestampOutsideItsWindowIsSkew() {
+  void detectsClockSkew() {
     Instant now = Instant.EPOCH;
     Instant earliest = now.minusSeconds(60);
     assertThat(ClusterChecks.skew("b", now.minusSeconds(50), earliest, now)).isEmpty();
     assertThat(ClusterChecks.skew("b", now.plusSeconds(5), earliest, now)).isEmpty();
-    assertThat(ClusterChecks.skew("b", now.plusSeconds(30), earliest, now).map(Result::message))
+    assertThat(
+            ClusterChecks.skew("b", now.plusSeconds(30), earliest, now).map(CheckResult::message))
         .contains("the clock of b is about 30 s ahead of this host's");
-    assertThat(ClusterChecks.skew("b", now.minusSeconds(90), earliest, now).map(Result::message))
+    assertThat(
+            ClusterChecks.skew("b", now.minusSeconds(90), earliest, now).map(CheckResult::message))
         .contains("the clock of b is about 90 s behind this host's");
   }
 
   @Test
-  void certificatesAreCheckedAgainstTheClockAndForDefects(@TempDir Path directory)
-      throws IOException {
+  void detectsExpiredAndInvalidCertificates(@TempDir Path directory) throws IOException {
     Path pki = directory.resolve("pki");
     PrintWriter quiet = new PrintWriter(new StringWriter());
     assertThat(Main.run(quiet, quiet, "pki", "init", "--dir", pki.toString(), "--members", "m1"))
         .isZero();
     Instant now = Instant.now();
     assertThat(ClusterChecks.certificates(pki, now).status()).isEqualTo(Status.OK);
-    Result expiring = ClusterChecks.certificates(pki, now.plus(Duration.ofDays(340)));
+    CheckResult expiring = ClusterChecks.certificates(pki, now.plus(Duration.ofDays(340)));
     assertThat(expiring.status()).isEqualTo(Status.WARNING);
     assertThat(expiring.fixes()).singleElement().asString().contains("pki renew");
 
@@ -105,7 +106,7 @@ class ClusterChecksTest {
     assertThat(HostChecks.beforeCertificates(pki, Instant.EPOCH)).isPresent();
 
     Files.writeString(pki.resolve("apiserver/admin.crt"), "truncated");
-    Result broken = ClusterChecks.certificates(pki, now);
+    CheckResult broken = ClusterChecks.certificates(pki, now);
     assertThat(broken.status()).isEqualTo(Status.FAIL);
     assertThat(broken.message()).contains("admin.crt");
   }

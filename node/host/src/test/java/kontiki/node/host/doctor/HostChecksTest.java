@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
-import kontiki.node.host.doctor.Result.Status;
+import kontiki.node.host.doctor.CheckResult.Status;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,12 +24,12 @@ class HostChecksTest {
 
   @TempDir Path directory;
 
-  private static List<Result> overlaps(String routes) {
+  private static List<CheckResult> overlaps(String routes) {
     return HostNetworkChecks.overlaps("[" + routes.replace('\'', '"') + "]", CIDRS);
   }
 
   @Test
-  void theRoutesOfTheClusterAndDefaultRoutesDoNotOverlap() {
+  void ignoresClusterAndDefaultRoutes() {
     assertThat(
             overlaps(
                 """
@@ -43,7 +43,7 @@ class HostChecksTest {
   }
 
   @Test
-  void aRouteOrAddressInsideACidrFailsAndAWiderRouteWarns() {
+  void overlapFailsAndWiderRouteWarns() {
     assertThat(
             overlaps(
                 """
@@ -52,17 +52,17 @@ class HostChecksTest {
                 {'type':'blackhole','dst':'fd00:10:244::/64','dev':'lo'}
                 """))
         .containsExactly(
-            Result.fail(
+            CheckResult.fail(
                 "the route 10.96.4.0/22 on tun;0 overlaps the Service CIDR 10.96.0.0/16",
                 "ip route del 10.96.4.0/22 dev 'tun;0' table 52"),
-            Result.fail(
+            CheckResult.fail(
                 "the address 10.244.9.9 on eth1 overlaps the pod CIDR 10.244.0.0/16",
                 "ip address flush dev eth1 to 10.244.9.9"),
-            Result.fail(
+            CheckResult.fail(
                 "the route fd00:10:244::/64 on lo overlaps the pod CIDR fd00:10:244::/56",
                 "ip route del fd00:10:244::/64 dev lo"));
     assertThat(overlaps("{'dst':'10.0.0.0/8','dev':'tun0'}"))
-        .extracting(Result::status)
+        .extracting(CheckResult::status)
         .containsExactly(Status.WARNING, Status.WARNING);
   }
 
@@ -77,15 +77,15 @@ class HostChecksTest {
         [%1$d:60] -A DOCKER-USER -j REJECT --reject-with icmp-port-unreachable
         [%1$d:60] -A FORWARD -m comment --comment "$(id)" -j DROP
         """;
-    assertThat(DropRules.iptables("iptables", rules.formatted(1), rules.formatted(4)))
-        .flatExtracting(Result::fixes)
+    assertThat(DropRuleFinder.iptables("iptables", rules.formatted(1), rules.formatted(4)))
+        .flatExtracting(CheckResult::fixes)
         .containsExactly(
             "iptables -D DOCKER-USER -j REJECT --reject-with icmp-port-unreachable",
             "delete that rule, or accept the cluster's traffic before it");
   }
 
   @Test
-  void nftablesRulesThatDropTheClustersTrafficAreSuspects() {
+  void reportsNftablesRulesThatDropClusterTraffic() {
     String listing =
         """
         table inet office { # handle 3
@@ -96,8 +96,8 @@ class HostChecksTest {
         \t}
         }
         """;
-    assertThat(DropRules.nftables("inet office", listing, List.of("khost0")))
-        .flatExtracting(Result::fixes)
+    assertThat(DropRuleFinder.nftables("inet office", listing, List.of("khost0")))
+        .flatExtracting(CheckResult::fixes)
         .containsExactly("nft delete rule inet office out handle 4");
   }
 
@@ -115,12 +115,13 @@ class HostChecksTest {
   void fewFreeInodesWarnAndThenFail() {
     assertThat(HostChecks.inodes(directory, 0, 0)).isEmpty();
     assertThat(HostChecks.inodes(directory, 10, 100)).isEmpty();
-    assertThat(HostChecks.inodes(directory, 9, 100).map(Result::status)).contains(Status.WARNING);
-    assertThat(HostChecks.inodes(directory, 4, 100).map(Result::status)).contains(Status.FAIL);
+    assertThat(HostChecks.inodes(directory, 9, 100).map(CheckResult::status))
+        .contains(Status.WARNING);
+    assertThat(HostChecks.inodes(directory, 4, 100).map(CheckResult::status)).contains(Status.FAIL);
   }
 
   @Test
-  void aNameServerMustRespond() throws IOException {
+  void nameServerMustRespond() throws IOException {
     Path file = directory.resolve("resolv.conf");
     try (DatagramSocket server = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1"))) {
       FutureTask<Void> echo =
@@ -134,18 +135,19 @@ class HostChecksTest {
       Thread.ofVirtual().start(echo);
       int port = server.getLocalPort();
       Files.writeString(file, "\ufeffnameserver\t127.0.0.1 # stub\r\n");
-      assertThat(NameServers.check(file, port)).isEqualTo(Result.ok("127.0.0.1 responds"));
+      assertThat(NameServerCheck.check(file, port)).isEqualTo(CheckResult.ok("127.0.0.1 responds"));
       Files.writeString(file, "nameserver 127.0.0.2\nnameserver 127.0.0.1\n");
-      assertThat(NameServers.check(file, port).status()).isEqualTo(Status.WARNING);
+      assertThat(NameServerCheck.check(file, port).status()).isEqualTo(Status.WARNING);
       Files.writeString(file, "nameserver 127.0.0.2\n#nameserver 127.0.0.1\n");
-      assertThat(NameServers.check(file, port).message()).contains("no name server", "127.0.0.2");
+      assertThat(NameServerCheck.check(file, port).message())
+          .contains("no name server", "127.0.0.2");
       Files.writeString(file, "nameserver dns.test\n");
-      assertThat(NameServers.check(file, port).message()).endsWith("lists no name server");
+      assertThat(NameServerCheck.check(file, port).message()).endsWith("lists no name server");
     }
   }
 
   @Test
-  void theParsersAcceptAnyText() {
+  void parsersAcceptAnyText() {
     List<String> parts =
         List.of(
             "nameserver",
@@ -173,9 +175,9 @@ class HostChecksTest {
     for (int round = 0; round < 3000; round++) {
       String text =
           random.ints(12, 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining());
-      assertThat(NameServers.parse(text)).as(text).allMatch(text::contains);
-      assertThat(DropRules.iptables("iptables", text, text)).as(text).isEmpty();
-      assertThat(DropRules.nftables("ip t", text, List.of("absent"))).as(text).isEmpty();
+      assertThat(NameServerCheck.parse(text)).as(text).allMatch(text::contains);
+      assertThat(DropRuleFinder.iptables("iptables", text, text)).as(text).isEmpty();
+      assertThat(DropRuleFinder.nftables("ip t", text, List.of("absent"))).as(text).isEmpty();
       assertThat(HostNetworkChecks.managed(text).text("")).as(text).doesNotContain("\u001b");
     }
   }

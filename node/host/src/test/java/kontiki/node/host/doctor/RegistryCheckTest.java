@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import kontiki.node.host.doctor.Result.Status;
+import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettings.Kind;
 import kontiki.pki.ca.CertificateSet;
@@ -70,7 +70,7 @@ class RegistryCheckTest {
     return RegistrySettings.NONE.withMirrors(List.of(urls));
   }
 
-  private Result check(RegistrySettings settings) {
+  private CheckResult check(RegistrySettings settings) {
     return new RegistryCheck(settings, Map.of(), hosts).run();
   }
 
@@ -108,8 +108,7 @@ class RegistryCheckTest {
   }
 
   @Test
-  void aPrivateCaMustBeTrustedUnlessTheRegistryIsInsecure()
-      throws IOException, GeneralSecurityException {
+  void privateCaMustBeTrustedUnlessInsecure() throws IOException, GeneralSecurityException {
     SelfMade.Pair pair = SelfMade.pair(CertificateSet.NODE, List.of("127.0.0.1"), Instant.now());
     List<X509Certificate> chain = Pem.certificates(pair.certificates(), "test");
     KeyStore store = KeyStore.getInstance("JKS");
@@ -135,7 +134,7 @@ class RegistryCheckTest {
   }
 
   @Test
-  void theProxyIsUsedWithItsCredentials() throws IOException {
+  void usesProxyWithCredentials() throws IOException {
     RegistrySettings settings = mirrors("http://" + serve(_ -> 503));
     String proxy =
         serve(ask ->
@@ -167,7 +166,8 @@ class RegistryCheckTest {
     "'', https://a.test, true"
   })
   void noProxyIsHonored(String noProxy, URI url, boolean isProxied) {
-    ProxyRules rules = new ProxyRules(Map.of("HTTPS_PROXY", "http://p.test", "NO_PROXY", noProxy));
+    HttpProxyResolver rules =
+        new HttpProxyResolver(Map.of("HTTPS_PROXY", "http://p.test", "NO_PROXY", noProxy));
     assertThat(rules.proxyFor(url).isPresent()).isEqualTo(isProxied);
   }
 }

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Processes;
-import kontiki.node.host.cluster.Site;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
 import org.junit.jupiter.api.Test;
 
 class FirewallAdviceTest {
   static final ClusterSpec UP =
-      new ClusterSpec("i", "m", Path.of("/d"), 1, 1, Processes.SHARED, Optional.empty())
+      new ClusterSpec("i", "m", Path.of("/d"), 1, 1, ProcessMode.SHARED, Optional.empty())
           .withOutbound(true);
   static final ClusterSpec MACHINE =
       new ClusterSpec(
@@ -22,9 +22,9 @@ class FirewallAdviceTest {
           Path.of("/d"),
           1,
           1,
-          Processes.SHARED,
+          ProcessMode.SHARED,
           Optional.empty(),
-          new Site(
+          new NetworkSpec(
               "a",
               "192.0.2.1",
               "192.0.2.1:6443",
@@ -69,7 +69,7 @@ class FirewallAdviceTest {
   }
 
   @Test
-  void firewalldIsToTrustTheBridgeAndThePods() {
+  void advisesFirewalldToTrustBridgeAndPods() {
     assertThat(commands(MACHINE, FIREWALLD))
         .containsExactly(
             "firewall-cmd --permanent --zone=trusted --add-interface=cni0",
@@ -78,7 +78,7 @@ class FirewallAdviceTest {
   }
 
   @Test
-  void aTableThatNamesTheInterfaceHasBeenTakenCareOf() {
+  void skipsTableThatNamesInterface() {
     assertThat(commands(UP, FIREWALLD.replace("jump", "iifname \"khost0\" jump"))).isEmpty();
   }
 
@@ -92,14 +92,14 @@ class FirewallAdviceTest {
   }
 
   @Test
-  void aRuleOnInputDoesNotCountForForward() {
+  void inputRuleDoesNotCoverForward() {
     assertThat(
             commands(UP, NFTABLES.replace("ip saddr 192.0.2.9 drop", "iifname \"khost0\" accept")))
         .hasSize(2);
   }
 
   @Test
-  void portsThatHaveARuleAreNotAskedForAgain() {
+  void skipsPortsThatHaveRules() {
     String rules =
         "--dports 6443,2379,2380 --dport 10250 --dport 110256 --dport 8472 --dport 51820";
     assertThat(
@@ -110,7 +110,7 @@ class FirewallAdviceTest {
   }
 
   @Test
-  void aDamagedRulesetYieldsOnlyNamesThatAreSafeInACommand() {
+  void malformedRulesetYieldsOnlySafeNames() {
     Random random = new Random(31);
     String characters = "{}\t\n ;'$`\"#a";
     int found = 0;

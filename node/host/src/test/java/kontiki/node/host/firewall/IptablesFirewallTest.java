@@ -15,14 +15,14 @@ class IptablesFirewallTest {
   }
 
   @Test
-  void aHostThatDropsNothingByDefaultIsLeftAlone() {
+  void leavesAcceptByDefaultHostUnchanged() {
     assertThat(change(Chain.INPUT, "-P INPUT ACCEPT", "-A INPUT -s 192.0.2.1/32 -j DROP"))
         .isEmpty();
     assertThat(change(Chain.INPUT, "-P INPUT ACCEPT", "-A INPUT -j ufw-after-input")).isEmpty();
   }
 
   @Test
-  void besideDockerTheAdministratorsRulesComeFirst() {
+  void administratorRulesComeFirstWithDocker() {
     assertThat(
             change(
                 Chain.FORWARD,
@@ -38,7 +38,7 @@ class IptablesFirewallTest {
   }
 
   @Test
-  void withUfwTheJumpComesAfterTheUsersRulesAndBeforeLoggingAndRejecting() {
+  void ufwJumpFollowsUserRulesAndPrecedesReject() {
     assertThat(
             change(
                 Chain.INPUT,
@@ -52,7 +52,7 @@ class IptablesFirewallTest {
   }
 
   @Test
-  void aJumpBehindARuleThatRejectsEverythingMovesBeforeIt() {
+  void movesJumpBeforeRejectAllRule() {
     assertThat(
             change(
                 Chain.INPUT,
@@ -64,12 +64,12 @@ class IptablesFirewallTest {
   }
 
   @Test
-  void aJumpThatIsInPlaceStays() {
+  void keepsCorrectlyPlacedJump() {
     assertThat(change(Chain.INPUT, "-P INPUT DROP", Chain.INPUT.jump())).isEmpty();
   }
 
   @Test
-  void aHostWithAFirewallForwardsNoConnectionOfAStrangerToAPod() {
+  void firewalledHostForwardsNoExternalConnectionsToPods() {
     ClusterSpec machine = FirewallAdviceTest.MACHINE;
     List<String> guarded = IptablesFirewall.rules(machine, IpFamily.IPV4, Chain.FORWARD, true);
     assertThat(guarded)
@@ -87,7 +87,7 @@ class IptablesFirewallTest {
   }
 
   @Test
-  void noInputRuleAcceptsTrafficOfOtherMachines() {
+  void noInputRuleAcceptsTrafficFromOtherHosts() {
     for (ClusterSpec spec : List.of(FirewallAdviceTest.UP, FirewallAdviceTest.MACHINE)) {
       assertThat(IptablesFirewall.rules(spec, IpFamily.IPV4, Chain.INPUT, true))
           .isNotEmpty()

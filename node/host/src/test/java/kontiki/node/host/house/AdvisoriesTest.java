@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
  * Checks that the tests named in docs/advisories.md exist, and that its totals match its tables.
  */
 class AdvisoriesTest {
-  private static final Path PAGE = House.ROOT.resolve("docs/advisories.md");
+  private static final Path PAGE = ModuleGraph.ROOT.resolve("docs/advisories.md");
   private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|Contract))(?:\\.(\\w+))?`");
   private static final Pattern ID = Pattern.compile("CVE-\\d+-\\d+|GHSA(-\\w{4}){3}");
 
   @Test
   void everyNamedTestExists() throws IOException {
     List<Path> sources;
-    try (Stream<Path> files = Files.walk(House.ROOT)) {
+    try (Stream<Path> files = Files.walk(ModuleGraph.ROOT)) {
       sources = files.filter(file -> file.toString().contains("/src/test/java/")).toList();
     }
     List<MatchResult> named = TEST.matcher(Files.readString(PAGE)).results().toList();
@@ -46,7 +46,7 @@ class AdvisoriesTest {
   }
 
   @Test
-  void theCountsAreThoseOfTheTables() throws IOException {
+  void totalsMatchTables() throws IOException {
     List<String> all = advisories(_ -> true);
     int apply = advisories(result -> !result.startsWith("n/a")).size();
     int failed = advisories(result -> result.contains("†")).size();

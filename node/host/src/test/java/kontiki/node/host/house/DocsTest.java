@@ -17,9 +17,9 @@ class DocsTest {
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(#[^)]*)?\\)");
 
   @Test
-  void everyRelativeLinkLeadsToAFileOrFolder() throws IOException {
-    List<Path> pages = new ArrayList<>(List.of(House.ROOT.resolve("README.md")));
-    try (Stream<Path> docs = Files.walk(House.ROOT.resolve("docs"))) {
+  void relativeLinksResolve() throws IOException {
+    List<Path> pages = new ArrayList<>(List.of(ModuleGraph.ROOT.resolve("README.md")));
+    try (Stream<Path> docs = Files.walk(ModuleGraph.ROOT.resolve("docs"))) {
       docs.filter(page -> page.toString().endsWith(".md")).forEach(pages::add);
     }
     List<String> broken = new ArrayList<>();
@@ -29,7 +29,7 @@ class DocsTest {
       while (matcher.find()) {
         links++;
         if (!Files.exists(page.resolveSibling(matcher.group(1)))) {
-          broken.add(House.ROOT.relativize(page) + " -> " + matcher.group(1));
+          broken.add(ModuleGraph.ROOT.relativize(page) + " -> " + matcher.group(1));
         }
       }
     }

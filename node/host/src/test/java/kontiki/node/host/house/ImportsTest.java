@@ -25,13 +25,14 @@ class ImportsTest {
   @Test
   void classesAreImported() throws IOException {
     List<String> wrong = new ArrayList<>();
-    for (House.Module module : House.MODULES) {
+    for (ModuleGraph.Module module : ModuleGraph.MODULES) {
       for (Path sources : List.of(module.sources(), module.testSources())) {
-        for (Path file : House.javaFiles(sources)) {
+        for (Path file : ModuleGraph.javaFiles(sources)) {
           if (file.endsWith("package-info.java")) {
             continue;
           }
-          fullNames(file).forEach(name -> wrong.add(House.ROOT.relativize(file) + ": " + name));
+          fullNames(file)
+              .forEach(name -> wrong.add(ModuleGraph.ROOT.relativize(file) + ": " + name));
         }
       }
     }

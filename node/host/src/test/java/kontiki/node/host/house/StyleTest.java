@@ -32,7 +32,7 @@ class StyleTest {
           // default.
           "kontiki.orchestrator.cli.stream.PortForwarder",
           // The Unix socket of the fake container runtime used while recording AOT caches.
-          "kontiki.node.host.record.PretendedEngine",
+          "kontiki.node.host.record.FakeCriServer",
           // A byte-level proxy between members, on loopback, that cuts and delays their traffic.
           "kontiki.chaos.fault",
           // The endpoints of that proxy, on loopback and in the containers' network.
@@ -48,14 +48,14 @@ class StyleTest {
   @Test
   void noTestSleepsOrMocks() throws IOException {
     List<String> wrong = new ArrayList<>();
-    for (House.Module module : House.MODULES) {
-      for (Path file : House.javaFiles(module.testSources())) {
+    for (ModuleGraph.Module module : ModuleGraph.MODULES) {
+      for (Path file : ModuleGraph.javaFiles(module.testSources())) {
         if (file.endsWith("StyleTest.java")) {
           continue;
         }
         String text = Files.readString(file);
         if (SLEEP.matcher(text).find() || MOCKS.matcher(text).find()) {
-          wrong.add(House.ROOT.relativize(file).toString());
+          wrong.add(ModuleGraph.ROOT.relativize(file).toString());
         }
       }
     }
@@ -63,11 +63,11 @@ class StyleTest {
   }
 
   @Test
-  void nothingIsSuppressedUnread() throws IOException {
+  void allSuppressionsAreReviewed() throws IOException {
     List<String> wrong = new ArrayList<>();
-    for (House.Module module : House.MODULES) {
-      for (Path file : House.javaFiles(module.sources())) {
-        String name = House.ROOT.relativize(file).toString();
+    for (ModuleGraph.Module module : ModuleGraph.MODULES) {
+      for (Path file : ModuleGraph.javaFiles(module.sources())) {
+        String name = ModuleGraph.ROOT.relativize(file).toString();
         if (Files.readString(file).contains("@SuppressWarnings")
             && !REVIEWED_SUPPRESSIONS.contains(name)) {
           wrong.add(name);
@@ -113,7 +113,7 @@ class StyleTest {
     assertThat(
             accesses(
                 target -> listeners.contains(target.getOwner().getName()),
-                one -> LISTENERS.stream().noneMatch(allowed -> House.isIn(one, allowed))))
+                one -> LISTENERS.stream().noneMatch(allowed -> ModuleGraph.isIn(one, allowed))))
         .isEmpty();
   }
 
@@ -122,13 +122,13 @@ class StyleTest {
    * operator.
    */
   @Test
-  void onlyTheStoreDoesWithoutTlsOrProofs() {
+  void onlyTheStoreAllowsPlaintextOrUnverifiedPeers() {
     Set<String> without = Set.of("listenPlain", "believing");
     assertThat(
             accesses(
                 target ->
                     without.contains(target.getName())
-                        && House.isIn(target.getOwner().getName(), "kontiki.pki.transport"),
+                        && ModuleGraph.isIn(target.getOwner().getName(), "kontiki.pki.transport"),
                 one ->
                     !one.startsWith("kontiki.kvstore.server.ClientListeners")
                         // External load balancers call health check node ports without TLS, as
@@ -153,7 +153,7 @@ class StyleTest {
   }
 
   @Test
-  void regularExpressionsOfUsersAreMeasuredBeforeTheyAreCompiled() {
+  void userRegexesAreSizeCheckedBeforeCompiling() {
     assertThat(
             accesses(
                 target ->
@@ -167,8 +167,8 @@ class StyleTest {
   /** Returns the forbidden accesses in the classes of all modules. */
   private static List<String> accesses(
       Predicate<AccessTarget> forbidden, Predicate<String> isForbiddenTo) {
-    return House.MODULES.stream()
-        .flatMap(module -> ClassFiles.of(module).stream())
+    return ModuleGraph.MODULES.stream()
+        .flatMap(module -> ModuleClassFiles.of(module).stream())
         .filter(one -> isForbiddenTo.test(one.getName()))
         .flatMap(one -> one.getAccessesFromSelf().stream())
         .filter(access -> forbidden.test(access.getTarget()))
@@ -197,8 +197,8 @@ class StyleTest {
     };
   }
 
-  private static List<String> accesses(String folder, Predicate<AccessTarget> forbidden) {
-    return ClassFiles.of(folder).stream()
+  private static List<String> accesses(String directory, Predicate<AccessTarget> forbidden) {
+    return ModuleClassFiles.of(directory).stream()
         .flatMap(one -> one.getAccessesFromSelf().stream())
         .filter(access -> forbidden.test(access.getTarget()))
         .map(JavaAccess::getDescription)

@@ -33,7 +33,7 @@ class ArchiveReaderTest {
   private static final String LAYER = "the content of a layer";
 
   @TempDir Path directory;
-  private final Progress progress = new Progress(new PrintWriter(Writer.nullWriter()), false);
+  private final ProgressBar progress = new ProgressBar(new PrintWriter(Writer.nullWriter()), false);
 
   private FileChannel open(byte[] archive) throws IOException {
     return new ArchiveSource(directory.resolve("tmp"), new ByteArrayInputStream(archive), progress)
@@ -112,7 +112,7 @@ class ArchiveReaderTest {
   }
 
   @Test
-  void takesThisPlatformFromAnIndexAndAsksForAName() throws IOException {
+  void selectsHostPlatformFromIndexAndRequiresName() throws IOException {
     String absent = "{\"digest\":\"sha256:" + "0".repeat(64) + "\",\"size\":1";
     String index =
         "{\"manifests\":[%s},%s},%s}]}".formatted(absent, manifest("arm64"), manifest("amd64"));
@@ -122,14 +122,14 @@ class ArchiveReaderTest {
             .formatted(blob("index.v1+json", index)));
     List<ArchivedImage> images = read(pack("pax"));
     assertThat(images.getFirst().id()).isEqualTo("sha256:" + Sha256.hex(config("amd64", 1)));
-    assertThatThrownBy(() -> MachineImages.named(images, "-", List.of()))
+    assertThatThrownBy(() -> HostImageStore.assignNames(images, "-", List.of()))
         .hasMessageContaining("no name: give it one with --name");
-    assertThat(MachineImages.named(images, "app", List.of()).getFirst().names())
+    assertThat(HostImageStore.assignNames(images, "app", List.of()).getFirst().names())
         .containsExactly("docker.io/library/app:latest");
   }
 
   @Test
-  void whatItWritesIsTheSameImageUnderAnotherName() throws IOException {
+  void rewritesSameImageUnderNewName() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ArchivedImage image = read(PAUSE).getFirst();
     try (FileChannel file = open(PAUSE)) {
@@ -142,7 +142,7 @@ class ArchiveReaderTest {
   }
 
   @Test
-  void saysWhatIsWrong() throws IOException {
+  void explainsInvalidArchives() throws IOException {
     byte[] changed =
         new String(PAUSE, ISO_8859_1).replace("/pause\"]", "/false\"]").getBytes(ISO_8859_1);
     byte[] zipped = gzip(PAUSE);
@@ -166,7 +166,7 @@ class ArchiveReaderTest {
   }
 
   @Test
-  void damageIsRefusedOrLeavesTheImageIntact() throws IOException {
+  void corruptionIsRejectedOrHarmless() throws IOException {
     ArchivedImage intact = read(PAUSE).getFirst();
     Random random = new Random(31);
     int refused = 0;
@@ -194,13 +194,14 @@ class ArchiveReaderTest {
     "localhost/app:1, localhost/app:1",
     "[fd00::1]:5000/a/b, [fd00::1]:5000/a/b:latest"
   })
-  void namesAreWrittenOut(String name, String full) {
-    assertThat(ImageName.full(name)).isEqualTo(full);
+  void expandsShortNames(String name, String full) {
+    assertThat(TaggedImageName.normalize(name)).isEqualTo(full);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "App", "--force", "a b", "app:", "app@sha256:00", "../app"})
-  void invalidNamesAreRefused(String name) {
-    assertThatThrownBy(() -> ImageName.full(name)).hasMessageContaining("not a valid image name");
+  void rejectsInvalidNames(String name) {
+    assertThatThrownBy(() -> TaggedImageName.normalize(name))
+        .hasMessageContaining("not a valid image name");
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import kontiki.node.host.cluster.Layout;
+import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +27,7 @@ class ContainerdConfigurationTest {
 
   private JsonObject configuration() throws IOException {
     return ContainerdConfiguration.of(
-        new Layout(root), "kn1", HostFeatures.of(root), JsonObject.of());
+        new DataDirLayout(root), "kn1", HostFeatures.of(root), JsonObject.of());
   }
 
   @Test
@@ -54,7 +54,7 @@ class ContainerdConfigurationTest {
     "000001fffeffffff, 0 0 4294967295, 0",
     "000001ffffffffff, 0 100000 65536, 0"
   })
-  void theOomScoreIsLoweredOnlyWhereThatIsAllowed(String capabilities, String users, long score)
+  void lowersOomScoreOnlyWhenAllowed(String capabilities, String users, long score)
       throws IOException {
     put("proc/self/status", "Name:\tjava\nCapEff:\t" + capabilities + "\n");
     put("proc/self/uid_map", "    " + users + "\n");
@@ -71,10 +71,10 @@ class ContainerdConfigurationTest {
         "root = \"/elsewhere\" | remove root",
         "plugins.\"io.containerd.grpc.v1.cri\".sandbox_image = \"x\" | remove sandbox_image"
       })
-  void aRejectedDropInIsNamedAndChangesNothing(String line, String reason) throws IOException {
+  void reportsAndIgnoresRejectedDropIn(String line, String reason) throws IOException {
     String name = "node-settings/containerd.conf.d/mine.toml";
     put(name, "\uFEFF# saved on Windows\r\n" + line);
-    DropIns dropIns = new DropIns(new Layout(root), "kn1");
+    ContainerdDropIns dropIns = new ContainerdDropIns(new DataDirLayout(root), "kn1");
     assertThat(dropIns.applyTo(configuration())).isEqualTo(configuration());
     assertThat(dropIns.error().orElseThrow()).contains(name + ": " + reason);
 

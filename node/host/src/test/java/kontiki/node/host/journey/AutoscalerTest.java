@@ -23,15 +23,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Tests an HPA on a full control plane: the controllers may read and write the scale, read the
  * metrics and write the status. There is no kubelet, so no metric has a value.
  */
-@ExtendWith(SharedHouse.class)
+@ExtendWith(SharedControlPlaneExtension.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class AutoscalerTest {
   private static final String NAMESPACE = "scaled";
   private static final int WATCH_SECONDS = 120;
 
   @Test
-  void scalesThroughTheApiServer(SmallHouse house) throws Exception {
-    try (ApiClient admin = house.admin()) {
+  void scalesThroughTheApiServer(TestControlPlane cluster) throws Exception {
+    try (ApiClient admin = cluster.admin()) {
       Namespace namespace =
           new NamespaceBuilder().withNewMetadata().withName(NAMESPACE).endMetadata().build();
       assertThat(admin.resource(Namespace.class).create(namespace)).isNotNull();
@@ -61,7 +61,7 @@ class AutoscalerTest {
           event != null;
           event = watch.next()) {
         if (event.type() != WatchEvent.Type.BOOKMARK
-            && says(event.object().getStatus(), condition, reason)) {
+            && hasCondition(event.object().getStatus(), condition, reason)) {
           return event.object();
         }
       }
@@ -69,7 +69,7 @@ class AutoscalerTest {
     throw new AssertionError("the autoscaler does not come to say " + reason);
   }
 
-  private static boolean says(
+  private static boolean hasCondition(
       HorizontalPodAutoscalerStatus status, String condition, String reason) {
     return status != null
         && status.getConditions().stream()

@@ -20,14 +20,14 @@ import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.api.KvClient;
 import kontiki.node.host.Main;
 import kontiki.node.host.backup.ClusterBackup;
-import kontiki.node.host.cluster.CertificateNames;
+import kontiki.node.host.cluster.CertificatePlanner;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Processes;
-import kontiki.node.host.cluster.SecretKeys;
-import kontiki.node.host.cluster.Site;
-import kontiki.node.host.plane.StoreMembers;
-import kontiki.node.host.secrets.StoredSecrets;
-import kontiki.node.host.supervise.Kubeconfigs;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.SecretEncryptionKeys;
+import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.secrets.SecretEncryptionScanner;
+import kontiki.node.host.supervise.KubeconfigGenerator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
@@ -41,21 +41,21 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class BackupTest {
   private static final Map<String, String> DATA = Map.of("a", "aHVudGVyMg==");
-  private static final char[] PHRASE = "correct horse".toCharArray();
+  private static final char[] PASSPHRASE = "correct horse".toCharArray();
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private ClusterSpec machine(int number) throws IOException {
     String address = "127.0.8." + number;
     return new ClusterSpec(
         "same-id",
         "m",
-        Files.createDirectories(folder.resolve("n" + number)),
+        Files.createDirectories(directory.resolve("n" + number)),
         1,
         1,
-        Processes.SEPARATE,
+        ProcessMode.SEPARATE,
         Optional.empty(),
-        new Site(
+        new NetworkSpec(
             "n1",
             address,
             address + ":6443",
@@ -67,11 +67,11 @@ class BackupTest {
 
   private static PkiDirectory certificates(ClusterSpec spec) throws IOException {
     return PkiDirectory.create(
-        spec.layout().pki(), CertificateNames.plan(spec), InstantSource.system());
+        spec.layout().pki(), CertificatePlanner.plan(spec), InstantSource.system());
   }
 
   private static List<String> client(ClusterSpec spec) {
-    return List.of(StoreMembers.clientUrl(spec.site().address()));
+    return List.of(EtcdMembership.clientUrl(spec.network().address()));
   }
 
   private static int restore(List<String> arguments) {
@@ -87,30 +87,35 @@ class BackupTest {
     run(words);
   }
 
-  private static RoleProcess apiServer(ClusterSpec spec, PkiDirectory pki) throws IOException {
-    SecretKeys.ensure(spec);
-    return RoleProcess.start(
-        spec.dataDirectory(), "info", SmallHouse.apiServerFlags(pki, client(spec).getFirst()));
+  private static ComponentProcess apiServer(ClusterSpec spec, PkiDirectory pki) throws IOException {
+    SecretEncryptionKeys.ensure(spec);
+    return ComponentProcess.start(
+        spec.dataDirectory(),
+        "info",
+        TestControlPlane.apiServerFlags(pki, client(spec).getFirst()));
   }
 
-  private static ApiClient admin(RoleProcess server, ClusterSpec spec) throws Exception {
+  private static ApiClient admin(ComponentProcess server, ClusterSpec spec) throws Exception {
     String url = "https://127.0.0.1:" + server.port("ready addresses=");
     PkiDirectory pki = PkiDirectory.open(spec.layout().pki());
-    return ApiClient.connect(new Kubeconfigs(pki, spec.site()).admin().withServers(List.of(url)));
+    return ApiClient.connect(
+        new KubeconfigGenerator(pki, spec.network()).admin().withServers(List.of(url)));
   }
 
   private static int run(List<String> words) {
-    StringWriter said = new StringWriter();
+    StringWriter output = new StringWriter();
     int code =
         Main.run(
-            new PrintWriter(said, true), new PrintWriter(said, true), words.toArray(String[]::new));
-    assertThat(code).as(said.toString()).isZero();
+            new PrintWriter(output, true),
+            new PrintWriter(output, true),
+            words.toArray(String[]::new));
+    assertThat(code).as(output.toString()).isZero();
     return code;
   }
 
   private void issueRevokeAndImport(PkiDirectory pki) throws IOException {
-    pki(pki, "issue", "apiserver", "alice", "--out=" + folder);
-    pki(pki, "issue", "apiserver", "eve", "--out=" + folder);
+    pki(pki, "issue", "apiserver", "alice", "--out=" + directory);
+    pki(pki, "issue", "apiserver", "eve", "--out=" + directory);
     pki(pki, "revoke", "apiserver/eve");
     // Externally signed certificates must be valid for the new host too.
     ClusterPlan.Member both = new ClusterPlan.Member("m1", List.of("127.0.8.1", "127.0.8.2"));
@@ -119,21 +124,21 @@ class BackupTest {
         ClusterPlan.of(List.of(both), List.of(), List.of()),
         Set.of(CertificateSet.STORE_PEER),
         InstantSource.system());
-    Files.move(pki.authorityKey(CertificateSet.STORE_PEER), folder.resolve("kept"));
+    Files.move(pki.authorityKey(CertificateSet.STORE_PEER), directory.resolve("kept"));
     pki(pki, "import", "store-peer", "--authority=" + pki.authority(CertificateSet.STORE_PEER));
   }
 
   @Test
-  void aClusterComesBackWithItsStoreAndItsAuthorities() throws Exception {
+  void restoresDatastoreAndCas() throws Exception {
     ClusterSpec before = machine(1);
     before.write(before.layout().spec());
     PkiDirectory pki = certificates(before);
-    SecretKeys.ensure(before);
+    SecretEncryptionKeys.ensure(before);
     issueRevokeAndImport(pki);
-    Path file = folder.resolve("saved");
-    try (RoleProcess member = PlanesTest.start(before, pki)) {
-      PlanesTest.awaitServing(member, "127.0.8.1");
-      try (RoleProcess server = apiServer(before, pki);
+    Path file = directory.resolve("saved");
+    try (ComponentProcess member = EtcdMembershipChangeTest.start(before, pki)) {
+      EtcdMembershipChangeTest.awaitServing(member, "127.0.8.1");
+      try (ComponentProcess server = apiServer(before, pki);
           ApiClient api = admin(server, before)) {
         Secret secret =
             new SecretBuilder()
@@ -145,16 +150,16 @@ class BackupTest {
                 .build();
         Secret unused = api.resource(Secret.class).inNamespace("default").create(secret);
       }
-      ClusterBackup.write(before, client(before), file, PHRASE);
+      ClusterBackup.write(before, client(before), file, PASSPHRASE);
     }
-    Path wrong = Files.createDirectories(folder.resolve("wrong"));
+    Path wrong = Files.createDirectories(directory.resolve("wrong"));
     assertThatThrownBy(() -> ClusterBackup.read(file, "another".toCharArray(), wrong))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("the passphrase is wrong");
 
     ClusterSpec after = machine(2);
-    Path parts = Files.createDirectories(folder.resolve("parts"));
-    ClusterBackup.Content content = ClusterBackup.read(file, PHRASE, parts);
+    Path parts = Files.createDirectories(directory.resolve("parts"));
+    ClusterBackup.Content content = ClusterBackup.read(file, PASSPHRASE, parts);
     assertThat(content.spec()).isEqualTo(before);
     ClusterBackup.unpack(content, after, BackupTest::restore);
     PkiDirectory again = certificates(after);
@@ -166,13 +171,13 @@ class BackupTest {
     assertThat(again.authorityKey(CertificateSet.STORE_PEER)).doesNotExist();
     pki(again, "revoke", "apiserver/alice");
     pki(again, "verify");
-    try (RoleProcess member = PlanesTest.start(after, again)) {
-      PlanesTest.awaitServing(member, "127.0.8.2");
+    try (ComponentProcess member = EtcdMembershipChangeTest.start(after, again)) {
+      EtcdMembershipChangeTest.awaitServing(member, "127.0.8.2");
       // Clients that were accepted before the backup are still accepted.
-      try (KvClient store = StoreMembers.client(client(after), pki)) {
-        assertThat(new StoredSecrets(store).count()).containsOnlyKeys("key1");
+      try (KvClient store = EtcdMembership.client(client(after), pki)) {
+        assertThat(new SecretEncryptionScanner(store).countByKey()).containsOnlyKeys("key1");
       }
-      try (RoleProcess server = apiServer(after, again);
+      try (ComponentProcess server = apiServer(after, again);
           ApiClient api = admin(server, before)) {
         assertThat(api.resource(Secret.class).inNamespace("default").get("hidden").getData())
             .isEqualTo(DATA);

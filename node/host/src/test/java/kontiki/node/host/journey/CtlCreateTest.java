@@ -13,21 +13,23 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code kontiki ctl} verbs that create and delete objects, compared with kubectl. */
-@ExtendWith(SharedHouse.class)
+@ExtendWith(SharedControlPlaneExtension.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class CtlCreateTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void workloadsAndServicesAreThoseOfKubectl(SmallHouse house) throws Exception {
-    CtlAndKubectl both = new CtlAndKubectl(house, folder, "ctl-workloads");
-    both.sameObject("create namespace shop");
-    both.sameObject("create deployment web --image nginx");
-    both.sameObject("create deploy web --image reg:5000/a/b:1 -r 3 --port 80 -- sh -c echo~-n");
-    both.sameObject("create deployment web --image a,b --image c@sha256:00 --port 80");
-    both.sameObject("run one --image nginx");
-    both.sameObject("run one --image a --env A=b=c,d --env E= -l x=y,z=w --port 80 -- -n two");
-    both.sameObject(
+  void workloadsAndServicesMatchKubectl(TestControlPlane cluster) throws Exception {
+    CtlKubectlComparison both = new CtlKubectlComparison(cluster, directory, "ctl-workloads");
+    both.assertSameObject("create namespace shop");
+    both.assertSameObject("create deployment web --image nginx");
+    both.assertSameObject(
+        "create deploy web --image reg:5000/a/b:1 -r 3 --port 80 -- sh -c echo~-n");
+    both.assertSameObject("create deployment web --image a,b --image c@sha256:00 --port 80");
+    both.assertSameObject("run one --image nginx");
+    both.assertSameObject(
+        "run one --image a --env A=b=c,d --env E= -l x=y,z=w --port 80 -- -n two");
+    both.assertSameObject(
         "run one --image a -it --attach=false --restart Never --privileged --annotations a=b"
             + " --image-pull-policy Never --overrides {\"spec\":{\"nodeName\":\"n\"}} --command"
             + " -- sh");
@@ -46,64 +48,67 @@ class CtlCreateTest {
               containers:
               - {name: a, image: a, ports: [{containerPort: 53, protocol: UDP}, {containerPort: 80}]}
         """);
-    both.sameObject("expose deployment dns");
-    both.sameObject("expose deployment dns --type NodePort --port 80");
-    both.sameObject("expose deploy/dns --port 53 --target-port dns --name x -l a=b --selector c=d");
-    both.sameObject(
+    both.assertSameObject("expose deployment dns");
+    both.assertSameObject("expose deployment dns --type NodePort --port 80");
+    both.assertSameObject(
+        "expose deploy/dns --port 53 --target-port dns --name x -l a=b --selector c=d");
+    both.assertSameObject(
         "expose deploy/dns --port 1 --target-port 2 --protocol SCTP --cluster-ip None"
             + " --session-affinity ClientIP");
     both.ctl("expose deployment dns").ok().outputContains("service/dns exposed\n");
-    both.sameObject("expose service dns --name again --port 80");
+    both.assertSameObject("expose service dns --name again --port 80");
     both.ctl("create deployment bare --image a --replicas 0")
         .ok()
         .outputContains("deployment.apps/bare created");
-    both.bothFail("expose deployment bare", "couldn't find port");
-    both.bothFail("create deployment bare --image a", "already exists");
+    both.assertBothFail("expose deployment bare", "couldn't find port");
+    both.assertBothFail("create deployment bare --image a", "already exists");
   }
 
   @Test
-  void configMapsAndSecretsAreThoseOfKubectl(SmallHouse house) throws Exception {
-    CtlAndKubectl both = new CtlAndKubectl(house, folder, "ctl-data");
-    Path files = Files.createDirectories(folder.resolve("files/skipped")).getParent();
+  void configMapsAndSecretsMatchKubectl(TestControlPlane cluster) throws Exception {
+    CtlKubectlComparison both = new CtlKubectlComparison(cluster, directory, "ctl-data");
+    Path files = Files.createDirectories(directory.resolve("files/skipped")).getParent();
     Path text = Files.writeString(files.resolve("a.txt"), "grüß\r\n");
     Files.write(files.resolve("b.bin"), new byte[] {0, -1, -2});
     Path env =
-        Files.writeString(folder.resolve("env"), "\uFEFFA=1\r\n# no\r\n\r\n  B=\"x=y\" \r\n");
-    both.sameObject("create cm c --from-literal a=b,c=d --from-file " + files + ",own=" + text);
-    both.sameObject("create configmap c --from-env-file " + env);
-    both.sameObject("create secret generic s");
-    both.sameObject("create secret generic s --type a/b --from-literal a= --from-file " + files);
-    both.sameObject(
+        Files.writeString(directory.resolve("env"), "\uFEFFA=1\r\n# no\r\n\r\n  B=\"x=y\" \r\n");
+    both.assertSameObject(
+        "create cm c --from-literal a=b,c=d --from-file " + files + ",own=" + text);
+    both.assertSameObject("create configmap c --from-env-file " + env);
+    both.assertSameObject("create secret generic s");
+    both.assertSameObject(
+        "create secret generic s --type a/b --from-literal a= --from-file " + files);
+    both.assertSameObject(
         "create secret docker-registry s --docker-username u --docker-password p\"ß"
             + " --docker-email a@example.com");
-    both.sameObject("create secret docker-registry s --from-file .dockerconfigjson=" + text);
-    String tls = "create secret tls s --cert " + house.pki().authority(CertificateSet.NODE);
-    both.sameObject(tls + " --key " + house.pki().authorityKey(CertificateSet.NODE));
-    both.bothFail(
-        tls + " --key " + house.pki().authorityKey(CertificateSet.API_SERVER_NODE),
+    both.assertSameObject("create secret docker-registry s --from-file .dockerconfigjson=" + text);
+    String tls = "create secret tls s --cert " + cluster.pki().authority(CertificateSet.NODE);
+    both.assertSameObject(tls + " --key " + cluster.pki().authorityKey(CertificateSet.NODE));
+    both.assertBothFail(
+        tls + " --key " + cluster.pki().authorityKey(CertificateSet.API_SERVER_NODE),
         "does not match");
-    both.bothFail("create cm c --from-literal a/b=c", "not a valid key name");
+    both.assertBothFail("create cm c --from-literal a/b=c", "not a valid key name");
     assertThat(both.ctl("create secret generic s --from-literal hunter2").fails().output())
         .contains("KEY=VALUE")
         .doesNotContain("hunter2");
   }
 
   @Test
-  void dryRunsChangeNothing(SmallHouse house) throws Exception {
-    CtlAndKubectl both = new CtlAndKubectl(house, folder, "ctl-dry-run");
-    Path nested = Files.createDirectories(folder.resolve("manifests/nested"));
+  void dryRunsChangeNothing(TestControlPlane cluster) throws Exception {
+    CtlKubectlComparison both = new CtlKubectlComparison(cluster, directory, "ctl-dry-run");
+    Path nested = Files.createDirectories(directory.resolve("manifests/nested"));
     String manifest = both.ctl("create cm deep --dry-run=client -o yaml").ok().output();
     Files.writeString(nested.resolve("deep.yaml"), manifest);
     both.ctl("create deployment web --image a --replicas 0").ok();
     for (String mode : List.of(" --dry-run=client", " --dry-run=server")) {
-      both.same("create configmap never" + mode);
+      both.assertSameOutput("create configmap never" + mode);
       both.ctl("create" + mode + " secret generic never").ok().outputContains("dry run)");
       both.ctl("create -R" + mode + " configmap never")
           .fails()
           .outputContains("put the flags after");
-      both.same("create -f " + nested + " -o name" + mode);
-      both.same("apply -R -f " + nested.getParent() + mode);
-      both.same("expose deployment web --port 80" + mode);
+      both.assertSameOutput("create -f " + nested + " -o name" + mode);
+      both.assertSameOutput("apply -R -f " + nested.getParent() + mode);
+      both.assertSameOutput("expose deployment web --port 80" + mode);
       both.ctl("scale deployment web --replicas 2 -o jsonpath={.spec.replicas}" + mode)
           .ok()
           .outputContains("2");
@@ -111,9 +116,10 @@ class CtlCreateTest {
           .ok()
           .outputContains("deployment.apps \"web\" deleted (");
     }
-    assertThat(both.same("get services,configmaps,secrets -o name"))
+    assertThat(both.assertSameOutput("get services,configmaps,secrets -o name"))
         .doesNotContain("never", "deep", "web");
-    assertThat(both.same("get deployment web -o jsonpath={.spec.replicas}")).isEqualTo("0");
+    assertThat(both.assertSameOutput("get deployment web -o jsonpath={.spec.replicas}"))
+        .isEqualTo("0");
     both.ctl("apply -R -f " + nested.getParent()).ok().outputContains("configmap/deep created");
     both.ctl("apply -f " + nested + " --dry-run=server")
         .ok()
@@ -121,19 +127,19 @@ class CtlCreateTest {
   }
 
   @Test
-  void forcedDeletionDoesNotWaitForTheKubelet(SmallHouse house) throws Exception {
-    CtlAndKubectl both = new CtlAndKubectl(house, folder, "ctl-force");
+  void forcedDeletionDoesNotWaitForTheKubelet(TestControlPlane cluster) throws Exception {
+    CtlKubectlComparison both = new CtlKubectlComparison(cluster, directory, "ctl-force");
     both.ctl("wait --for=create serviceaccount/default").ok();
     both.ctl("run stuck --image a --overrides {\"spec\":{\"nodeName\":\"absent\"}}").ok();
     both.ctl("delete pod stuck --force --grace-period 0")
         .ok()
         .outputContains("pod \"stuck\" force deleted");
-    both.bothFail("get pod stuck", "not found");
+    both.assertBothFail("get pod stuck", "not found");
   }
 
   @Test
-  void otherVerbsPointToKubectl(SmallHouse house) throws Exception {
-    CtlAndKubectl both = new CtlAndKubectl(house, folder, "ctl-verbs");
+  void otherVerbsPointToKubectl(TestControlPlane cluster) throws Exception {
+    CtlKubectlComparison both = new CtlKubectlComparison(cluster, directory, "ctl-verbs");
     for (String verb : List.of("edit", "cp", "config", "create job", "apply -k", "delete -k")) {
       assertThat(both.ctl(verb + " x").fails().output())
           .hasLineCount(1)

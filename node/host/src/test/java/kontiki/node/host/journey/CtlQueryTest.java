@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Output formats, {@code wait} and {@code rollout} of {@code kontiki ctl}, compared with kubectl.
  */
-@ExtendWith(SharedHouse.class)
+@ExtendWith(SharedControlPlaneExtension.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class CtlQueryTest {
   private static final String SERVICES =
@@ -49,15 +49,15 @@ class CtlQueryTest {
             containers: [{name: a, image: %2$s}]
       """;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void outputFormatsAreThoseOfKubectl(SmallHouse house) throws Exception {
-    CtlAndKubectl both = new CtlAndKubectl(house, folder, "ctl-output");
+  void outputFormatsMatchKubectl(TestControlPlane cluster) throws Exception {
+    CtlKubectlComparison both = new CtlKubectlComparison(cluster, directory, "ctl-output");
     both.apply(SERVICES);
     Path template =
         Files.writeString(
-            folder.resolve("template"),
+            directory.resolve("template"),
             """
             {.kind} {$.items[*].metadata.name} {.items[0].spec.ports[0].nodePort}|{.nothing[3].x}|
             {.items[0].metadata.labels} {.items[0].spec.ports} {.items[-1].spec.ports[0].port}
@@ -71,38 +71,43 @@ class CtlQueryTest {
             {.items[?(@.spec.publishNotReadyAddresses==true)].metadata.name}
             {range .items[*]}{.metadata.name}{"\\t}"}{range .spec.ports[*]}{@.port},{end}{'\\n'}{end}
             """);
-    assertThat(both.same("get services -o jsonpath-file=" + template)).contains("a\t}443,80,53,");
-    both.same("get service a -o jsonpath={.spec.ports[0].port}");
-    both.bothFail("get service a -o jsonpath={.spec.ports[3]}", "out of bounds: index 3, length 3");
-    both.bothFail("get service a -o jsonpath={.spec", "unclosed action");
-    both.same("get svc -o custom-columns=NAME:metadata.name,PORTS:.spec.ports[*].port,NO:{.none}");
-    both.same("get svc --no-headers -o custom-columns=N:.metadata.name,P:.spec.ports[0].port");
-    both.same("get svc --sort-by .spec.ports[0].port -o name");
-    both.same("get svc --sort-by {.metadata.labels.size} -o name");
+    assertThat(both.assertSameOutput("get services -o jsonpath-file=" + template))
+        .contains("a\t}443,80,53,");
+    both.assertSameOutput("get service a -o jsonpath={.spec.ports[0].port}");
+    both.assertBothFail(
+        "get service a -o jsonpath={.spec.ports[3]}", "out of bounds: index 3, length 3");
+    both.assertBothFail("get service a -o jsonpath={.spec", "unclosed action");
+    both.assertSameOutput(
+        "get svc -o custom-columns=NAME:metadata.name,PORTS:.spec.ports[*].port,NO:{.none}");
+    both.assertSameOutput(
+        "get svc --no-headers -o custom-columns=N:.metadata.name,P:.spec.ports[0].port");
+    both.assertSameOutput("get svc --sort-by .spec.ports[0].port -o name");
+    both.assertSameOutput("get svc --sort-by {.metadata.labels.size} -o name");
     assertThat(both.ctl("get svc a bb --sort-by .spec.ports[0].port").ok().output())
         .matches("NAME .*\nbb .*\na .*\n");
     // The response is copied to the standard output of the process, byte for byte.
     List<String> raw =
         List.of(
-            "ctl", "--kubeconfig=" + house.adminKubeconfig(), "get", "--raw", "/readyz?verbose");
-    try (RoleProcess get = RoleProcess.start(folder, "warn", raw)) {
+            "ctl", "--kubeconfig=" + cluster.adminKubeconfig(), "get", "--raw", "/readyz?verbose");
+    try (ComponentProcess get = ComponentProcess.start(directory, "warn", raw)) {
       assertThat(get.awaitLines(1).getFirst()).startsWith("[+]");
     }
   }
 
   @Test
-  void waitEndsOnAChangeOrAtTheTimeout(SmallHouse house) throws Exception {
-    CtlAndKubectl both = new CtlAndKubectl(house, folder, "ctl-wait");
+  void waitReturnsOnChangeOrTimeout(TestControlPlane cluster) throws Exception {
+    CtlKubectlComparison both = new CtlKubectlComparison(cluster, directory, "ctl-wait");
     FutureTask<KubectlRunner.Result> created =
         new FutureTask<>(() -> both.ctl("wait --for=create svc/bb"));
     Thread.startVirtualThread(created);
     both.apply(SERVICES);
     created.get().ok().outputContains("service/bb condition met");
-    both.same("wait --for=jsonpath={.spec.ports[?(@.name==\"w\")].port}=80 svc/a");
-    both.same("wait --for=jsonpath={.spec.clusterIP} svc --all --timeout 0");
-    both.same("wait --for=delete svc/absent");
-    both.bothFail("wait --for=condition=Ready svc -l no=match", "no matching resources found");
-    both.bothFail(
+    both.assertSameOutput("wait --for=jsonpath={.spec.ports[?(@.name==\"w\")].port}=80 svc/a");
+    both.assertSameOutput("wait --for=jsonpath={.spec.clusterIP} svc --all --timeout 0");
+    both.assertSameOutput("wait --for=delete svc/absent");
+    both.assertBothFail(
+        "wait --for=condition=Ready svc -l no=match", "no matching resources found");
+    both.assertBothFail(
         "wait --for=delete svc/a --timeout 300ms",
         "timed out waiting for the condition on services/a");
 
@@ -114,8 +119,8 @@ class CtlQueryTest {
   }
 
   @Test
-  void rolloutsAreThoseOfKubectl(SmallHouse house) throws Exception {
-    CtlAndKubectl both = new CtlAndKubectl(house, folder, "ctl-rollout");
+  void rolloutsMatchKubectl(TestControlPlane cluster) throws Exception {
+    CtlKubectlComparison both = new CtlKubectlComparison(cluster, directory, "ctl-rollout");
     for (String kind : List.of("Deployment", "StatefulSet", "DaemonSet")) {
       String web = " " + kind + "/web";
       both.apply(WORKLOAD.formatted(kind, "old"));
@@ -123,8 +128,9 @@ class CtlQueryTest {
       both.ctl("rollout undo" + web).fails().outputContains("no rollout history");
       both.apply(WORKLOAD.formatted(kind, "new"));
       awaitObserved(both, web);
-      both.same("rollout history" + web);
-      both.bothFail("rollout undo --to-revision 7" + web, "unable to find specified revision 7");
+      both.assertSameOutput("rollout history" + web);
+      both.assertBothFail(
+          "rollout undo --to-revision 7" + web, "unable to find specified revision 7");
       both.ctl("rollout undo --to-revision 2" + web).ok().outputContains("skipped rollback");
       both.ctl("rollout undo" + web).ok().outputContains("/web rolled back");
       both.ctl("get -o jsonpath={..image}{..spec.nodeSelector}" + web)
@@ -134,24 +140,24 @@ class CtlQueryTest {
           .outputContains("kubectl.kubernetes.io/restartedAt");
     }
     awaitObserved(both, " daemonset/web");
-    both.same("rollout status daemonset/web");
+    both.assertSameOutput("rollout status daemonset/web");
     awaitObserved(both, " statefulset/web");
-    both.same("rollout status statefulset/web --watch=false");
+    both.assertSameOutput("rollout status statefulset/web --watch=false");
     both.ctl("rollout status deploy/web --timeout 300ms")
         .fails()
         .outputContains("Waiting for", "timed out");
-    both.same("wait --for=condition=available=false deployment/web");
+    both.assertSameOutput("wait --for=condition=available=false deployment/web");
     both.ctl("rollout pause deployment/web").ok().outputContains("deployment.apps/web paused");
-    both.bothFail("rollout pause deployment/web", "is already paused");
-    both.bothFail("rollout restart deployment/web", "paused");
+    both.assertBothFail("rollout pause deployment/web", "is already paused");
+    both.assertBothFail("rollout restart deployment/web", "paused");
     both.ctl("rollout resume deployment/web").ok().outputContains("deployment.apps/web resumed");
     both.ctl("scale deployment/web --replicas 0").ok();
     both.ctl("rollout status deployment/web --timeout 1m").ok();
-    both.same("rollout status deployment/web");
+    both.assertSameOutput("rollout status deployment/web");
     both.ctl("delete namespace ctl-rollout --wait=false").ok();
   }
 
-  private static void awaitObserved(CtlAndKubectl both, String object) {
+  private static void awaitObserved(CtlKubectlComparison both, String object) {
     String seen;
     do {
       seen = both.ctl("rollout status --watch=false" + object).ok().output();

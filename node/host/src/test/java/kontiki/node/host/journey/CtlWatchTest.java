@@ -19,18 +19,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code kontiki ctl get -w} in a separate process, as users run it. */
-@ExtendWith(SharedHouse.class)
+@ExtendWith(SharedControlPlaneExtension.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class CtlWatchTest {
   private static final String NAMESPACE = "watched";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void changesAreShownAsTheyCome(SmallHouse house) throws Exception {
-    try (ApiClient admin = house.admin();
-        RoleProcess table = watch(house, "table");
-        RoleProcess names = watch(house, "name")) {
+  void printsChangesAsTheyHappen(TestControlPlane cluster) throws Exception {
+    try (ApiClient admin = cluster.admin();
+        ComponentProcess table = watch(cluster, "table");
+        ComponentProcess names = watch(cluster, "name")) {
       Namespace namespace =
           new NamespaceBuilder().withNewMetadata().withName(NAMESPACE).endMetadata().build();
       assertThat(admin.resource(Namespace.class).create(namespace)).isNotNull();
@@ -66,8 +66,8 @@ class CtlWatchTest {
     }
   }
 
-  private RoleProcess watch(SmallHouse house, String output) throws Exception {
-    Path own = folder.resolve(output);
+  private ComponentProcess watch(TestControlPlane cluster, String output) throws Exception {
+    Path own = directory.resolve(output);
     assertThat(own.toFile().mkdir()).isTrue();
     List<String> arguments =
         List.of(
@@ -77,8 +77,8 @@ class CtlWatchTest {
             "-w",
             "--output=" + output,
             "--namespace=" + NAMESPACE,
-            "--kubeconfig=" + house.adminKubeconfig());
-    return RoleProcess.start(own, "warn", arguments);
+            "--kubeconfig=" + cluster.adminKubeconfig());
+    return ComponentProcess.start(own, "warn", arguments);
   }
 
   private static Secret secret(String name) {

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-import kontiki.node.host.teardown.Patience;
+import kontiki.node.host.teardown.ConditionPoller;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
@@ -35,10 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
  * RBAC permissions.
  */
 @Tag("long")
-@ExtendWith(SharedHouse.class)
+@ExtendWith(SharedControlPlaneExtension.class)
 class GatewayApiTest {
   private static final String GROUP = "gateway.networking.k8s.io";
-  private static final ResourceRef DEFINITIONS =
+  private static final ResourceRef CRDS =
       new ResourceRef(
           "apiextensions.k8s.io",
           "v1",
@@ -56,16 +56,16 @@ class GatewayApiTest {
   private static final ResourceRef GRANTS =
       new ResourceRef(GROUP, "v1beta1", "referencegrants", "ReferenceGrant", true);
   private static final List<ResourceRef> KINDS = List.of(CLASSES, GATEWAYS, HTTP, GRPC, GRANTS);
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private ApiClient api;
 
   @BeforeEach
-  void define(SmallHouse house) throws IOException, InterruptedException {
-    api = house.admin();
+  void installCrds(TestControlPlane cluster) throws IOException, InterruptedException {
+    api = cluster.admin();
     for (ResourceRef kind : KINDS) {
       create(
-          DEFINITIONS,
+          CRDS,
           "",
           kind.qualifiedName(),
           """
@@ -81,7 +81,8 @@ class GatewayApiTest {
                   kind.kind(),
                   kind.version()));
     }
-    assertThat(Patience.until(PATIENCE, () -> KINDS.stream().allMatch(this::isServed))).isTrue();
+    assertThat(ConditionPoller.until(TIMEOUT, () -> KINDS.stream().allMatch(this::isServed)))
+        .isTrue();
   }
 
   private boolean isServed(ResourceRef kind) {
@@ -96,8 +97,8 @@ class GatewayApiTest {
   }
 
   @AfterEach
-  void end() {
-    KINDS.forEach(kind -> all(DEFINITIONS, "").delete(kind.qualifiedName(), DeleteOptions.DEFAULT));
+  void tearDown() {
+    KINDS.forEach(kind -> all(CRDS, "").delete(kind.qualifiedName(), DeleteOptions.DEFAULT));
     api.close();
   }
 
@@ -120,24 +121,24 @@ class GatewayApiTest {
 
   private void awaitStatus(ResourceRef kind, String words) {
     Supplier<String> object = () -> Json.text(all(kind, "default").get("door")).replace('"', '\'');
-    Patience.until(PATIENCE, () -> object.get().contains(words));
+    ConditionPoller.until(TIMEOUT, () -> object.get().contains(words));
     assertThat(object.get()).contains(words);
   }
 
-  private static RoleProcess gateway(SmallHouse house, Path folder, int port)
+  private static ComponentProcess gateway(TestControlPlane cluster, Path directory, int port)
       throws IOException, InterruptedException {
-    Path kubeconfig = folder.resolve("gateway.kubeconfig");
-    PkiDirectory pki = house.pki();
+    Path kubeconfig = directory.resolve("gateway.kubeconfig");
+    PkiDirectory pki = cluster.pki();
     KubeConfig.of(
             "house",
             "gateway",
-            "https://127.0.0.1:" + house.apiServer().port("ready addresses="),
+            "https://127.0.0.1:" + cluster.apiServer().port("ready addresses="),
             Files.readString(pki.authority(CertificateSet.API_SERVER)),
             Files.readString(pki.certificate(CertificateSet.API_SERVER, "gateway")),
             Files.readString(pki.key(CertificateSet.API_SERVER, "gateway")))
         .write(kubeconfig);
-    return RoleProcess.start(
-        folder,
+    return ComponentProcess.start(
+        directory,
         "info",
         List.of(
             "gateway",
@@ -148,9 +149,9 @@ class GatewayApiTest {
             "--publish-address=127.0.0.1"));
   }
 
-  private static String ask(int port) throws IOException {
+  private static String request(int port) throws IOException {
     try (Socket socket = new Socket("127.0.0.1", port)) {
-      socket.setSoTimeout((int) PATIENCE.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
       socket
           .getOutputStream()
           .write("GET / HTTP/1.1\r\nHost: a.test\r\nConnection: close\r\n\r\n".getBytes(UTF_8));
@@ -159,7 +160,7 @@ class GatewayApiTest {
   }
 
   @Test
-  void routesAreServedAndEachKindIsToldHowItStands(SmallHouse house, @TempDir Path folder)
+  void servesRoutesAndReportsStatusForEachKind(TestControlPlane cluster, @TempDir Path directory)
       throws IOException, InterruptedException {
     int port;
     try (ServerSocket free = new ServerSocket(0)) {
@@ -180,11 +181,11 @@ class GatewayApiTest {
         {'parentRefs': [{'name': 'door'}], 'hostnames': ['a.test'], 'rules': [{'filters':
           [{'type': 'RequestRedirect', 'requestRedirect': {'hostname': 'b.test'}}]}]}
         """);
-    try (RoleProcess gateway = gateway(house, folder, port)) {
+    try (ComponentProcess gateway = gateway(cluster, directory, port)) {
       awaitStatus(CLASSES, "'reason':'Accepted'");
       awaitStatus(GATEWAYS, "'attachedRoutes':1");
       awaitStatus(HTTP, "'reason':'Accepted'");
-      assertThat(ask(gateway.port("gateway started"))).contains(" 302 ", "http://b.test");
+      assertThat(request(gateway.port("gateway started"))).contains(" 302 ", "http://b.test");
       create(
           GRPC,
           "default",
@@ -207,7 +208,7 @@ class GatewayApiTest {
       awaitStatus(GATEWAYS, "'attachedRoutes':2");
       all(HTTP, "default").delete("door", DeleteOptions.DEFAULT);
       awaitStatus(GATEWAYS, "'attachedRoutes':1");
-      assertThat(ask(port)).contains(" 404 ");
+      assertThat(request(port)).contains(" 404 ");
     }
   }
 }

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Processes;
-import kontiki.node.host.cluster.Site;
-import kontiki.node.host.registry.RegistryFiles;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettings.Kind;
+import kontiki.node.host.registry.RegistrySettingsStore;
 import kontiki.node.host.registry.RegistrySync;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.client.ApiClient;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that registry settings reach every host through a real API server. */
-@ExtendWith(SharedHouse.class)
+@ExtendWith(SharedControlPlaneExtension.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class RegistrySyncTest {
   private static final RegistrySettings NONE = RegistrySettings.NONE;
@@ -30,8 +30,8 @@ class RegistrySyncTest {
   @TempDir Path directory;
 
   private ClusterSpec machine(String name, int members) {
-    Site site =
-        new Site(
+    NetworkSpec network =
+        new NetworkSpec(
             name,
             "10.9.9.9",
             "10.9.9.9:6443",
@@ -40,11 +40,18 @@ class RegistrySyncTest {
             "10.96.0.0/16",
             "c.local");
     return new ClusterSpec(
-        "i", "m", directory.resolve(name), members, 1, Processes.SHARED, Optional.empty(), site);
+        "i",
+        "m",
+        directory.resolve(name),
+        members,
+        1,
+        ProcessMode.SHARED,
+        Optional.empty(),
+        network);
   }
 
-  private static RegistryFiles files(ClusterSpec machine) {
-    return new RegistryFiles(machine.layout());
+  private static RegistrySettingsStore files(ClusterSpec machine) {
+    return new RegistrySettingsStore(machine.layout());
   }
 
   private static boolean mayRead(ApiClient api, String group, String secret) {
@@ -63,16 +70,16 @@ class RegistrySyncTest {
   }
 
   @Test
-  void changesOfControlPlanesAreMergedAndReachWorkers(SmallHouse house) throws Exception {
+  void changesOfControlPlanesAreMergedAndReachWorkers(TestControlPlane cluster) throws Exception {
     ClusterSpec first = machine("first", 1);
     ClusterSpec stopped = machine("stopped", 1);
     ClusterSpec worker = machine("worker", 0);
-    files(worker).changeMachine(NONE.withMirrors(List.of("https://near")));
+    files(worker).changeHost(NONE.withMirrors(List.of("https://near")));
     files(stopped).changeCluster(stopped, NONE.with(Kind.CREDENTIALS, "far", "me:secret"));
     files(first).changeCluster(first, NONE.withMirrors(List.of("https://far")));
-    try (ApiClient api = house.admin()) {
+    try (ApiClient api = cluster.admin()) {
       for (ClusterSpec machine : List.of(first, stopped, worker)) {
-        new RegistrySync(machine).step(api);
+        new RegistrySync(machine).syncOnce(api);
       }
       assertThat(files(worker).effective().mirrors())
           .containsExactly("https://near", "https://far");
@@ -81,7 +88,7 @@ class RegistrySyncTest {
 
       files(first).changeCluster(first, NONE.with(Kind.CREDENTIALS, "far", ""));
       for (ClusterSpec machine : List.of(first, stopped, worker)) {
-        new RegistrySync(machine).step(api);
+        new RegistrySync(machine).syncOnce(api);
       }
       assertThat(files(worker).effective().all(Kind.CREDENTIALS)).isEmpty();
       assertThat(files(stopped).effective().mirrors()).containsExactly("https://far");

@@ -35,7 +35,7 @@ class ConnectionHoldTest {
   }
 
   @BeforeAll
-  static void mayMakeRules() throws IOException {
+  static void assumeCanInstallRules() throws IOException {
     assumeTrue(
         CommandRunner.tryRun("", List.of("sh", "-c", "nft list tables")).isSuccess(),
         "needs root and nft");
@@ -58,7 +58,7 @@ class ConnectionHoldTest {
   }
 
   @Test
-  void aClientPassesOverAServerThatEndsAndIsTakenByTheNext() throws IOException {
+  void heldClientConnectsToRestartedServer() throws IOException {
     try (ConnectionHold hold = new ConnectionHold(address.getPort())) {
       try (var _ = ServerSocketChannel.open().bind(address)) {
         hold.holdAll(LONG);
@@ -72,7 +72,7 @@ class ConnectionHoldTest {
   }
 
   @Test
-  void whereNobodyListensAClientIsRefusedOnlyAfterTheHold() throws IOException {
+  void closedPortRefusesOnlyAfterHold() throws IOException {
     try (ConnectionHold hold = new ConnectionHold(address.getPort())) {
       hold.holdUntilListening(LONG);
       connectAndWait();
@@ -83,7 +83,7 @@ class ConnectionHoldTest {
   }
 
   @Test
-  void aHoldThatNobodyEndsEndsByItself() throws IOException {
+  void holdExpires() throws IOException {
     try (ConnectionHold hold = new ConnectionHold(address.getPort());
         var _ = ServerSocketChannel.open().bind(address)) {
       hold.holdAll(Duration.ofSeconds(1));

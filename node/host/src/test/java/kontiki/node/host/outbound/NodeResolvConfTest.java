@@ -7,15 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Processes;
+import kontiki.node.host.cluster.ProcessMode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeResolvConfTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private ClusterSpec cluster() {
-    return new ClusterSpec("i", "m", folder, 1, 1, Processes.SHARED, Optional.empty());
+    return new ClusterSpec("i", "m", directory, 1, 1, ProcessMode.SHARED, Optional.empty());
   }
 
   @Test
@@ -27,10 +27,10 @@ class NodeResolvConfTest {
   }
 
   @Test
-  void theUsersOwnFileWins() throws IOException {
+  void userFileTakesPrecedence() throws IOException {
     ClusterSpec cluster = cluster().withOutbound(true);
     NodeResolvConf.write(cluster);
-    Files.writeString(cluster.layout().resolver(), "\ufeffnameserver 192.0.2.53\n");
+    Files.writeString(cluster.layout().userResolvConf(), "\ufeffnameserver 192.0.2.53\n");
     NodeResolvConf.write(cluster);
     assertThat(cluster.layout().nodeResolvConf()).hasContent("nameserver 192.0.2.53");
   }

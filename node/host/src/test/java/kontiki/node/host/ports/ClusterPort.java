@@ -17,33 +17,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import kontiki.node.host.machine.ClusterProcesses;
+import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ProcessIdentity;
 
 /**
  * A TCP port on which a cluster listens, as reported by the kernel.
  *
  * @param process a process in the port's network namespace
- * @param holder the name of the listening program
+ * @param owner the name of the listening program
  * @param address an IP literal that is valid in that namespace
  */
-record ClusterPort(long process, String holder, String address, int port) {
+record ClusterPort(long process, String owner, String address, int port) {
   /** Fields of proc_net(5). */
   private static final int LOCAL = 1;
 
   private static final int STATE = 3;
   private static final int INODE = 9;
 
-  private static final String LISTENS = "0A";
+  private static final String STATE_LISTEN = "0A";
 
   /**
    * The start of ip_local_port_range. The kernel assigns these ports, so the number identifies
    * nothing.
    */
-  private static final int FIRST_CHOSEN = 32_768;
+  private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
   /** Returns the address and port, as seen from the port's network namespace. */
-  String place() {
+  String endpoint() {
     return address + " " + port;
   }
 
@@ -57,7 +57,7 @@ record ClusterPort(long process, String holder, String address, int port) {
    * port.
    */
   String name() {
-    return port < FIRST_CHOSEN ? Integer.toString(port) : holder;
+    return port < FIRST_EPHEMERAL_PORT ? Integer.toString(port) : owner;
   }
 
   /**
@@ -66,7 +66,7 @@ record ClusterPort(long process, String holder, String address, int port) {
    */
   static List<ClusterPort> all(String cluster) throws IOException {
     Map<String, ClusterPort> found = new TreeMap<>();
-    for (ProcessIdentity process : new ClusterProcesses(cluster).all()) {
+    for (ProcessIdentity process : new ClusterProcessFinder(cluster).all()) {
       try {
         add(process, found);
       } catch (NoSuchFileException ended) {
@@ -87,11 +87,12 @@ record ClusterPort(long process, String holder, String address, int port) {
         String[] fields = line.strip().split("\\s+");
         boolean isOwn = own.contains(fields[INODE]);
         String key = namespace + " " + fields[LOCAL];
-        if (fields[STATE].equals(LISTENS) && (isOwn || (isClusters && !found.containsKey(key)))) {
+        if (fields[STATE].equals(STATE_LISTEN)
+            && (isOwn || (isClusters && !found.containsKey(key)))) {
           String[] local = fields[LOCAL].split(":");
           int port = Integer.parseInt(local[1], 16);
-          String holder = isOwn ? process.name() : "another program";
-          found.put(key, new ClusterPort(process.pid(), holder, address(local[0]), port));
+          String owner = isOwn ? process.name() : "another program";
+          found.put(key, new ClusterPort(process.pid(), owner, address(local[0]), port));
         }
       }
     }

@@ -21,16 +21,16 @@ import kontiki.pki.ca.CertificateSet;
  *
  * @param sets the certificate sets that the port accepts
  * @param anyName whether any certificate signed by the CA is authorized
- * @param signed the paths served to any certificate signed by the CA
- * @param open the paths served to every client
- * @param isPlain whether the port serves without TLS
+ * @param authenticatedPaths the paths served to any certificate signed by the CA
+ * @param publicPaths the paths served to every client
+ * @param isPlaintext whether the port serves without TLS
  */
 record DocumentedPort(
     Set<CertificateSet> sets,
     boolean anyName,
-    Set<String> signed,
-    Set<String> open,
-    boolean isPlain) {
+    Set<String> authenticatedPaths,
+    Set<String> publicPaths,
+    boolean isPlaintext) {
   private static final Path PAGE =
       Path.of(System.getProperty("kontiki.root"), "docs", "security.md");
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
@@ -67,35 +67,36 @@ record DocumentedPort(
   }
 
   /** Returns one line for each response that differs from the documentation. */
-  List<String> differences(Map<String, Set<String>> answers) {
+  List<String> differences(Map<String, Set<String>> responses) {
     List<String> differences = new ArrayList<>();
-    answers.forEach((certificate, answered) -> {
-      if (!permits(certificate, answered)) {
-        differences.add("it answers to " + certificate + ": " + answered);
+    responses.forEach((certificate, responded) -> {
+      if (!permits(certificate, responded)) {
+        differences.add("it answers to " + certificate + ": " + responded);
       }
     });
     for (CertificateSet set : sets) {
-      if (answers.getOrDefault(Passes.Kind.RIGHT.of(set), Set.of()).isEmpty()) {
-        differences.add("it does not answer to " + Passes.Kind.RIGHT.of(set));
+      if (responses.getOrDefault(TestClientCertificates.Kind.RIGHT.of(set), Set.of()).isEmpty()) {
+        differences.add("it does not answer to " + TestClientCertificates.Kind.RIGHT.of(set));
       }
     }
     return differences;
   }
 
   /** Returns whether the documentation allows the access that a certificate got. */
-  boolean permits(String certificate, Set<String> answered) {
-    if (answered.isEmpty() || (certificate.equals(Visitor.IN_THE_CLEAR) && isPlain)) {
+  boolean permits(String certificate, Set<String> responded) {
+    if (responded.isEmpty() || (certificate.equals(PortProber.PLAINTEXT) && isPlaintext)) {
       return true;
     }
     for (CertificateSet set : sets) {
-      if (certificate.equals(Passes.Kind.RIGHT.of(set))) {
+      if (certificate.equals(TestClientCertificates.Kind.RIGHT.of(set))) {
         return true;
       }
-      if (certificate.equals(Passes.Kind.MISNAMED.of(set))) {
+      if (certificate.equals(TestClientCertificates.Kind.MISNAMED.of(set))) {
         return anyName
-            || answered.stream().allMatch(path -> signed.contains(path) || open.contains(path));
+            || responded.stream()
+                .allMatch(path -> authenticatedPaths.contains(path) || publicPaths.contains(path));
       }
     }
-    return certificate.equals(Visitor.NOBODY) && open.containsAll(answered);
+    return certificate.equals(PortProber.NO_CERTIFICATE) && publicPaths.containsAll(responded);
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Set;
-import kontiki.node.host.ports.Passes.Kind;
+import kontiki.node.host.ports.TestClientCertificates.Kind;
 import kontiki.pki.ca.CertificateSet;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ class DocumentedPortTest {
   }
 
   @Test
-  void onlyRightCertificatesAreToldAnything() throws IOException {
+  void onlyValidCertificatesGetAccess() throws IOException {
     for (DocumentedPort port : DocumentedPort.all().values()) {
       for (CertificateSet set : CertificateSet.values()) {
         for (Kind kind : Kind.values()) {
@@ -30,18 +30,18 @@ class DocumentedPortTest {
           assertThat(port.permits(kind.of(set), Set.of())).isTrue();
         }
       }
-      assertThat(port.permits(Visitor.NOBODY, SECRETS)).as("%s", port).isFalse();
+      assertThat(port.permits(PortProber.NO_CERTIFICATE, SECRETS)).as("%s", port).isFalse();
     }
   }
 
   @Test
-  void strangersHearWhatThePageSays() throws IOException {
+  void untrustedClientsGetOnlyDocumentedPaths() throws IOException {
     String misnamed = Kind.MISNAMED.of(CertificateSet.API_SERVER_NODE);
-    assertThat(port("6443").permits(Visitor.NOBODY, HEALTH)).isTrue();
+    assertThat(port("6443").permits(PortProber.NO_CERTIFICATE, HEALTH)).isTrue();
     assertThat(port("6443").permits(misnamed, HEALTH)).isFalse();
-    assertThat(port("10250").permits(Visitor.NOBODY, HEALTH)).isFalse();
+    assertThat(port("10250").permits(PortProber.NO_CERTIFICATE, HEALTH)).isFalse();
     assertThat(port("10250").permits(misnamed, HEALTH)).isTrue();
-    assertThat(port("53").permits(Visitor.IN_THE_CLEAR, Set.of(Visitor.LET_IN))).isTrue();
-    assertThat(port("2379").permits(Visitor.IN_THE_CLEAR, Set.of(Visitor.LET_IN))).isFalse();
+    assertThat(port("53").permits(PortProber.PLAINTEXT, Set.of(PortProber.ACCEPTED))).isTrue();
+    assertThat(port("2379").permits(PortProber.PLAINTEXT, Set.of(PortProber.ACCEPTED))).isFalse();
   }
 }

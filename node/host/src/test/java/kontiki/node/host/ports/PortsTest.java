@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Layout;
+import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Test;
@@ -35,22 +35,23 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "ports.cluster", matches = ".+")
 class PortsTest {
   /** Every listener must honor a new CRL within this time. */
-  private static final Duration HONOURED = Duration.ofMinutes(1);
+  private static final Duration REVOCATION_TIMEOUT = Duration.ofMinutes(1);
 
-  private static final long PATIENCE_MINUTES = 10;
+  private static final long TIMEOUT_MINUTES = 10;
 
-  private final Layout layout = new Layout(Path.of(System.getProperty("ports.cluster", "")));
+  private final DataDirLayout layout =
+      new DataDirLayout(Path.of(System.getProperty("ports.cluster", "")));
 
   /** The latest result of each port, by certificate. */
   private final Map<ClusterPort, Map<String, Set<String>>> matrix = new HashMap<>();
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   /** A process that probes the ports of one network namespace. */
-  private record Visit(List<ClusterPort> ports, Process process, Path said) {}
+  private record ProbeRun(List<ClusterPort> ports, Process process, Path output) {}
 
   @Test
-  void noPortSpeaksToStrangers() throws Exception {
+  void noPortServesUntrustedClients() throws Exception {
     ClusterSpec spec = ClusterSpec.read(layout.spec()).orElseThrow();
     List<ClusterPort> ports = ClusterPort.all(spec.id());
     Map<String, DocumentedPort> documented = DocumentedPort.all();
@@ -59,12 +60,12 @@ class PortsTest {
         .containsExactlyInAnyOrderElementsOf(
             ports.stream().map(ClusterPort::name).collect(Collectors.toCollection(TreeSet::new)));
 
-    Path passes = Files.createDirectory(folder.resolve("passes"));
-    new Passes(passes, PkiDirectory.open(layout.pki())).make();
-    long end = System.nanoTime() + HONOURED.toNanos();
-    Map<ClusterPort, List<String>> wrong = wrong(ports, documented, passes);
+    Path passes = Files.createDirectory(directory.resolve("passes"));
+    new TestClientCertificates(passes, PkiDirectory.open(layout.pki())).generate();
+    long end = System.nanoTime() + REVOCATION_TIMEOUT.toNanos();
+    Map<ClusterPort, List<String>> wrong = violations(ports, documented, passes);
     while (!wrong.isEmpty() && System.nanoTime() < end) {
-      wrong = wrong(wrong.keySet(), documented, passes);
+      wrong = violations(wrong.keySet(), documented, passes);
     }
     print(ports);
     assertThat(wrong).isEmpty();
@@ -75,7 +76,7 @@ class PortsTest {
         "How many paths each port answers to each certificate; - none, blank not tried");
     printRow("", ports.stream().map(ClusterPort::name));
     Set<String> certificates = new TreeSet<>();
-    matrix.values().forEach(answers -> certificates.addAll(answers.keySet()));
+    matrix.values().forEach(responses -> certificates.addAll(responses.keySet()));
     for (String certificate : certificates) {
       printRow(certificate, ports.stream().map(port -> cell(port, certificate)));
     }
@@ -93,15 +94,15 @@ class PortsTest {
   }
 
   /** Returns the differences from the documentation, for each port that has any. */
-  private Map<ClusterPort, List<String>> wrong(
+  private Map<ClusterPort, List<String>> violations(
       Collection<ClusterPort> ports, Map<String, DocumentedPort> documented, Path passes)
       throws IOException, InterruptedException {
-    Map<ClusterPort, Map<String, Set<String>>> answers = visit(ports, documented, passes);
-    matrix.putAll(answers);
+    Map<ClusterPort, Map<String, Set<String>>> responses = probeAll(ports, documented, passes);
+    matrix.putAll(responses);
     Map<ClusterPort, List<String>> wrong = new LinkedHashMap<>();
     for (ClusterPort port : ports) {
-      Map<String, Set<String>> answered = answers.getOrDefault(port, Map.of());
-      List<String> here = documented.get(port.name()).differences(answered);
+      Map<String, Set<String>> responded = responses.getOrDefault(port, Map.of());
+      List<String> here = documented.get(port.name()).differences(responded);
       if (!here.isEmpty()) {
         wrong.put(port, here);
       }
@@ -110,37 +111,37 @@ class PortsTest {
   }
 
   /** Returns the paths that are served, for each port and certificate. */
-  private Map<ClusterPort, Map<String, Set<String>>> visit(
+  private Map<ClusterPort, Map<String, Set<String>>> probeAll(
       Collection<ClusterPort> ports, Map<String, DocumentedPort> documented, Path passes)
       throws IOException, InterruptedException {
     Map<String, List<ClusterPort>> byNamespace = new HashMap<>();
     for (ClusterPort port : ports) {
       byNamespace.computeIfAbsent(port.namespace(), _ -> new ArrayList<>()).add(port);
     }
-    List<Visit> visits = new ArrayList<>();
+    List<ProbeRun> visits = new ArrayList<>();
     for (List<ClusterPort> some : byNamespace.values()) {
-      visits.add(start(some, documented, passes, folder.resolve("said-" + visits.size())));
+      visits.add(start(some, documented, passes, directory.resolve("said-" + visits.size())));
     }
-    Map<ClusterPort, Map<String, Set<String>>> answers = new HashMap<>();
-    for (Visit visit : visits) {
-      boolean ended = visit.process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES);
-      String text = Files.readString(visit.said, StandardCharsets.UTF_8);
+    Map<ClusterPort, Map<String, Set<String>>> responses = new HashMap<>();
+    for (ProbeRun visit : visits) {
+      boolean ended = visit.process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES);
+      String text = Files.readString(visit.output, StandardCharsets.UTF_8);
       assertThat(ended).as("%s: %s", visit.ports, text).isTrue();
       assertThat(visit.process.exitValue()).as("%s: %s", visit.ports, text).isZero();
       for (String line : text.lines().toList()) {
         String[] parts = line.split("\t", -1);
         ClusterPort port =
-            visit.ports.stream().filter(one -> one.place().equals(parts[0])).findFirst().get();
-        answers
+            visit.ports.stream().filter(one -> one.endpoint().equals(parts[0])).findFirst().get();
+        responses
             .computeIfAbsent(port, _ -> new LinkedHashMap<>())
             .put(parts[1], parts[2].isEmpty() ? Set.of() : Set.of(parts[2].split(" ")));
       }
     }
-    return answers;
+    return responses;
   }
 
-  private Visit start(
-      List<ClusterPort> ports, Map<String, DocumentedPort> documented, Path passes, Path said)
+  private ProbeRun start(
+      List<ClusterPort> ports, Map<String, DocumentedPort> documented, Path passes, Path output)
       throws IOException {
     List<String> command =
         new ArrayList<>(
@@ -153,7 +154,7 @@ class PortsTest {
                 "-cp",
                 System.getProperty(
                     "surefire.test.class.path", System.getProperty("java.class.path")),
-                Visitor.class.getName(),
+                PortProber.class.getName(),
                 passes.toString(),
                 layout.pki().toString()));
     for (ClusterPort port : ports) {
@@ -165,7 +166,10 @@ class PortsTest {
               .collect(Collectors.joining(",")));
     }
     Process visitor =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile()).start();
-    return new Visit(ports, visitor, said);
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    return new ProbeRun(ports, visitor, output);
   }
 }

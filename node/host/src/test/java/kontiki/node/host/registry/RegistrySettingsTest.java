@@ -14,7 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import kontiki.node.host.cluster.Site;
+import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.registry.RegistrySettings.Kind;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
@@ -27,13 +27,13 @@ class RegistrySettingsTest {
   @TempDir Path directory;
   private final List<String> warnings = new ArrayList<>();
 
-  private RegistryInputs inputs(String standardInput) {
-    return new RegistryInputs(
+  private RegistryFlagParser inputs(String standardInput) {
+    return new RegistryFlagParser(
         new ByteArrayInputStream(standardInput.getBytes(UTF_8)), warnings::add);
   }
 
   @Test
-  void readsDockersConfigAndNamesWhatItSkips() throws IOException {
+  void readsDockerConfigAndReportsSkippedEntries() throws IOException {
     String config =
         """
         \uFEFF{"auths": {"https://index.docker.io/v1/": {"auth": "%s"},\r
@@ -44,7 +44,7 @@ class RegistrySettingsTest {
     assertThat(settings.all(Kind.CREDENTIALS))
         .containsExactly(entry("docker.io", "me:a:b"), entry("registry.example.com:5000", "u:p"));
     assertThat(warnings).singleElement().asString().contains("helper.example");
-    JsonObject configs = new HostsDirectory(directory, settings).credentials();
+    JsonObject configs = new ContainerdHostsDirectory(directory, settings).credentials();
     assertThat(configs.stringAt("registry-1.docker.io", "auth", "password")).isEqualTo("a:b");
   }
 
@@ -65,18 +65,20 @@ class RegistrySettingsTest {
   }
 
   @Test
-  void theProxyExcludesTheClusterAndOverridesBothCases() throws IOException {
+  void proxyExcludesClusterAndSetsBothCases() throws IOException {
     RegistrySettings proxy =
-        ProxyVariables.capture(Map.of("https_proxy", "proxy:3128", "NO_PROXY", "a.example, .b"));
-    assertThat(ProxyVariables.forRuntime(proxy, Site.DEVELOPMENT))
+        HttpProxyVariables.capture(
+            Map.of("https_proxy", "proxy:3128", "NO_PROXY", "a.example, .b"));
+    assertThat(HttpProxyVariables.forRuntime(proxy, NetworkSpec.DEVELOPMENT))
         .containsEntry("HTTPS_PROXY", "http://proxy:3128")
         .containsEntry("http_proxy", "")
         .containsEntry(
             "no_proxy",
             "a.example,.b,localhost,127.0.0.0/8,::1,10.244.0.0/16,10.96.0.0/16,10.200.0.0/24,.svc,"
                 + ".cluster.local");
-    assertThat(ProxyVariables.capture(Map.of("NO_PROXY", "a")).isEmpty()).isTrue();
-    assertThatThrownBy(() -> ProxyVariables.capture(Map.of("HTTP_PROXY", "ftp://me:secret@host")))
+    assertThat(HttpProxyVariables.capture(Map.of("NO_PROXY", "a")).isEmpty()).isTrue();
+    assertThatThrownBy(
+            () -> HttpProxyVariables.capture(Map.of("HTTP_PROXY", "ftp://me:secret@host")))
         .hasMessageStartingWith("HTTP_PROXY: 'ftp://***@host'");
   }
 
@@ -91,7 +93,7 @@ class RegistrySettingsTest {
             .insecure("own.example")
             .with(Kind.CA, "a.example", "pem")
             .withMirrors(List.of("https://z.example", "https://a.example/v2/hub"));
-    HostsDirectory hosts = new HostsDirectory(directory, settings);
+    ContainerdHostsDirectory hosts = new ContainerdHostsDirectory(directory, settings);
     hosts.write();
     assertThat(hosts.overrides()).containsExactly(own);
     assertThat(Files.readString(directory.resolve("docker.io/hosts.toml")))
@@ -102,7 +104,7 @@ class RegistrySettingsTest {
             "kontiki-registry-ca.crt",
             "override_path = true");
 
-    new HostsDirectory(directory, RegistrySettings.NONE).write();
+    new ContainerdHostsDirectory(directory, RegistrySettings.NONE).write();
     assertThat(directory.toFile().list()).containsExactlyInAnyOrder("own.example", "z.example");
     assertThat(own).hasContent("# mine");
   }
@@ -114,7 +116,7 @@ class RegistrySettingsTest {
   }
 
   @Test
-  void anyTextStaysTextAndAcceptedHostsAreDirectoryNames() {
+  void escapesAnyTextAndAcceptsOnlySafeHosts() {
     String[] pieces = {
       "a", "b.c", ":", "5000", "/", "..", "@", "http://", "[::1]", "\"", "\\", "\n", "\033", "é",
       " "
@@ -126,7 +128,7 @@ class RegistrySettingsTest {
       StringBuilder built = new StringBuilder();
       random.ints(1 + random.nextInt(5), 0, pieces.length).forEach(i -> built.append(pieces[i]));
       String text = built.toString();
-      String written = Toml.write(JsonObject.of(text, JsonObject.of("value", text)));
+      String written = TomlWriter.write(JsonObject.of(text, JsonObject.of("value", text)));
       assertThat(toml.readTree(written).get(text).get("value").asString()).isEqualTo(text);
       try {
         String host = RegistryAddresses.host(text);

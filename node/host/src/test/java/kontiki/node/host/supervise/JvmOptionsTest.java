@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class JvmOptionsTest {
   /** Options with paths that only the supervisor knows. */
-  private static final List<String> NOT_BY_HAND = List.of("-XX:ErrorFile=", "-Djava.io.tmpdir=");
+  private static final List<String> SUPERVISOR_ONLY =
+      List.of("-XX:ErrorFile=", "-Djava.io.tmpdir=");
 
   @TempDir Path installation;
 
@@ -20,11 +21,10 @@ class JvmOptionsTest {
    * The launcher script duplicates the options, because querying this class would need a JVM first.
    */
   @Test
-  void aStoreThatIsStartedByHandHasTheOptionsOfASupervisedOne()
-      throws IOException, InterruptedException {
+  void standaloneEtcdHasSupervisedOptions() throws IOException, InterruptedException {
     List<String> supervised =
         List.of(JvmOptions.ETCD.text(installation).split(" ")).stream()
-            .filter(option -> NOT_BY_HAND.stream().noneMatch(option::startsWith))
+            .filter(option -> SUPERVISOR_ONLY.stream().noneMatch(option::startsWith))
             .toList();
     assertThat(launched("etcd")).containsExactlyInAnyOrderElementsOf(supervised);
   }
@@ -39,8 +39,8 @@ class JvmOptionsTest {
     ProcessBuilder command = new ProcessBuilder("sh", launcher.toString(), role);
     command.environment().remove("KONTIKI_JVM_OPTIONS");
     Process process = command.redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
-    return List.of(said.substring(0, said.indexOf(" @")).split(" +"));
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return List.of(output.substring(0, output.indexOf(" @")).split(" +"));
   }
 }

@@ -16,10 +16,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Processes;
-import kontiki.node.host.machine.ClusterProcesses;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ProcessIdentity;
-import kontiki.node.host.teardown.Patience;
+import kontiki.node.host.teardown.ConditionPoller;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,22 +29,28 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the supervisor with small system processes. */
 class SupervisorTest {
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private ClusterSpec spec;
   private Thread supervisor;
   private Supervisor running;
 
   @BeforeEach
-  void makeCluster() throws IOException {
+  void createCluster() throws IOException {
     spec =
         new ClusterSpec(
-            UUID.randomUUID().toString(), "m", folder, 1, 1, Processes.SHARED, Optional.empty());
+            UUID.randomUUID().toString(),
+            "m",
+            directory,
+            1,
+            1,
+            ProcessMode.SHARED,
+            Optional.empty());
     Files.createDirectories(spec.layout().run());
     spec.write(spec.layout().spec());
   }
 
   @AfterEach
-  void end() throws InterruptedException {
+  void tearDown() throws InterruptedException {
     stopSupervisor();
     processes().forEach(ProcessIdentity::kill);
     await(() -> processes().isEmpty());
@@ -58,7 +64,7 @@ class SupervisorTest {
   }
 
   private List<ProcessIdentity> processes() {
-    return new ClusterProcesses(spec.id()).all();
+    return new ClusterProcessFinder(spec.id()).all();
   }
 
   private ProcessSpec process(String name, String script) {
@@ -70,17 +76,19 @@ class SupervisorTest {
         name,
         Optional.empty(),
         List.of("sh", "-c", script),
-        Launcher.mark(spec, name),
+        ComponentLauncher.identityVariables(spec, name),
         spec.layout().log(name),
-        components.stream().map(one -> new Component(one, new Probe.Alive())).toList());
+        components.stream()
+            .map(one -> new SupervisedComponent(one, new HealthProbe.ProcessAlive()))
+            .toList());
   }
 
   private void supervise(ProcessSpec... processes) {
-    PkiDirectory pki = PkiDirectory.open(folder);
-    supervise(new CertificateRenewal(spec.layout(), pki, InstantSource.system()), processes);
+    PkiDirectory pki = PkiDirectory.open(directory);
+    supervise(new LocalCertificateRenewer(spec.layout(), pki, InstantSource.system()), processes);
   }
 
-  private void supervise(CertificateKeeper renewal, ProcessSpec... processes) {
+  private void supervise(CertificateRenewer renewal, ProcessSpec... processes) {
     Supervisor one = new Supervisor(spec, List.of(processes), renewal, InstantSource.system());
     supervisor =
         Thread.ofPlatform()
@@ -96,27 +104,27 @@ class SupervisorTest {
 
   private ComponentReport report(String name) {
     try {
-      return StateFile.read(spec.layout().state()).stream()
+      return SupervisorStateFile.read(spec.layout().state()).stream()
           .filter(one -> one.name().equals(name))
           .findFirst()
           .orElse(
               new ComponentReport(
-                  name, name, Phase.WAITING, Optional.empty(), Instant.EPOCH, 0, "", ""));
+                  name, name, ComponentPhase.WAITING, Optional.empty(), Instant.EPOCH, 0, "", ""));
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
   }
 
   private boolean runs(String name) {
-    return report(name).phase() == Phase.RUNNING;
+    return report(name).phase() == ComponentPhase.RUNNING;
   }
 
   private static void await(BooleanSupplier condition) {
-    assertThat(Patience.until(Duration.ofSeconds(20), condition)).isTrue();
+    assertThat(ConditionPoller.until(Duration.ofSeconds(20), condition)).isTrue();
   }
 
   @Test
-  void settingsThatChangedWithoutASupervisorRestartOnlyTheirProcess() throws InterruptedException {
+  void settingsChangedWhileDownRestartOnlyAffectedProcess() throws InterruptedException {
     ProcessSpec other = withSettings("scheduler", "same");
     supervise(withSettings("apiserver", "old"), other);
     await(() -> runs("apiserver") && runs("scheduler"));
@@ -125,25 +133,25 @@ class SupervisorTest {
 
     ProcessSpec changed = withSettings("apiserver", "new");
     supervise(changed, other);
-    await(() -> report("apiserver").process().filter(changed::isFollowedBy).isPresent());
+    await(() -> report("apiserver").process().filter(changed::matchesSettingsOf).isPresent());
     assertThat(unchanged.isAlive()).isTrue();
   }
 
   private ProcessSpec withSettings(String name, String settings) {
     ProcessSpec process = process(name, "exec sleep 1000");
-    var _ = Launcher.withSettings(process.environment(), settings);
+    var _ = ComponentLauncher.withSettingsHash(process.environment(), settings);
     return process;
   }
 
   @Test
-  void aKilledComponentIsStartedAgain() {
+  void restartsKilledComponent() {
     supervise(process("kn1/kubelet", "exec sleep 1000"));
     await(() -> runs("kn1/kubelet"));
     ProcessIdentity first = report("kn1/kubelet").process().orElseThrow();
     first.kill();
     await(() -> {
       ComponentReport now = report("kn1/kubelet");
-      return now.phase() == Phase.RUNNING && now.restarts() == 1;
+      return now.phase() == ComponentPhase.RUNNING && now.restarts() == 1;
     });
     assertThat(report("kn1/kubelet").process()).get().isNotEqualTo(first);
     assertThat(first.isAlive()).isFalse();
@@ -151,11 +159,11 @@ class SupervisorTest {
 
   /** Generating an RSA key can take a minute on an overloaded host. */
   @Test
-  void aCertificateThatTakesLongHoldsNothingUp() throws InterruptedException {
+  void slowRenewalDoesNotBlockSupervision() throws InterruptedException {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch made = new CountDownLatch(1);
     supervise(
-        new CertificateKeeper() {
+        new CertificateRenewer() {
           @Override
           public void tick(Instant now) {
             begun.countDown();
@@ -167,7 +175,7 @@ class SupervisorTest {
           }
 
           @Override
-          public void lookSoon() {}
+          public void requestCheck() {}
         },
         process("x", "exec sleep 1000"));
     try {
@@ -181,7 +189,7 @@ class SupervisorTest {
   }
 
   @Test
-  void componentsOutliveTheSupervisorAndTheNextOneAdoptsThem() throws InterruptedException {
+  void newSupervisorAdoptsRunningComponents() throws InterruptedException {
     ProcessSpec plan = process("store-m1", "exec sleep 1000");
     supervise(plan);
     await(() -> runs("store-m1"));
@@ -197,17 +205,17 @@ class SupervisorTest {
   }
 
   @Test
-  void whatFailsIsReportedWithItsReasonAndItsLog() {
+  void reportsFailureWithReasonAndLog() {
     supervise(
         process(
             "x", "echo 'error: no such thing'; echo 'Picked up OPTIONS: /ERROR/a.jar'; exit 3"));
     await(() -> report("x").restarts() >= 1);
     assertThat(report("x").problem()).isEqualTo("it exited with code 3 (error: no such thing)");
-    assertThat(LogFile.lastError(spec.layout().log("x"))).contains("error: no such thing");
+    assertThat(ComponentLogFile.lastError(spec.layout().log("x"))).contains("error: no such thing");
   }
 
   @Test
-  void whatSharesAProcessBeginsAndEndsWithIt() {
+  void componentsOfOneProcessRestartTogether() {
     supervise(
         process("control-plane", List.of("apiserver", "scheduler"), "exec sleep 1000"),
         process("kn1/node", List.of("kn1/kubelet"), "exec sleep 1000"));
@@ -218,27 +226,27 @@ class SupervisorTest {
     both.kill();
     await(() -> runs("apiserver") && runs("scheduler") && report("scheduler").restarts() == 1);
     assertThat(report("scheduler").process()).isEqualTo(report("apiserver").process());
-    assertThat(report("scheduler").lastEnd()).isEqualTo("killed by signal 9");
+    assertThat(report("scheduler").lastExitReason()).isEqualTo("killed by signal 9");
     assertThat(report("kn1/kubelet").restarts()).isZero();
   }
 
   /** This happens to the API server when its local etcd member becomes a voter. */
   @Test
-  void aProcessGetsOtherFlagsAndNoOtherIsTouched() {
+  void flagChangeRestartsOnlyThatProcess() {
     ProcessSpec store = process("store-m1", "exec sleep 1000");
     supervise(store, process("apiserver", "exec sleep 1001"));
     await(() -> runs("apiserver") && runs("store-m1"));
     ProcessIdentity before = report("apiserver").process().orElseThrow();
     ProcessIdentity untouched = report("store-m1").process().orElseThrow();
-    running.replan(List.of(store, process("apiserver", "exec sleep 1002")));
+    running.updateProcesses(List.of(store, process("apiserver", "exec sleep 1002")));
     await(() -> runs("apiserver") && report("apiserver").restarts() == 1);
     assertThat(report("apiserver").process()).get().isNotEqualTo(before);
-    assertThat(report("apiserver").lastEnd()).isEqualTo("its settings have changed");
+    assertThat(report("apiserver").lastExitReason()).isEqualTo("its settings have changed");
     assertThat(report("store-m1").process()).contains(untouched);
   }
 
   @Test
-  void itEndsWhenTheClusterIsGone() throws IOException, InterruptedException {
+  void exitsWhenClusterIsDeleted() throws IOException, InterruptedException {
     supervise(process("x", "exec sleep 1000"));
     await(() -> runs("x"));
     Files.delete(spec.layout().spec());

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class PodShutdownTest {
   @Test
-  void anHttpGetHookRunsBeforeItsContainerStops() throws IOException {
+  void runsHttpGetHookBeforeStoppingContainer() throws IOException {
     FakeRuntime runtime = new FakeRuntime(InstantSource.system());
     HttpServer pod = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     String id =

@@ -37,14 +37,14 @@ class AmbiguousSubjectTest {
   private final List<X509Certificate> chain = Pem.certificates(TWO_COMMON_NAMES, "test");
 
   @Test
-  void theApiServerRefusesIt() {
+  void apiServerRejectsCertificate() {
     assertThatThrownBy(
             () -> new CertificateAuthenticator(() -> chain, List::of).authenticate(chain))
         .hasMessageContaining("several common names");
   }
 
   @Test
-  void theStoreSeesNoUser() {
+  void datastoreSeesNoUser() {
     assertThat(new GrpcPeer(new InetSocketAddress(0), chain).commonName()).isEmpty();
   }
 }

@@ -31,7 +31,7 @@ import kontiki.orchestrator.controllers.resourcequota.ResourceQuotaController;
 import kontiki.orchestrator.controllers.statefulset.StatefulSetController;
 
 /** One reconciliation of every workload controller, as production runs it. */
-class ControllersIsolationTest extends IsolationProperty {
+class ControllersIsolationTest extends NamespaceIsolationProperty {
   private static final Instant NOW = Instant.parse("2026-06-01T00:00:00Z");
 
   @Override
@@ -120,7 +120,7 @@ class ControllersIsolationTest extends IsolationProperty {
 
   @Override
   Object plan(Snapshot objects) throws InterruptedException {
-    FrozenApi api = new FrozenApi(objects.all());
+    FrozenApiTransport api = new FrozenApiTransport(objects.all());
     ApiClient client = new ApiClient(api);
     ClusterInformers cluster =
         new ClusterInformers(new InformerSet(client, () -> NOW, new Random(1)));

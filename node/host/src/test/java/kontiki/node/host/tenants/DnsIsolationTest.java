@@ -15,7 +15,7 @@ import kontiki.node.proxy.dns.DnsResponse;
 import kontiki.node.proxy.dns.IpPrefix;
 import kontiki.node.proxy.dns.ServiceDnsTranslator;
 
-class DnsIsolationTest extends IsolationProperty {
+class DnsIsolationTest extends NamespaceIsolationProperty {
   private static final ClusterDnsZone.Config PLACE =
       new ClusterDnsZone.Config(
           DnsName.of("cluster.local"),
@@ -68,14 +68,14 @@ class DnsIsolationTest extends IsolationProperty {
         new ClusterDnsZone(
             PLACE,
             ServiceDnsTranslator.of(objects.of(Service.class), objects.of(EndpointSlice.class)));
-    assertThat(answers(zone, TENANT, 2)).allMatch(Optional::isPresent);
+    assertThat(records(zone, TENANT, 2)).allMatch(Optional::isPresent);
     // The tenant's example already lists one of the bystander's endpoints.
-    List<Optional<DnsResponse>> answers = answers(zone, BYSTANDER, 3);
-    assertThat(answers.toString()).doesNotContain(TENANT);
-    return answers;
+    List<Optional<DnsResponse>> responses = records(zone, BYSTANDER, 3);
+    assertThat(responses.toString()).doesNotContain(TENANT);
+    return responses;
   }
 
-  private static List<Optional<DnsResponse>> answers(
+  private static List<Optional<DnsResponse>> records(
       ClusterDnsZone zone, String namespace, int host) {
     Stream<String> forward =
         Stream.of("web", "alias", "db", "db-0.db", "_http._tcp.db", "_http._tcp.web")

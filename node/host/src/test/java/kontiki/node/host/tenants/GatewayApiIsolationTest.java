@@ -32,7 +32,7 @@ import kontiki.orchestrator.client.Json;
  * CRDs validate only the lengths of the outermost lists, so they accept many objects that the
  * published CRDs reject.
  */
-class GatewayApiIsolationTest extends IsolationProperty {
+class GatewayApiIsolationTest extends NamespaceIsolationProperty {
   private static final String GROUP = "gateway.networking.k8s.io";
   private static final List<String> HOSTS =
       List.of("bystander.test", "secure.bystander.test", "a.apps.bystander.test");
@@ -203,10 +203,10 @@ class GatewayApiIsolationTest extends IsolationProperty {
         result.add(Json.text(status.desired()).replaceAll("\"attachedRoutes\":\\d+", ""));
       }
     }
-    ListenerGroup site = translation.shared();
-    Router router = site.router(List.of());
+    ListenerGroup network = translation.shared();
+    Router router = network.router(List.of());
     for (String host : HOSTS) {
-      result.add(site.tlsSettings(host, Map.of()).filter(settings -> host.startsWith("secure")));
+      result.add(network.tlsSettings(host, Map.of()).filter(settings -> host.startsWith("secure")));
       for (String path : List.of("/", "/tenant", "/bystander")) {
         result.add(
             router.decide(

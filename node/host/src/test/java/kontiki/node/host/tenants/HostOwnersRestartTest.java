@@ -62,9 +62,9 @@ class HostOwnersRestartTest {
   }
 
   @Test
-  void aRestartDoesNotHandAHostToAnOlderObject(@TempDir Path folder) throws Exception {
+  void restartDoesNotReassignHostToOlderObject(@TempDir Path directory) throws Exception {
     try (TestApiServer server =
-            TestApiServer.start(folder, EtcdProcess.createPki(folder), new MemoryStorage());
+            TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
         TestClient admin = new TestClient(server);
         ApiClient api =
             ApiClient.connect(

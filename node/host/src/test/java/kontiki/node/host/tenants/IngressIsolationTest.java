@@ -25,7 +25,7 @@ import kontiki.node.gateway.route.RoutingDecision;
 import kontiki.orchestrator.client.Store;
 
 /** No Ingress, Service, EndpointSlice or Secret changes what another namespace's hosts serve. */
-class IngressIsolationTest extends IsolationProperty {
+class IngressIsolationTest extends NamespaceIsolationProperty {
   private static final List<String> PATHS = List.of("/", "/app/x", "/admin", "/ADMIN", "/other");
 
   @Override

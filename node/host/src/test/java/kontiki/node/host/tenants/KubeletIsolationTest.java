@@ -60,7 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs each pod through the kubelet's planners, from admission to running containers. Only the
  * documented exceptions may be thrown, which the kubelet turns into events on that pod.
  */
-class KubeletIsolationTest extends IsolationProperty {
+class KubeletIsolationTest extends NamespaceIsolationProperty {
   private static final Instant NOW = Instant.parse("2026-01-03T00:00:00Z");
   private static final List<String> NODE_IPS = List.of("192.0.2.1");
   private static final List<String> POD_IPS = List.of("10.244.0.2");
@@ -89,7 +89,7 @@ class KubeletIsolationTest extends IsolationProperty {
   /** Far below the API server's limit for a pod, so that a status can always be stored. */
   private static final int MAX_STATUS_BYTES = 1 << 20;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Override
   String examples(String namespace) {
@@ -234,14 +234,14 @@ class KubeletIsolationTest extends IsolationProperty {
         new KubeletConfig(
             "n1",
             NODE_IPS.getFirst(),
-            folder,
-            folder,
+            directory,
+            directory,
             0,
             List.of("10.96.0.10"),
             "cluster.local",
             "pause",
             "/");
-    PodPaths paths = new PodPaths(folder, folder);
+    PodPaths paths = new PodPaths(directory, directory);
     PodSandboxConfig sandbox;
     try {
       sandbox = new SandboxConfigBuilder(config, paths, DNSConfig::getDefaultInstance).of(pod, 0);
@@ -265,7 +265,7 @@ class KubeletIsolationTest extends IsolationProperty {
             paths,
             objects,
             new EmptyVolumes(),
-            new ContainerConfigBuilder.NodeInfo(folder, 64L << 30, true));
+            new ContainerConfigBuilder.NodeInfo(directory, 64L << 30, true));
     List<SandboxInstance> sandboxes =
         List.of(
             new SandboxInstance(
@@ -308,7 +308,8 @@ class KubeletIsolationTest extends IsolationProperty {
           .isNotEmpty();
     }
     Map<String, Path> volumes =
-        pod.getSpec().getVolumes().stream().collect(Collectors.toMap(Volume::getName, _ -> folder));
+        pod.getSpec().getVolumes().stream()
+            .collect(Collectors.toMap(Volume::getName, _ -> directory));
     var around =
         new ContainerConfigBuilder.RunContext(
             new DownwardApiResolver(POD_IPS, NODE_IPS, ALLOCATABLE),

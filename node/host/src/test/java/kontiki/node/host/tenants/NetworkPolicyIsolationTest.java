@@ -16,8 +16,8 @@ import kontiki.node.proxy.policy.PolicyTableBuilder;
 import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.orchestrator.api.value.IpFamily;
 
-class NetworkPolicyIsolationTest extends IsolationProperty {
-  private final RuleCheck check = new RuleCheck();
+class NetworkPolicyIsolationTest extends NamespaceIsolationProperty {
+  private final FirewallRuleValidator check = new FirewallRuleValidator();
 
   @Override
   String examples(String namespace) {

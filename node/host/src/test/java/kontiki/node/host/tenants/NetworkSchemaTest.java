@@ -41,7 +41,7 @@ class NetworkSchemaTest {
   }
 
   @Test
-  void aFieldThatNoComponentReadsIsFound() {
+  void detectsFieldThatNoComponentReads() {
     assertThat(
             new SchemaCoverage("networking.k8s.io/v1", "Ingress")
                 .readBy("node/proxy")

@@ -25,7 +25,7 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
  * Schedules every pending pod. The tenant's running pods stay on their own node, because Kubernetes
  * allows them to use resources and repel other pods there.
  */
-class SchedulerIsolationTest extends IsolationProperty {
+class SchedulerIsolationTest extends NamespaceIsolationProperty {
   private static final StorageClass LOCAL = new StorageClass();
 
   static {

@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import kontiki.node.host.house.ClassFiles;
+import kontiki.node.host.house.ModuleClassFiles;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.Field;
 import kontiki.orchestrator.api.schema.Schema;
@@ -37,7 +37,7 @@ final class SchemaCoverage {
   /** Counts the fields whose getters these modules call; what is inside them is still walked. */
   SchemaCoverage readBy(String... modules) {
     for (String module : modules) {
-      ClassFiles.of(module).stream()
+      ModuleClassFiles.of(module).stream()
           .flatMap(one -> one.getAccessesFromSelf().stream())
           .map(access -> access.getTarget())
           .filter(target ->

@@ -15,11 +15,11 @@ import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServiceTableBuilder;
 import kontiki.orchestrator.api.value.IpFamily;
 
-class ServiceIsolationTest extends IsolationProperty {
-  private static final ClusterCidrs RANGES =
+class ServiceIsolationTest extends NamespaceIsolationProperty {
+  private static final ClusterCidrs CIDRS =
       new ClusterCidrs("10.244.0.0/16", "10.96.0.0/16", "10.96.0.10");
 
-  private final RuleCheck check = new RuleCheck();
+  private final FirewallRuleValidator check = new FirewallRuleValidator();
 
   @Override
   String examples(String namespace) {
@@ -81,11 +81,11 @@ class ServiceIsolationTest extends IsolationProperty {
   private List<String> rules(List<Service> services, List<EndpointSlice> slices)
       throws IOException {
     List<ServicePlan> plans =
-        new ServicePlanner("n1", List.of(RANGES))
+        new ServicePlanner("n1", List.of(CIDRS))
             .plans(services, slices, List.of()).result().stream()
                 .filter(plan -> plan.service().family() == IpFamily.IPV4)
                 .toList();
-    NftRuleSet nft = ServiceTableBuilder.of(plans, RANGES);
+    NftRuleSet nft = ServiceTableBuilder.of(plans, CIDRS);
     check.nft(nft);
     String iptables = iptables(plans);
     check.run(iptables, "iptables-restore", "--test");
@@ -103,7 +103,7 @@ class ServiceIsolationTest extends IsolationProperty {
 
   private static String iptables(List<ServicePlan> plans) {
     StringBuilder text = new StringBuilder();
-    IptablesRules.of(plans, RANGES)
+    IptablesRules.of(plans, CIDRS)
         .forEach((table, chains) -> {
           text.append("*" + table + "\n");
           chains.keySet().forEach(chain -> text.append(":" + chain + " - [0:0]\n"));

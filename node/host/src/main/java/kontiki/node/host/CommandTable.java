@@ -1,0 +1,291 @@
+package kontiki.node.host;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import kontiki.kvstore.cli.KvCommand;
+import kontiki.kvstore.server.RestoreCommand;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.supervise.ComponentLauncher;
+import kontiki.node.host.trust.ClusterCaConsumers;
+import kontiki.orchestrator.cli.CtlCommand;
+import kontiki.pki.ca.PkiCommand;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * The table of top-level commands. Entries hold class names rather than class references, so that
+ * printing the overview or running one command does not load the others. A test checks that each
+ * class exists.
+ */
+final class CommandTable {
+
+  private CommandTable() {}
+
+  /** A command's help group (empty if hidden), name, description and class name. */
+  record Entry(String group, String name, String description, String className) {
+    private static final String RESTORE = "/kontiki/kvstore/server/RestoreCommand.class";
+
+    /**
+     * Adds the command to a command line.
+     *
+     * @param arguments the arguments to be parsed, if known; a large command builds only the
+     *     subcommands that they name
+     */
+    void addTo(CommandLine line, String... arguments) {
+      Object command = newInstance();
+      line.addSubcommand(
+          name,
+          switch (name) {
+            case "kv" -> spec((KvCommand) command, arguments);
+            // "why" needs the scheduler's plugins, which the ctl module does not depend on.
+            case "ctl" ->
+                new CommandLine(new CtlCommand(List.of(arguments))).addSubcommand(new WhyCommand());
+            case "pki" -> new PkiCommand(new ClusterCaConsumers());
+            default -> command;
+          });
+    }
+
+    /**
+     * Adds the kv commands that need the server's classes: {@code snapshot restore}, which users
+     * expect next to {@code snapshot save}, and those that work on data directories. The launcher
+     * runs client-only commands without these classes.
+     */
+    private static CommandSpec spec(KvCommand kv, String... arguments) {
+      CommandSpec spec = kv.spec(arguments);
+      if (CommandTable.class.getResource(RESTORE) != null) {
+        kv.withOfflineStore(new OfflineStoreAdapter());
+        CommandLine snapshot = spec.subcommands().get("snapshot");
+        if (snapshot != null) {
+          snapshot.addSubcommand(new RestoreCommand());
+        }
+      }
+      return spec;
+    }
+
+    /** Returns whether the command runs a long-lived component. */
+    boolean isLongRunning() {
+      return group.equals(COMPONENTS);
+    }
+
+    private Object newInstance() {
+      try {
+        return Class.forName(className).getDeclaredConstructor().newInstance();
+      } catch (ClassNotFoundException | NoClassDefFoundError absent) {
+        throw new IllegalStateException(
+            "this build has no command '" + name + "': build it with 'mvn package'", absent);
+      } catch (ReflectiveOperationException wrong) {
+        throw new IllegalStateException("cannot instantiate the command '" + name + "'", wrong);
+      }
+    }
+  }
+
+  private static final String CLUSTER = "Local cluster";
+  private static final String MACHINES = "Multi-node cluster";
+  private static final String TOOLS = "Tools";
+  private static final String COMPONENTS = "Individual components (started by 'up')";
+
+  static final List<Entry> ENTRIES =
+      List.of(
+          new Entry(CLUSTER, "up", "Start a cluster.", "kontiki.node.host.UpCommand"),
+          new Entry(
+              CLUSTER,
+              "status",
+              "Show the status of each component.",
+              "kontiki.node.host.StatusCommand"),
+          new Entry(
+              CLUSTER,
+              "doctor",
+              "Check the host and the cluster, and suggest fixes.",
+              "kontiki.node.host.DoctorCommand"),
+          new Entry(
+              CLUSTER,
+              "down",
+              "Stop the cluster and delete its data.",
+              "kontiki.node.host.DownCommand"),
+          new Entry(
+              CLUSTER, "image", "Load, list and remove images.", "kontiki.node.host.ImageCommand"),
+          new Entry(
+              CLUSTER,
+              "registry",
+              "Set mirrors, CAs, credentials and a proxy for pulls.",
+              "kontiki.node.host.RegistryCommand"),
+          new Entry(
+              CLUSTER,
+              "backup",
+              "Back up the cluster to a file, or restore it.",
+              "kontiki.node.host.BackupCommand"),
+          new Entry(
+              CLUSTER,
+              "secrets",
+              "Show and rotate the encryption key for Secrets.",
+              "kontiki.node.host.SecretsCommand"),
+          new Entry(
+              CLUSTER,
+              "upgrade",
+              "Restart the components on the installed version.",
+              "kontiki.node.host.UpgradeCommand"),
+          new Entry(
+              MACHINES,
+              "init",
+              "Set up a control plane on this host.",
+              "kontiki.node.host.InitCommand"),
+          new Entry(
+              MACHINES, "join", "Join this host to a cluster.", "kontiki.node.host.JoinCommand"),
+          new Entry(
+              MACHINES,
+              "token",
+              "Create, list and delete bootstrap tokens.",
+              "kontiki.node.host.TokenCommand"),
+          new Entry(
+              MACHINES,
+              "config",
+              "Print and validate configuration files.",
+              "kontiki.node.host.ConfigCommand"),
+          new Entry(
+              MACHINES,
+              "reset",
+              "Undo 'init' or 'join' on this host.",
+              "kontiki.node.host.ResetCommand"),
+          new Entry(
+              TOOLS,
+              "ctl",
+              "Work with the cluster's objects.",
+              "kontiki.orchestrator.cli.CtlCommand"),
+          new Entry(TOOLS, "kv", "Work with the key-value store.", "kontiki.kvstore.cli.KvCommand"),
+          new Entry(TOOLS, "pki", "Create and verify certificates.", "kontiki.pki.ca.PkiCommand"),
+          new Entry(
+              TOOLS,
+              "chaos",
+              "Inject faults into a cluster and check its guarantees.",
+              "kontiki.chaos.ChaosCommand"),
+          new Entry(
+              TOOLS,
+              "simulate",
+              "Add simulated nodes to a cluster.",
+              "kontiki.orchestrator.cli.simulate.SimulateCommand"),
+          new Entry(
+              TOOLS,
+              "completion",
+              "Print a completion script for a shell.",
+              "kontiki.node.host.CompletionCommand"),
+          new Entry(
+              COMPONENTS,
+              "etcd",
+              "An etcd-compatible datastore member.",
+              "kontiki.kvstore.server.EtcdCommand"),
+          new Entry(
+              COMPONENTS,
+              "apiserver",
+              "The API server.",
+              "kontiki.orchestrator.apiserver.ApiServerCommand"),
+          new Entry(
+              COMPONENTS,
+              "controllers",
+              "The controllers.",
+              "kontiki.orchestrator.controllers.ControllersCommand"),
+          new Entry(
+              COMPONENTS,
+              "scheduler",
+              "The scheduler.",
+              "kontiki.orchestrator.scheduler.SchedulerCommand"),
+          new Entry(
+              COMPONENTS, "kubelet", "The node agent.", "kontiki.node.kubelet.KubeletCommand"),
+          new Entry(
+              COMPONENTS,
+              "proxy",
+              "A node's Service proxy and pod network.",
+              "kontiki.node.proxy.ProxyCommand"),
+          new Entry(
+              COMPONENTS,
+              "gateway",
+              "The Ingress gateway for external traffic.",
+              "kontiki.node.gateway.GatewayCommand"),
+          new Entry(
+              COMPONENTS,
+              "together",
+              "Several components in one process.",
+              "kontiki.node.host.TogetherCommand"),
+          new Entry(
+              "",
+              "supervise",
+              "Keep the components of a cluster running.",
+              "kontiki.node.host.SuperviseCommand"),
+          new Entry(
+              "",
+              "train",
+              "Exercise the components once, for the AOT cache.",
+              "kontiki.node.host.record.AotTrainCommand"));
+
+  /** Returns whether the command is a component that can share a process with others. */
+  static boolean isComponent(String name) {
+    return !name.equals(ComponentLauncher.TOGETHER)
+        && find(name).filter(row -> row.group().equals(COMPONENTS)).isPresent();
+  }
+
+  static Optional<Entry> find(String name) {
+    return ENTRIES.stream().filter(row -> row.name().equals(name)).findFirst();
+  }
+
+  /** Returns the command name with the smallest edit distance, if that is at most 2. */
+  static Optional<String> closestName(String name) {
+    String best = "";
+    int bestDistance = 3;
+    for (Entry row : ENTRIES) {
+      int distance = editDistance(name, row.name());
+      if (distance < bestDistance) {
+        bestDistance = distance;
+        best = row.name();
+      }
+    }
+    return best.isEmpty() ? Optional.empty() : Optional.of(best);
+  }
+
+  private static int editDistance(String a, String b) {
+    int[] row = new int[b.length() + 1];
+    for (int j = 0; j <= b.length(); j++) {
+      row[j] = j;
+    }
+    for (int i = 1; i <= a.length(); i++) {
+      int diagonal = row[0];
+      row[0] = i;
+      for (int j = 1; j <= b.length(); j++) {
+        int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+        diagonal = row[j];
+        row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
+      }
+    }
+    return row[b.length()];
+  }
+
+  /** Renders the command list of the top-level help: the commands by group, then a quick start. */
+  static String overview(CommandLine.Help help) {
+    if (help.commandSpec().parent() != null) {
+      return help.commandList();
+    }
+    StringBuilder text = new StringBuilder();
+    List<String> groups = new ArrayList<>(List.of(CLUSTER, MACHINES, TOOLS, COMPONENTS));
+    for (String group : groups) {
+      text.append('\n').append(group).append(":\n");
+      for (Entry row : ENTRIES) {
+        if (row.group().equals(group)) {
+          text.append(String.format("  %-12s %s%n", row.name(), row.description()));
+        }
+      }
+    }
+    return text.append(
+            """
+
+            Quick start:
+              sudo ./kontiki up --nodes 2
+              ./kontiki ctl create deployment web --image nginx
+              ./kontiki ctl get pods
+              ./kontiki status
+              sudo ./kontiki down
+
+            'kontiki COMMAND --help' shows a command's options and examples.
+            """
+                .replace("./kontiki", ProgramName.NAME))
+        .toString();
+  }
+}

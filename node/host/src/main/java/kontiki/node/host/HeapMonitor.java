@@ -1,0 +1,85 @@
+package kontiki.node.host;
+
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
+import java.time.Duration;
+import java.util.Optional;
+import kontiki.orchestrator.apiserver.registry.HeapGuard;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the garbage in a component's heap, and logs a warning when the live data nearly fills the
+ * heap.
+ *
+ * <p>The serial collector collects the old generation only when it reaches its limit, a quarter of
+ * the host's memory. Under steady load a process would grow to that size however little live data
+ * it has, so this class triggers a full GC once there may be as much garbage as live data.
+ */
+final class HeapMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(HeapMonitor.class);
+  private static final Duration PERIOD = Duration.ofSeconds(2);
+  private static final double WARN_RATIO = 0.85;
+  private static final double RESET_RATIO = 0.75;
+  private static final int MB = 1 << 20;
+
+  /** Less garbage than this is not worth a GC pause, which grows with the live data. */
+  private static final long MIN_GARBAGE_BYTES = 256L * MB;
+
+  private boolean hasWarned;
+
+  /**
+   * Starts a thread that polls the heap for the life of the process. The first poll is delayed
+   * until after startup.
+   */
+  static void start() {
+    Thread.ofVirtual()
+        .name("heap-watch")
+        .start(() -> {
+          try {
+            new HeapMonitor().watch();
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
+  }
+
+  private void watch() throws InterruptedException {
+    Thread.sleep(PERIOD);
+    Optional<MemoryPoolMXBean> oldGeneration = HeapGuard.oldGeneration();
+    while (oldGeneration.isPresent()) {
+      MemoryUsage live = oldGeneration.get().getCollectionUsage();
+      if (live != null) {
+        warning(live.getUsed(), live.getMax()).ifPresent(LOG::warn);
+      }
+      if (shouldCollect(
+          oldGeneration.get().getUsage().getUsed(), live == null ? 0 : live.getUsed())) {
+        System.gc();
+      }
+      Thread.sleep(PERIOD);
+    }
+  }
+
+  /**
+   * Returns whether there may be enough garbage for a full GC.
+   *
+   * @param live the bytes in use after the last full GC
+   */
+  static boolean shouldCollect(long used, long live) {
+    return used > 2 * live + MIN_GARBAGE_BYTES;
+  }
+
+  /** Returns the warning to log, only once until heap usage has dropped again. */
+  Optional<String> warning(long used, long max) {
+    boolean isNearlyFull = max > 0 && used > WARN_RATIO * max;
+    boolean shouldWarn = isNearlyFull && !hasWarned;
+    hasWarned = isNearlyFull || (hasWarned && used > RESET_RATIO * max);
+    return shouldWarn
+        ? Optional.of(
+            ("event=heap-nearly-full used=%dMB limit=%dMB: the API server will soon reject new"
+                    + " objects, and a process exits when its heap is full; add memory to the host,"
+                    + " set a larger -Xmx in KONTIKI_JVM_OPTIONS, or delete objects")
+                .formatted(used / MB, max / MB))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,30 @@
+package kontiki.node.host;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import kontiki.kvstore.cli.snapshot.KvHistoryHash;
+import kontiki.kvstore.cli.snapshot.OfflineStore;
+import kontiki.kvstore.mvcc.Checksum;
+import kontiki.kvstore.server.OfflineMaintenance;
+
+/**
+ * Gives the kv commands access to the data directory of a stopped member, using the server's
+ * classes.
+ */
+final class OfflineStoreAdapter implements OfflineStore {
+  @Override
+  public boolean isDataDirectory(Path directory) {
+    return OfflineMaintenance.isDataDirectory(directory);
+  }
+
+  @Override
+  public KvHistoryHash hash(Path dataDirectory, long revision) throws IOException {
+    Checksum checksum = OfflineMaintenance.checksum(dataDirectory, revision);
+    return new KvHistoryHash(checksum.history(), checksum.revision(), checksum.compactRevision());
+  }
+
+  @Override
+  public void defragment(Path dataDirectory) throws IOException {
+    OfflineMaintenance.defragment(dataDirectory);
+  }
+}

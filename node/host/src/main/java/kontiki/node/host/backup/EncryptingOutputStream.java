@@ -1,0 +1,63 @@
+package kontiki.node.host.backup;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+
+/**
+ * Encrypts a stream with a passphrase, in the format of {@link BackupCipher}. Closing writes the
+ * final chunk.
+ */
+final class EncryptingOutputStream extends OutputStream {
+  private final OutputStream out;
+  private final BackupCipher cipher;
+  private final byte[] chunk = new byte[BackupCipher.CHUNK_BYTES];
+  private int filled;
+  private long chunkIndex;
+  private boolean closed;
+
+  EncryptingOutputStream(OutputStream out, char[] phrase) throws IOException {
+    byte[] salt = new byte[BackupCipher.SALT_BYTES];
+    new SecureRandom().nextBytes(salt);
+    this.out = out;
+    this.cipher = new BackupCipher(phrase, salt);
+    out.write(BackupCipher.MAGIC.getBytes(StandardCharsets.US_ASCII));
+    out.write(salt);
+  }
+
+  @Override
+  public void write(int value) throws IOException {
+    write(new byte[] {(byte) value}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] source, int offset, int length) throws IOException {
+    int done = 0;
+    while (done < length) {
+      if (filled == chunk.length) {
+        // A full chunk is written only once it is known not to be the last.
+        writeChunk(false);
+      }
+      int count = Math.min(chunk.length - filled, length - done);
+      System.arraycopy(source, offset + done, chunk, filled, count);
+      filled += count;
+      done += count;
+    }
+  }
+
+  private void writeChunk(boolean isLast) throws IOException {
+    out.write(cipher.encrypt(chunk, filled, chunkIndex, isLast));
+    chunkIndex++;
+    filled = 0;
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (!closed) {
+      closed = true;
+      writeChunk(true);
+      out.close();
+    }
+  }
+}

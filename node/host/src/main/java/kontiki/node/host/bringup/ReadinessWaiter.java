@@ -1,0 +1,260 @@
+package kontiki.node.host.bringup;
+
+import io.fabric8.kubernetes.api.model.Node;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import kontiki.node.host.cluster.ApiServerList;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.images.BuiltInImageImporter;
+import kontiki.node.host.machine.ContainerdSetup;
+import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.host.supervise.ComponentLogFile;
+import kontiki.node.host.supervise.ComponentPhase;
+import kontiki.node.host.supervise.ComponentReport;
+import kontiki.node.host.supervise.KubeconfigGenerator;
+import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.node.host.supervise.SupervisorStateFile;
+import kontiki.node.host.teardown.ConditionPoller;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.ca.PkiDirectory;
+
+/**
+ * Waits for a cluster to start. Reports each component that becomes healthy and each node that
+ * becomes Ready, waits for the built-in images, and fails with the reason if a component does not
+ * start. Not thread-safe.
+ */
+final class ReadinessWaiter {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(150);
+  private static final long INTERVAL_MILLIS = 50;
+  private static final int MAX_RESTARTS = 4;
+  private static final Duration NODE_CHECK_INTERVAL = Duration.ofMillis(200);
+  private static final Duration SUPERVISOR_CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final int SUPERVISOR_MISSED_LIMIT = 3;
+
+  private final ClusterSpec spec;
+  private final DataDirLayout layout;
+  private final PkiDirectory pki;
+  private final StepPrinter printer;
+  private final Set<String> healthyComponents = new HashSet<>();
+  private final Set<String> readyNodes = new HashSet<>();
+  private final Map<String, Integer> restartsBefore = new HashMap<>();
+  private long nextSupervisorCheck = System.nanoTime();
+  private long nextNodeCheck = System.nanoTime();
+  private int supervisorMissed;
+  private boolean apiServerResponded;
+
+  ReadinessWaiter(ClusterSpec spec, PkiDirectory pki, StepPrinter printer) {
+    this.spec = spec;
+    this.layout = spec.layout();
+    this.pki = pki;
+    this.printer = printer;
+  }
+
+  /** Returns when every component is healthy and every node is ready. */
+  void await(ClusterBootstrapper.BlockingSupplier<List<Path>> images)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    CompletableFuture<Void> imports = new CompletableFuture<>();
+    boolean importing = false;
+    try (ApiClient api = ApiClient.connect(kubeconfig())) {
+      while (true) {
+        List<ComponentReport> reports = reports();
+        reportHealthy(reports);
+        checkFailures(reports);
+        if (!importing && areRuntimesHealthy()) {
+          importing = true;
+          awaitImport(images, imports);
+        }
+        if (!spec.hasControlPlane() || healthyComponents.contains("apiserver")) {
+          reportReadyNodes(api);
+        }
+        if (isComplete(reports) && imports.isDone()) {
+          imports.join();
+          return;
+        }
+        if (System.nanoTime() > deadline) {
+          throw isWaitingForOtherHosts()
+              ? new ApiServerTimeoutException(
+                  "no API server has responded within %d s; the components keep trying, and '%s doctor' looks for the cause"
+                      .formatted(TIMEOUT.toSeconds(), ProgramName.NAME))
+              : new IOException(timeoutMessage(reports));
+        }
+        TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
+      }
+    } catch (CompletionException failed) {
+      Throwable cause = Objects.requireNonNull(failed.getCause());
+      throw new IOException("cannot import images: " + cause.getMessage(), cause);
+    }
+  }
+
+  private boolean isWaitingForOtherHosts() throws IOException {
+    return !apiServerResponded
+        && spec.network().isHostNode()
+        && (!spec.hasControlPlane() || ApiServerList.read(spec).size() > 1);
+  }
+
+  /** Returns the kubeconfig for reading Nodes: the admin's, or the kubelet's on a worker. */
+  private KubeConfig kubeconfig() throws IOException {
+    return spec.hasControlPlane()
+        ? new KubeconfigGenerator(pki, spec.network()).admin()
+        : KubeConfig.load(layout.kubeconfig(spec.network().node() + "-kubelet"));
+  }
+
+  /**
+   * Returns the reports of the running supervisor. A state file left by an earlier one is ignored.
+   */
+  private List<ComponentReport> reports() throws IOException {
+    boolean isFresh =
+        SupervisorStateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive).isPresent();
+    List<ComponentReport> reports = isFresh ? SupervisorStateFile.read(layout.state()) : List.of();
+    reports.forEach(report -> restartsBefore.putIfAbsent(report.name(), report.restarts()));
+    return reports;
+  }
+
+  private void reportHealthy(List<ComponentReport> reports) {
+    for (ComponentReport report : reports) {
+      if (report.phase() == ComponentPhase.RUNNING && healthyComponents.add(report.name())) {
+        printer.step(report.name() + " is healthy");
+      }
+    }
+  }
+
+  private void checkFailures(List<ComponentReport> reports) throws IOException {
+    checkSupervisor();
+    for (ComponentReport report : reports) {
+      int restarts = report.restarts() - restartsBefore.getOrDefault(report.name(), 0);
+      if (restarts >= MAX_RESTARTS && !healthyComponents.contains(report.name())) {
+        throw new IOException(failureMessage(report));
+      }
+    }
+  }
+
+  /** Rate-limited, because scanning all processes is too expensive for every poll. */
+  private void checkSupervisor() throws IOException {
+    if (System.nanoTime() < nextSupervisorCheck) {
+      return;
+    }
+    nextSupervisorCheck = System.nanoTime() + SUPERVISOR_CHECK_INTERVAL.toNanos();
+    supervisorMissed = ClusterLocator.supervisor(spec).isPresent() ? 0 : supervisorMissed + 1;
+    if (supervisorMissed >= SUPERVISOR_MISSED_LIMIT) {
+      throw new IOException(
+          "the supervisor has exited; "
+              + ComponentLogFile.lastRelevantLine(layout.log(ProcessTopology.SUPERVISOR)));
+    }
+  }
+
+  private String failureMessage(ComponentReport report) {
+    Path log = layout.log(report.processName());
+    String line = ComponentLogFile.lastRelevantLine(log);
+    return report.name()
+        + " failed to start ("
+        + report.problem()
+        + ")"
+        + (line.isEmpty() ? "" : "; " + line)
+        + "; its log is "
+        + log
+        + "; the supervisor keeps trying, and '"
+        + ProgramName.NAME
+        + " status' shows its progress";
+  }
+
+  private String timeoutMessage(List<ComponentReport> reports) {
+    for (ComponentReport report : reports) {
+      if (report.phase() != ComponentPhase.RUNNING) {
+        return failureMessage(report);
+      }
+    }
+    List<String> missing =
+        spec.localNodes().stream()
+            .map(LocalNode::name)
+            .filter(node -> !readyNodes.contains(node))
+            .toList();
+    return missing.isEmpty()
+        ? "the supervisor has not reported any status; its log is "
+            + layout.log(ProcessTopology.SUPERVISOR)
+        : "node "
+            + missing.getFirst()
+            + " did not become Ready; its logs are "
+            + reports.stream()
+                .filter(report -> report.name().startsWith(missing.getFirst() + "/"))
+                .map(report -> layout.log(report.processName()).toString())
+                .distinct()
+                .collect(Collectors.joining(", "));
+  }
+
+  private boolean areRuntimesHealthy() {
+    return spec.localNodes().stream()
+        .map(localNode -> ProcessTopology.runtimeName(localNode.name()))
+        .allMatch(healthyComponents::contains);
+  }
+
+  /** Waits in the background for the supervisor to import the built-in images. */
+  private void awaitImport(
+      ClusterBootstrapper.BlockingSupplier<List<Path>> images, CompletableFuture<Void> imports) {
+    Thread.ofVirtual()
+        .start(() -> {
+          try {
+            List<Path> unused = images.value();
+            if (!ConditionPoller.until(TIMEOUT, () -> BuiltInImageImporter.arePresent(spec))) {
+              throw new IOException("see " + layout.log(ProcessTopology.SUPERVISOR));
+            }
+            printer.step("images are imported: kontiki/pause, kontiki/kubia");
+            ContainerdSetup.warnings(spec).forEach(warning -> printer.step("warning: " + warning));
+            imports.complete(null);
+          } catch (IOException | InterruptedException | RuntimeException failed) {
+            imports.completeExceptionally(failed);
+          }
+        });
+  }
+
+  private void reportReadyNodes(ApiClient api) {
+    if (readyNodes.size() == spec.nodes() || System.nanoTime() < nextNodeCheck) {
+      return;
+    }
+    nextNodeCheck = System.nanoTime() + NODE_CHECK_INTERVAL.toNanos();
+    try {
+      for (LocalNode localNode : spec.localNodes()) {
+        String name = localNode.name();
+        if (!readyNodes.contains(name)
+            && api.resource(Node.class).find(name).filter(ReadinessWaiter::isReady).isPresent()) {
+          readyNodes.add(name);
+          printer.step("node " + name + " is Ready");
+        }
+      }
+      apiServerResponded = true;
+    } catch (ApiException notYet) {
+      apiServerResponded |= !notYet.isRetriable();
+      // The next poll retries; a persistent failure runs into the timeout.
+    }
+  }
+
+  private static boolean isReady(Node node) {
+    return node.getStatus() != null
+        && node.getStatus().getConditions() != null
+        && node.getStatus().getConditions().stream()
+            .anyMatch(one -> "Ready".equals(one.getType()) && "True".equals(one.getStatus()));
+  }
+
+  private boolean isComplete(List<ComponentReport> reports) {
+    return !reports.isEmpty()
+        && reports.stream().allMatch(report -> healthyComponents.contains(report.name()))
+        && readyNodes.size() == spec.nodes();
+  }
+}

@@ -1,0 +1,39 @@
+package kontiki.node.host.cluster;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import kontiki.pki.ca.ClusterPlan;
+
+/** Determines the certificates that a control plane issues, and their SANs. */
+public final class CertificatePlanner {
+
+  private CertificatePlanner() {}
+
+  /**
+   * Returns the plan for this host. Its API server certificate also covers the other servers'
+   * addresses, because traffic for an unreachable server may be redirected here.
+   */
+  public static ClusterPlan plan(ClusterSpec spec) throws IOException {
+    NetworkSpec network = spec.network();
+    List<String> sans = new ArrayList<>(network.addresses());
+    sans.addAll(network.extraSans());
+    if (!network.endpoint().isEmpty()) {
+      sans.add(ApiServerList.host(network.endpoint()));
+    }
+    if (network.isHostNode()) {
+      ApiServerList.read(spec).forEach(server -> sans.add(ApiServerList.host(server)));
+    }
+    List<String> memberSans = network.isHostNode() ? List.of(network.address()) : List.of();
+    return new ClusterPlan(
+        spec.memberNumbers()
+            .map(number -> new ClusterPlan.Member(NetworkDefaults.memberName(number), memberSans))
+            .toList(),
+        spec.localNodes().stream()
+            .map(node -> new ClusterPlan.NodePlan(node.name(), spec.addresses(node)))
+            .toList(),
+        sans.stream().distinct().toList(),
+        network.domain(),
+        network.kubernetesAddress());
+  }
+}

@@ -1,0 +1,133 @@
+package kontiki.node.host.cluster;
+
+import java.nio.file.Path;
+
+/** The paths of a cluster's files within its data directory. */
+public record DataDirLayout(Path root) {
+
+  /** A copy of the running cluster's spec. It is removed with the cluster, or by a reboot. */
+  public static final Path ACTIVE_SPEC = Path.of("/run/kontiki/cluster.json");
+
+  /** Locked by a command that starts or stops a cluster on this host. */
+  public static final Path HOST_LOCK = Path.of("/run/kontiki/lock");
+
+  public static final Path DEFAULT_ROOT = Path.of("/var/lib/kontiki");
+
+  public Path spec() {
+    return root.resolve("cluster.json");
+  }
+
+  public Path pki() {
+    return root.resolve("pki");
+  }
+
+  public Path adminKubeconfig() {
+    return root.resolve("admin.kubeconfig");
+  }
+
+  /** Returns the kubeconfig of a component, such as {@code scheduler} or {@code kn1-kubelet}. */
+  public Path kubeconfig(String name) {
+    return root.resolve("kubeconfig").resolve(name + ".kubeconfig");
+  }
+
+  /** Returns the file that lists the last known API servers. */
+  public Path servers() {
+    return root.resolve("kubeconfig").resolve("servers");
+  }
+
+  public Path store(String member) {
+    return root.resolve("store").resolve(member);
+  }
+
+  public Path node(String name) {
+    return root.resolve("nodes").resolve(name);
+  }
+
+  /**
+   * Returns the directory of user settings for this host's nodes. It may exist before the cluster
+   * does.
+   */
+  public Path nodeSettings() {
+    return root.resolve("node-settings");
+  }
+
+  /** Returns the directory in which a node's kubelet keeps local PVs. */
+  public Path volumes(String node) {
+    return node(node).resolve("kubelet/disks");
+  }
+
+  public Path runtimeDirectory(String node) {
+    return node(node).resolve("containerd");
+  }
+
+  /**
+   * Returns the container runtime's socket. Keep it short: Unix socket paths are limited to 107
+   * bytes.
+   */
+  public Path runtimeSocket(String node) {
+    return node(node).resolve("containerd.sock");
+  }
+
+  /**
+   * Returns the certificate of the runtime's streaming server, bundled with a CA that has signed
+   * nothing else.
+   */
+  public Path runtimeCertificate(String node) {
+    return node(node).resolve("streams.crt");
+  }
+
+  public Path runtimeKey(String node) {
+    return node(node).resolve("streams.key");
+  }
+
+  public Path cniConfiguration(String node) {
+    return node(node).resolve("cni");
+  }
+
+  public Path cniData(String node) {
+    return node(node).resolve("ipam");
+  }
+
+  public Path images() {
+    return root.resolve("images");
+  }
+
+  public Path logs() {
+    return root.resolve("log");
+  }
+
+  /** Returns a component's log file. The component name may contain a slash. */
+  public Path log(String component) {
+    return logs().resolve(component.replace('/', '-') + ".log");
+  }
+
+  /**
+   * Returns the optional user-written resolv.conf that replaces the host's for the nodes of {@code
+   * up}.
+   */
+  public Path userResolvConf() {
+    return root.resolve("resolv.conf");
+  }
+
+  public Path run() {
+    return root.resolve("run");
+  }
+
+  /** Returns the resolv.conf that the nodes of {@code up} use. */
+  public Path nodeResolvConf() {
+    return run().resolve("resolv.conf");
+  }
+
+  public Path state() {
+    return run().resolve("state.json");
+  }
+
+  public Path lock() {
+    return run().resolve("supervisor.lock");
+  }
+
+  /** Returns the components' temporary directory, where libraries unpack native code. */
+  public Path temporary() {
+    return run().resolve("tmp");
+  }
+}

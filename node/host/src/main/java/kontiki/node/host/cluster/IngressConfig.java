@@ -1,0 +1,34 @@
+package kontiki.node.host.cluster;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import kontiki.orchestrator.api.value.IpFamily;
+
+/**
+ * How external traffic reaches a cluster, in addition to NodePorts.
+ *
+ * @param gateway whether the first node runs a gateway for Ingresses
+ * @param loadBalancerPool the addresses for LoadBalancer Services, in the controllers' format;
+ *     empty for none
+ */
+public record IngressConfig(boolean gateway, String loadBalancerPool) {
+  public static final IngressConfig NONE = new IngressConfig(false, "");
+
+  /** The default for {@code up}: a pool in the nodes' subnet. */
+  public static final IngressConfig DEVELOPMENT =
+      new IngressConfig(false, "10.200.0.128-10.200.0.254");
+
+  /** Returns the default for {@code up} with a pool for each of these IP families. */
+  public static IngressConfig development(List<IpFamily> families) {
+    return new IngressConfig(
+        false,
+        families.stream()
+            .map(family ->
+                family == IpFamily.IPV4 ? DEVELOPMENT.loadBalancerPool : "fd00:10:200::1:0/112")
+            .collect(Collectors.joining(",")));
+  }
+
+  public IngressConfig withGateway() {
+    return new IngressConfig(true, loadBalancerPool);
+  }
+}

@@ -1,0 +1,70 @@
+package kontiki.node.host.configuration;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.orchestrator.api.value.IpAddresses;
+
+/**
+ * Validates the addresses, CIDRs and names in a configuration file, without inspecting the host.
+ * Pure.
+ */
+public final class ConfigValueValidator {
+  private static final String DNS_NAME = "[A-Za-z0-9]([-A-Za-z0-9.]{0,251}[A-Za-z0-9])?";
+  private static final int MAX_PORT = 65535;
+
+  private ConfigValueValidator() {}
+
+  /** Returns a message for the first invalid value. */
+  public static Optional<String> problem(TranslatedConfig translation) {
+    return translation.flags().stream()
+        .flatMap(flag ->
+            Stream.of(flag.value().split(",", -1))
+                .flatMap(value -> problem(flag.name(), value).stream()))
+        .findFirst()
+        .or(() -> networkSpec(translation).problems().stream().findFirst());
+  }
+
+  private static Optional<String> problem(String flag, String value) {
+    String expected =
+        switch (flag) {
+          case "--apiserver-advertise-address", "--node-ip" ->
+              IpAddresses.isAddress(value) ? "" : "an IP address";
+          case "--apiserver-bind-port" ->
+              value.matches("[1-9][0-9]{0,4}") && Integer.parseInt(value) <= MAX_PORT
+                  ? ""
+                  : "a port";
+          case "--apiserver-cert-extra-sans" ->
+              IpAddresses.isAddress(value) || value.matches("(\\*\\.)?" + DNS_NAME)
+                  ? ""
+                  : "an IP address or a DNS name";
+          case "--service-dns-domain" -> value.matches(DNS_NAME) ? "" : "a DNS name";
+          default -> "";
+        };
+    return expected.isEmpty()
+        ? Optional.empty()
+        : Optional.of("'" + value + "' (" + flag + ") is not " + expected);
+  }
+
+  /** Builds a network spec, with valid placeholders for values that the file leaves to the host. */
+  private static NetworkSpec networkSpec(TranslatedConfig translation) {
+    return new NetworkSpec(
+        value(translation, "--node-name", "node"),
+        value(translation, "--apiserver-advertise-address", "127.0.0.1"),
+        "",
+        List.of(),
+        value(translation, "--pod-network-cidr", NetworkDefaults.POD_CIDR),
+        value(translation, "--service-cidr", NetworkDefaults.SERVICE_CIDR),
+        NetworkDefaults.DOMAIN);
+  }
+
+  private static String value(TranslatedConfig translation, String name, String defaultValue) {
+    return translation.flags().stream()
+        .filter(flag -> flag.name().equals(name))
+        .map(TranslatedConfig.Flag::value)
+        .findFirst()
+        .orElse(defaultValue);
+  }
+}

@@ -1,0 +1,64 @@
+package kontiki.node.host.doctor;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import kontiki.node.host.bringup.ClusterLocator;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.ProgramName;
+
+/**
+ * The host and cluster that the doctor examines.
+ *
+ * @param spec the cluster in the data directory, or else the one that a plain {@code up} would
+ *     create
+ * @param exists whether the data directory holds a cluster
+ */
+record HostContext(ClusterSpec spec, boolean exists, boolean isRunning, boolean isRoot) {
+
+  static final CheckResult ISOLATED =
+      CheckResult.skipped(
+          "the cluster is isolated; '"
+              + ProgramName.NAME
+              + " up --isolated=false' gives it outbound access");
+
+  static HostContext find(Path dataDirectory) throws IOException {
+    Optional<ClusterSpec> running = ClusterLocator.running();
+    ClusterLocator.checkNoOtherCluster(dataDirectory);
+    Optional<ClusterSpec> found = ClusterLocator.find(dataDirectory);
+    ClusterSpec planned =
+        new ClusterSpec("", "", dataDirectory, 1, 1, ProcessMode.UNSPECIFIED, Optional.empty())
+            .withOutbound(true);
+    boolean isRoot = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+    return new HostContext(found.orElse(planned), found.isPresent(), running.isPresent(), isRoot);
+  }
+
+  static boolean isIsolated(ClusterSpec spec) {
+    return !spec.network().isHostNode() && !spec.outbound();
+  }
+
+  /** Returns the cluster's CIDRs, each with its name, such as {@code pod}. */
+  static Map<String, String> cidrs(ClusterSpec spec) {
+    Map<String, String> cidrs = new LinkedHashMap<>();
+    NetworkSpec network = spec.network();
+    List.of(network.podCidr().split(",")).forEach(cidr -> cidrs.put(cidr, "pod"));
+    List.of(network.serviceCidr().split(",")).forEach(cidr -> cidrs.put(cidr, "Service"));
+    if (!network.isHostNode()) {
+      network.families().forEach(family -> cidrs.put(NetworkDefaults.nodeCidr(family), "node"));
+    }
+    return cidrs;
+  }
+
+  static boolean hasProgram(String name) {
+    return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
+        .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
+  }
+}

@@ -1,0 +1,137 @@
+package kontiki.node.host.images;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import kontiki.node.cri.CriException;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.machine.ContainerdSetup;
+import kontiki.node.host.machine.SystemPackages;
+import kontiki.node.kubelet.image.Architecture;
+import kontiki.node.kubelet.image.ImageArchive;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Imports the pause image and the sample image into each node when the supervisor starts, and again
+ * whenever one is missing. Also removes the leftovers of an interrupted load. Runs on one thread.
+ */
+public final class BuiltInImageImporter {
+  private static final Logger LOG = LoggerFactory.getLogger(BuiltInImageImporter.class);
+  private static final Duration PERIOD = Duration.ofSeconds(3);
+
+  /** The poll interval while containerd first starts, because pods wait for the pause image. */
+  private static final Duration STARTUP_PERIOD = Duration.ofMillis(100);
+
+  private static final int STARTUP_ROUNDS = 300;
+
+  private final ClusterSpec spec;
+  private final DataDirLayout layout;
+
+  BuiltInImageImporter(ClusterSpec spec) {
+    this.spec = spec;
+    this.layout = spec.layout();
+  }
+
+  /** Returns whether every local node responds and has the built-in images. */
+  public static boolean arePresent(ClusterSpec spec) {
+    for (LocalNode localNode : spec.localNodes()) {
+      try (NodeImageStore node = new NodeImageStore(spec.layout(), localNode.name())) {
+        if (node.find(ImageArchive.SANDBOX).isEmpty() || node.find(ImageArchive.KUBIA).isEmpty()) {
+          return false;
+        }
+      } catch (CriException starting) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Runs until its thread is interrupted. */
+  void run() {
+    List<NodeState> nodes =
+        spec.localNodes().stream()
+            .map(one -> new NodeState(new NodeImageStore(layout, one.name())))
+            .toList();
+    try {
+      for (long round = 0; ; round++) {
+        nodes.forEach(NodeState::check);
+        boolean isStarting =
+            round < STARTUP_ROUNDS && nodes.stream().anyMatch(node -> node.isFirstCheck);
+        Thread.sleep(isStarting ? STARTUP_PERIOD : PERIOD);
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    } finally {
+      nodes.forEach(node -> node.images.close());
+    }
+  }
+
+  private final class NodeState {
+    private final NodeImageStore images;
+    private boolean isFirstCheck = true;
+    private String lastLoggedError = "";
+
+    NodeState(NodeImageStore images) {
+      this.images = images;
+    }
+
+    void check() {
+      try {
+        if (Files.exists(layout.runtimeSocket(images.node()))) {
+          importMissing();
+          discardLeftovers();
+          lastLoggedError = "";
+        }
+      } catch (CriException down) {
+        // The supervisor reports and restarts a containerd that does not respond.
+        LOG.debug("cannot list images: node={} reason={}", images.node(), down.getMessage());
+      } catch (IOException failed) {
+        isFirstCheck = false;
+        if (!lastLoggedError.equals(failed.getMessage())) {
+          LOG.warn("cannot import images: node={} reason={}", images.node(), failed.getMessage());
+        }
+        lastLoggedError = String.valueOf(failed.getMessage());
+      }
+    }
+
+    private void importMissing() throws IOException {
+      if (images.find(ImageArchive.SANDBOX).isEmpty()
+          || images.find(ImageArchive.PAUSE).isEmpty()) {
+        Path pause = Files.createDirectories(layout.images()).resolve("pause.tar");
+        ImageArchive.pause(Architecture.host()).writeTo(pause);
+        add(pause);
+      }
+      // Also import at the first check, because the archive may be newer than the image.
+      if (images.find(ImageArchive.KUBIA).isEmpty() || isFirstCheck) {
+        Path kubia = Files.createDirectories(layout.images()).resolve("kubia.tar");
+        if (!Files.exists(kubia)) {
+          ImageArchive.kubia(SystemPackages.busybox()).writeTo(kubia);
+        }
+        add(kubia);
+      }
+      isFirstCheck = false;
+    }
+
+    private void add(Path archive) throws IOException {
+      ContainerdSetup.importImages(layout, images.node(), List.of(archive));
+      LOG.info("imported: node={} archive={}", images.node(), archive.getFileName());
+    }
+
+    private void discardLeftovers() throws IOException {
+      if (images.hasStaged()) {
+        try (FileChannel lock = HostImageStore.lockFile(layout)) {
+          if (lock.tryLock() != null) {
+            images.discardStaged();
+            LOG.info("removed the leftovers of an interrupted load: node={}", images.node());
+          }
+        }
+      }
+    }
+  }
+}

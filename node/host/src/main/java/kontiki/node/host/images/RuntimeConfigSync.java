@@ -1,0 +1,106 @@
+package kontiki.node.host.images;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.machine.ClusterProcessFinder;
+import kontiki.node.host.machine.ContainerdSetup;
+import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.host.registry.HttpProxyVariables;
+import kontiki.node.host.registry.RegistrySettings;
+import kontiki.node.host.registry.RegistrySettingsStore;
+import kontiki.node.host.registry.RegistrySync;
+import kontiki.node.host.supervise.ProcessTopology;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The supervisor's background tasks that keep the configuration and built-in images of this host's
+ * container runtimes up to date.
+ */
+public final class RuntimeConfigSync {
+  private static final Logger LOG = LoggerFactory.getLogger(RuntimeConfigSync.class);
+  private static final Duration PERIOD = Duration.ofSeconds(2);
+
+  private RuntimeConfigSync() {}
+
+  /**
+   * Updates containerd's configuration, then starts background threads that keep it current and
+   * keep the built-in images imported. Call this before containerd starts.
+   */
+  public static void start(ClusterSpec spec) {
+    keepInheritedProxy(spec);
+    List<String> problems = refresh(spec, List.of());
+    Thread.ofVirtual()
+        .name("containerd-configuration")
+        .start(() -> refreshPeriodically(spec, problems));
+    Thread.ofVirtual().name("images").start(new BuiltInImageImporter(spec)::run);
+    if (spec.network().isHostNode()) {
+      Thread.ofVirtual().name("registries").start(new RegistrySync(spec)::run);
+    }
+  }
+
+  /**
+   * Saves the proxy settings that a containerd started by an older release inherited from its
+   * supervisor's environment.
+   */
+  private static void keepInheritedProxy(ClusterSpec spec) {
+    Optional<ProcessIdentity> oldRuntime =
+        new ClusterProcessFinder(spec.id())
+            .component(ProcessTopology.runtimeName(spec.localNodes().getFirst().name()))
+            .filter(process -> process.variable(ContainerdSetup.CONFIGURATION_HASH).isEmpty());
+    Map<String, String> environment = new TreeMap<>();
+    for (String name : RegistrySettings.PROXY_VARIABLES) {
+      oldRuntime
+          .flatMap(process ->
+              process.variable(name).or(() -> process.variable(name.toLowerCase(Locale.ROOT))))
+          .ifPresent(value -> environment.put(name, value));
+    }
+    try {
+      RegistrySettings proxy = HttpProxyVariables.capture(environment);
+      RegistrySettingsStore files = new RegistrySettingsStore(spec.layout());
+      if (!proxy.isEmpty() && files.effective().all(RegistrySettings.Kind.PROXY).isEmpty()) {
+        files.changeHost(proxy);
+      }
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.warn("cannot preserve containerd's proxy settings: reason={}", e.getMessage());
+    }
+  }
+
+  private static void refreshPeriodically(ClusterSpec spec, List<String> initialProblems) {
+    List<String> problems = initialProblems;
+    try {
+      while (true) {
+        Thread.sleep(PERIOD);
+        problems = refresh(spec, problems);
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns the current problems, and logs those that are new. */
+  private static List<String> refresh(ClusterSpec spec, List<String> logged) {
+    List<String> problems = new ArrayList<>();
+    try {
+      for (LocalNode place : spec.localNodes()) {
+        ContainerdSetup.refresh(spec, place.name());
+      }
+      problems.addAll(ContainerdSetup.warnings(spec));
+    } catch (IOException | UncheckedIOException failed) {
+      problems.add("cannot update the configuration: " + failed.getMessage());
+    }
+    problems.stream()
+        .filter(problem -> !logged.contains(problem))
+        .forEach(problem -> LOG.warn("containerd: {}", problem));
+    return problems;
+  }
+}

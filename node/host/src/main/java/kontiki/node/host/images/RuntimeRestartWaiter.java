@@ -1,0 +1,58 @@
+package kontiki.node.host.images;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import kontiki.node.cri.CriClient;
+import kontiki.node.cri.CriException;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.machine.ClusterProcessFinder;
+import kontiki.node.host.machine.ContainerdSetup;
+import kontiki.node.host.supervise.ProcessTopology;
+
+/** Waits for the supervisor to restart each containerd whose configuration has changed. */
+public final class RuntimeRestartWaiter {
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  private RuntimeRestartWaiter() {}
+
+  /**
+   * Blocks until every containerd on this host responds and runs with its current configuration.
+   */
+  public static void await(ClusterSpec spec) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    for (LocalNode place : spec.localNodes()) {
+      while (!isCurrent(spec, place.name()) || !responds(spec, place.name())) {
+        if (System.nanoTime() > deadline) {
+          throw new IOException(
+              "the settings are saved, but containerd on %s has not restarted with them: see %s"
+                  .formatted(
+                      place.name(), spec.layout().log(ProcessTopology.runtimeName(place.name()))));
+        }
+        Thread.sleep(POLL_INTERVAL);
+      }
+    }
+  }
+
+  private static boolean isCurrent(ClusterSpec spec, String node) {
+    Optional<String> expectedHash =
+        Optional.ofNullable(
+            ContainerdSetup.environment(spec.layout(), node)
+                .get(ContainerdSetup.CONFIGURATION_HASH));
+    return new ClusterProcessFinder(spec.id())
+        .component(ProcessTopology.runtimeName(node))
+        .filter(
+            process -> process.variable(ContainerdSetup.CONFIGURATION_HASH).equals(expectedHash))
+        .isPresent();
+  }
+
+  private static boolean responds(ClusterSpec spec, String node) {
+    try (CriClient runtime = CriClient.open(spec.layout().runtimeSocket(node))) {
+      return runtime.status(false).hasStatus();
+    } catch (CriException starting) {
+      return false;
+    }
+  }
+}

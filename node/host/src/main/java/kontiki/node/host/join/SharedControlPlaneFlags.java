@@ -1,0 +1,46 @@
+package kontiki.node.host.join;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import kontiki.node.host.cluster.ComponentArguments;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Resource;
+
+/**
+ * Stores the control-plane component flags from {@code init} in the ConfigMap {@code
+ * kubeadm-config}. Control planes that join start with these flags, so that all API servers use the
+ * same audit and authentication settings.
+ */
+public final class SharedControlPlaneFlags {
+  private static final String KEY = "componentArguments";
+  private static final List<String> COMPONENTS =
+      List.of("etcd", "apiserver", "controllers", "scheduler");
+
+  private SharedControlPlaneFlags() {}
+
+  public static void write(ApiClient api, ComponentArguments arguments) {
+    ComponentArguments shared = ComponentArguments.NONE;
+    for (String component : COMPONENTS) {
+      shared = shared.with(component, arguments.of(component));
+    }
+    String text = new String(Json.writeIndented(shared.toJson()), StandardCharsets.UTF_8);
+    ConfigMap unused =
+        configMaps(api).mergePatch(KubeadmConfigMap.NAME, Map.of("data", Map.of(KEY, text)));
+  }
+
+  /** Returns the flags that a joining node inherits. A worker inherits none. */
+  public static ComponentArguments read(ApiClient api, boolean isControlPlane) {
+    if (!isControlPlane) {
+      return ComponentArguments.NONE;
+    }
+    String text = configMaps(api).get(KubeadmConfigMap.NAME).getData().getOrDefault(KEY, "{}");
+    return ComponentArguments.of(Json.parseObject(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private static Resource<ConfigMap> configMaps(ApiClient api) {
+    return api.resource(ConfigMap.class).inNamespace(KubeadmConfigMap.NAMESPACE);
+  }
+}

@@ -1,0 +1,126 @@
+package kontiki.node.host.machine;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import kontiki.node.kubelet.runtime.PodResources.PodLimits;
+
+/**
+ * The cgroups of a cluster's pods in every hierarchy: cgroup v1, cgroup v2, and the {@code unified}
+ * hierarchy of a hybrid host.
+ */
+public final class ClusterCgroups {
+
+  /** The parent cgroup of all pods on all nodes. */
+  public static final String ROOT = "kontiki";
+
+  private static final Path MOUNT = Path.of("/sys/fs/cgroup");
+
+  /** The controllers needed to limit and measure pods. */
+  private static final List<String> REQUIRED_V2_CONTROLLERS = List.of("cpu", "memory", "pids");
+
+  private ClusterCgroups() {}
+
+  /** The cgroup version of this host. */
+  public enum Version {
+    V1,
+    V2,
+    NONE
+  }
+
+  public static Version version() {
+    if (Files.exists(MOUNT.resolve("cgroup.controllers"))) {
+      return Version.V2;
+    }
+    boolean complete =
+        Stream.of("memory", "cpu", "pids", "devices", "freezer")
+            .allMatch(
+                controller -> Files.exists(MOUNT.resolve(controller).resolve("cgroup.procs")));
+    return complete ? Version.V1 : Version.NONE;
+  }
+
+  /**
+   * Gives all pods together the CPU weight of all cores, as Kubernetes gives its top-level cgroup.
+   * With the default weight they would get no more than one other service under contention.
+   */
+  public static void setCpuWeight() throws IOException {
+    long shares = Math.min(1024L * Runtime.getRuntime().availableProcessors(), 262_144);
+    new kontiki.node.kubelet.runtime.CgroupManager(MOUNT)
+        .create("/" + ROOT, new PodLimits(shares, null, null));
+  }
+
+  /**
+   * Returns the required controllers that cgroup v2 lacks. A controller bound to v1 is not
+   * available in v2.
+   */
+  static List<String> missingV2Controllers() throws IOException {
+    return missingControllers(Files.readString(MOUNT.resolve("cgroup.controllers")));
+  }
+
+  static List<String> missingControllers(String controllers) {
+    List<String> present = List.of(controllers.strip().split(" "));
+    return REQUIRED_V2_CONTROLLERS.stream()
+        .filter(controller -> !present.contains(controller))
+        .toList();
+  }
+
+  /** Returns the cluster's root cgroup in each hierarchy where it exists. */
+  static List<Path> roots() throws IOException {
+    List<Path> roots = new ArrayList<>();
+    if (Files.isDirectory(MOUNT.resolve(ROOT))) {
+      roots.add(MOUNT.resolve(ROOT));
+    }
+    if (version() != Version.V2 && Files.isDirectory(MOUNT)) {
+      try (DirectoryStream<Path> hierarchies = Files.newDirectoryStream(MOUNT)) {
+        for (Path hierarchy : hierarchies) {
+          if (Files.isDirectory(hierarchy.resolve(ROOT)) && !Files.isSymbolicLink(hierarchy)) {
+            roots.add(hierarchy.resolve(ROOT));
+          }
+        }
+      }
+    }
+    return roots;
+  }
+
+  /** Returns the processes in the cluster's cgroups. */
+  public static List<ProcessIdentity> processes() throws IOException {
+    List<ProcessIdentity> processes = new ArrayList<>();
+    for (Path group : groups()) {
+      try {
+        for (String line : Files.readAllLines(group.resolve("cgroup.procs"))) {
+          ProcessIdentity.of(Long.parseLong(line.strip())).ifPresent(processes::add);
+        }
+      } catch (IOException threaded) {
+        // A threaded cgroup, or one that has just been removed, lists no processes.
+      }
+    }
+    return processes.stream().distinct().toList();
+  }
+
+  /** Removes the cgroups, deepest first. Fails at a cgroup that still has a process. */
+  public static void remove() throws IOException {
+    for (Path group : groups()) {
+      try {
+        Files.deleteIfExists(group);
+      } catch (IOException busy) {
+        throw new IOException("cannot remove cgroup " + group + ": it still has a process", busy);
+      }
+    }
+  }
+
+  private static List<Path> groups() throws IOException {
+    List<Path> groups = new ArrayList<>();
+    for (Path root : roots()) {
+      try (Stream<Path> below = Files.walk(root)) {
+        below.filter(Files::isDirectory).forEach(groups::add);
+      }
+    }
+    groups.sort(Comparator.comparing(Path::getNameCount).reversed());
+    return groups;
+  }
+}

@@ -1,0 +1,182 @@
+package kontiki.node.host.machine;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.images.ContainerdConfiguration;
+import kontiki.node.host.images.ContainerdDropIns;
+import kontiki.node.host.images.HostFeatures;
+import kontiki.node.host.registry.ContainerdHostsDirectory;
+import kontiki.node.host.registry.HttpProxyVariables;
+import kontiki.node.host.registry.PrivateFiles;
+import kontiki.node.host.registry.RegistrySettings;
+import kontiki.node.host.registry.RegistrySettingsStore;
+import kontiki.node.host.registry.TomlWriter;
+import kontiki.node.kubelet.image.Architecture;
+import kontiki.node.kubelet.image.ImageArchive;
+import kontiki.node.proxy.network.CniPluginDetector;
+import kontiki.node.proxy.program.CommandRunner;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Sha256;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.SelfMade;
+
+/** Prepares a node's containerd: its configuration and the images needed at startup. */
+public final class ContainerdSetup {
+
+  /** The environment variable that identifies the configuration a containerd was started with. */
+  public static final String CONFIGURATION_HASH = "KONTIKI_CONTAINERD_CONFIGURATION";
+
+  private static final String HEADER =
+      "# Generated; edits are overwritten. Put additions in node-settings/containerd.conf.d.\n";
+
+  private ContainerdSetup() {}
+
+  /**
+   * Generates the certificate of the runtime's streaming server if it is missing. The certificate
+   * is long-lived and never renewed, because containerd reads it only at startup and a restart
+   * would break open streams.
+   */
+  public static void ensureStreamingCertificate(DataDirLayout layout, String node)
+      throws IOException {
+    SelfMade.makeLasting(
+        CertificateSet.API_SERVER_NODE,
+        layout.runtimeCertificate(node),
+        layout.runtimeKey(node),
+        List.of("127.0.0.1"),
+        InstantSource.system().instant());
+  }
+
+  /**
+   * Returns the CNI binary directory. containerd accepts only one, so it holds links to the plugins
+   * of several directories.
+   */
+  public static Path cniBinDirectory(DataDirLayout layout, String node) {
+    return layout.node(node).resolve("cni-bin");
+  }
+
+  /** Prepares the directories of a node's containerd, and writes its configuration. */
+  public static void configure(DataDirLayout layout, String node) throws IOException {
+    Path runtimeDirectory = layout.runtimeDirectory(node);
+    for (String directory : List.of("root", "state", "opt", "runc")) {
+      Files.createDirectories(runtimeDirectory.resolve(directory));
+    }
+    Files.createDirectories(layout.cniConfiguration(node));
+    CniPluginDetector.prepare(cniBinDirectory(layout, node), SystemPackages.cniPlugins());
+    Files.createDirectories(hostsDirectory(layout, node));
+    Files.createDirectories(layout.nodeSettings().resolve(ContainerdDropIns.DIRECTORY));
+    NetworkSpec network =
+        ClusterSpec.read(layout.spec()).map(ClusterSpec::network).orElse(NetworkSpec.DEVELOPMENT);
+    refresh(layout, network, node);
+  }
+
+  /** Rewrites the configuration files of a node's containerd that are out of date. */
+  public static void refresh(ClusterSpec spec, String node) throws IOException {
+    refresh(spec.layout(), spec.network(), node);
+  }
+
+  private static void refresh(DataDirLayout layout, NetworkSpec network, String node)
+      throws IOException {
+    RegistrySettingsStore registries = new RegistrySettingsStore(layout);
+    registries.withLock(() -> {
+      RegistrySettings settings = registries.effective();
+      ContainerdHostsDirectory hosts =
+          new ContainerdHostsDirectory(hostsDirectory(layout, node), settings);
+      hosts.write();
+      HostFeatures host = HostFeatures.of(Path.of("/"));
+      JsonObject baseConfiguration =
+          ContainerdConfiguration.of(layout, node, host, hosts.credentials());
+      String configuration =
+          TomlWriter.write(new ContainerdDropIns(layout, node).applyTo(baseConfiguration));
+      SortedMap<String, String> variables = HttpProxyVariables.forRuntime(settings, network);
+      variables.put(CONFIGURATION_HASH, Sha256.hex(configuration + variables));
+      // Write the environment file last, because changing it restarts containerd.
+      PrivateFiles.write(layout.node(node).resolve("containerd.toml"), HEADER + configuration);
+      PrivateFiles.write(
+          environmentFile(layout, node),
+          variables.entrySet().stream()
+              .map(variable -> variable.getKey() + "=" + variable.getValue() + "\n")
+              .collect(Collectors.joining()));
+    });
+  }
+
+  /**
+   * Returns the variables to add to the environment of a node's containerd: the proxy, whose URL
+   * may contain a password, and {@link #CONFIGURATION_HASH}. They change exactly when containerd
+   * needs a restart. Reads one small file.
+   */
+  public static SortedMap<String, String> environment(DataDirLayout layout, String node) {
+    SortedMap<String, String> variables = new TreeMap<>();
+    try {
+      PrivateFiles.readText(environmentFile(layout, node))
+          .lines()
+          .map(line -> line.split("=", 2))
+          .filter(parts -> parts.length == 2)
+          .forEach(parts -> variables.put(parts[0], parts[1]));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+    return variables;
+  }
+
+  /** Returns a warning for each setting of this host's nodes that has no effect. */
+  public static List<String> warnings(ClusterSpec spec) throws IOException {
+    DataDirLayout layout = spec.layout();
+    RegistrySettings settings = new RegistrySettingsStore(layout).effective();
+    List<String> warnings = new ArrayList<>();
+    for (LocalNode place : spec.localNodes()) {
+      for (Path file :
+          new ContainerdHostsDirectory(hostsDirectory(layout, place.name()), settings)
+              .overrides()) {
+        warnings.add(file + " overrides the settings for its registry: delete it to use them");
+      }
+      new ContainerdDropIns(layout, place.name()).error().ifPresent(warnings::add);
+    }
+    return warnings.stream().distinct().toList();
+  }
+
+  private static Path hostsDirectory(DataDirLayout layout, String node) {
+    return layout.node(node).resolve("certs.d");
+  }
+
+  private static Path environmentFile(DataDirLayout layout, String node) {
+    return layout.node(node).resolve("containerd.env");
+  }
+
+  /** Builds the archives of Kontiki's built-in images and returns their paths. */
+  public static List<Path> buildImages(DataDirLayout layout) throws IOException {
+    Files.createDirectories(layout.images());
+    Path pause = layout.images().resolve("pause.tar");
+    Path kubia = layout.images().resolve("kubia.tar");
+    ImageArchive.pause(Architecture.host()).writeTo(pause);
+    ImageArchive.kubia(SystemPackages.busybox()).writeTo(kubia);
+    return List.of(pause, kubia);
+  }
+
+  /** Imports image archives into a node's containerd. */
+  public static void importImages(DataDirLayout layout, String node, List<Path> archives)
+      throws IOException {
+    for (Path archive : archives) {
+      CommandRunner.run(
+          "ctr",
+          "--address",
+          layout.runtimeSocket(node).toString(),
+          "--namespace",
+          "k8s.io",
+          "images",
+          "import",
+          archive.toString());
+    }
+  }
+}

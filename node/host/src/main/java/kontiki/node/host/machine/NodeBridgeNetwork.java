@@ -1,0 +1,245 @@
+package kontiki.node.host.machine;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.proxy.program.CommandRunner;
+import kontiki.orchestrator.api.value.IpFamily;
+
+/**
+ * The virtual network between the nodes of {@code up}: a bridge in its own network namespace, one
+ * namespace per node, and a veth pair from the host to the bridge. The bridge is outside the host's
+ * namespace so that other software's firewall rules cannot drop its packets. Outbound routes are
+ * set up elsewhere.
+ */
+public final class NodeBridgeNetwork {
+
+  private static final Path NAMESPACES = Path.of("/run/netns");
+  private static final Path LINKS = Path.of("/sys/class/net");
+
+  private NodeBridgeNetwork() {}
+
+  public static Path namespace(String name) {
+    return NAMESPACES.resolve(name);
+  }
+
+  /** Returns whether all parts of the cluster's network exist. */
+  public static boolean isComplete(ClusterSpec spec) {
+    if (spec.network().isHostNode()) {
+      return HostNetworkSetup.isPrepared();
+    }
+    return namespaceNames(spec).stream().allMatch(name -> Files.exists(namespace(name)))
+        && Files.exists(LINKS.resolve(NetworkDefaults.HOST_LINK));
+  }
+
+  /** Returns whether any part of the cluster's network exists. */
+  public static boolean isPresent(ClusterSpec spec) {
+    return spec.network().isHostNode()
+        ? HostNetworkSetup.isPrepared()
+        : !existingParts(spec.nodes()).isEmpty();
+  }
+
+  /**
+   * Describes the namespaces and links that a cluster of this size would create and that already
+   * exist.
+   */
+  public static List<String> existingParts(int nodes) {
+    List<String> present = new ArrayList<>();
+    List<String> names = new ArrayList<>(List.of(NetworkDefaults.BRIDGE_NAMESPACE));
+    for (int node = 1; node <= nodes; node++) {
+      names.add(NetworkDefaults.nodeName(node));
+    }
+    for (String name : names) {
+      if (Files.exists(namespace(name))) {
+        present.add("network namespace " + name);
+      }
+    }
+    if (Files.exists(LINKS.resolve(NetworkDefaults.HOST_LINK))) {
+      present.add("link " + NetworkDefaults.HOST_LINK);
+    }
+    return present;
+  }
+
+  private static List<String> namespaceNames(ClusterSpec spec) {
+    List<String> names = new ArrayList<>(List.of(NetworkDefaults.BRIDGE_NAMESPACE));
+    spec.localNodes().forEach(place -> names.add(place.name()));
+    return names;
+  }
+
+  /** Returns the marker file that records that this cluster made /run/netns a mount point. */
+  private static Path netnsMountMarker(ClusterSpec spec) {
+    return spec.layout().run().resolve("made-netns");
+  }
+
+  /** Creates the network. A host that is itself the node keeps its existing network. */
+  public static void build(ClusterSpec spec) throws IOException {
+    if (spec.network().isHostNode()) {
+      HostNetworkSetup.build(spec.network());
+      return;
+    }
+    if (!HostMounts.isMountPoint(NAMESPACES)) {
+      Files.createDirectories(spec.layout().run());
+      Files.writeString(netnsMountMarker(spec), "");
+    }
+    List<String> namespaces = new ArrayList<>();
+    namespaceNames(spec).forEach(name -> namespaces.add("netns add " + name));
+    runIpBatch(List.of(), namespaces);
+    String bridgeNamespace = NetworkDefaults.BRIDGE_NAMESPACE;
+    runIpBatch(
+        List.of("-n", bridgeNamespace),
+        List.of(
+            "link set lo up",
+            "link add " + NetworkDefaults.BRIDGE + " type bridge",
+            "link set " + NetworkDefaults.BRIDGE + " up"));
+    List<String> links = new ArrayList<>();
+    for (LocalNode place : spec.localNodes()) {
+      String node = place.name();
+      links.add(
+          "link add %s-f netns %s type veth peer name eth0 netns %s"
+              .formatted(node, bridgeNamespace, node));
+    }
+    links.add(
+        "link add %s type veth peer name khost-f netns %s"
+            .formatted(NetworkDefaults.HOST_LINK, bridgeNamespace));
+    for (String address : spec.network().addresses()) {
+      links.add(
+          "addr add %s dev %s".formatted(withPrefixLength(address), NetworkDefaults.HOST_LINK));
+    }
+    links.add("link set " + NetworkDefaults.HOST_LINK + " up");
+    links.addAll(routes(spec));
+    runIpBatch(List.of(), links);
+    List<String> ports =
+        new ArrayList<>(List.of("link set khost-f master " + NetworkDefaults.BRIDGE + " up"));
+    for (LocalNode place : spec.localNodes()) {
+      ports.add("link set " + place.name() + "-f master " + NetworkDefaults.BRIDGE + " up");
+    }
+    runIpBatch(List.of("-n", bridgeNamespace), ports);
+    for (LocalNode place : spec.localNodes()) {
+      buildNode(spec, place);
+    }
+  }
+
+  /**
+   * Appends the prefix length. The address is known to be unique, so IPv6 duplicate address
+   * detection is skipped.
+   */
+  private static String withPrefixLength(String address) {
+    return IpFamily.of(address) == IpFamily.IPV4 ? address + "/24" : address + "/64 nodad";
+  }
+
+  /**
+   * Routes the pod and service CIDRs through the first node, so that the API server can call
+   * webhooks and proxy to pods. Without these routes that traffic would leave the host.
+   */
+  private static List<String> routes(ClusterSpec spec) {
+    List<String> routes = new ArrayList<>();
+    String node = spec.localNodes().getFirst().address();
+    for (String cidrs : List.of(spec.network().serviceCidr(), spec.network().podCidr())) {
+      for (String cidr : cidrs.split(",")) {
+        routes.add(
+            "route add %s via %s dev %s metric 4096"
+                .formatted(
+                    cidr,
+                    NetworkDefaults.inFamily(IpFamily.of(cidr), node),
+                    NetworkDefaults.HOST_LINK));
+      }
+    }
+    return routes;
+  }
+
+  private static void buildNode(ClusterSpec spec, LocalNode place) throws IOException {
+    List<String> settings = new ArrayList<>();
+    List<String> addresses = new ArrayList<>(List.of("link set lo up"));
+    List<String> routes = new ArrayList<>(List.of("link set eth0 up"));
+    for (String cidr : spec.network().serviceCidr().split(",")) {
+      IpFamily family = IpFamily.of(cidr);
+      String address = NetworkDefaults.inFamily(family, place.address());
+      if (family == IpFamily.IPV6) {
+        // New namespaces can inherit the host's settings, which may disable IPv6.
+        settings.addAll(
+            List.of(
+                "net/ipv6/conf/all/disable_ipv6=0",
+                "net/ipv6/conf/default/disable_ipv6=0",
+                "net/ipv6/conf/all/accept_dad=0"));
+      }
+      settings.addAll(NodeSysctls.of(family, "eth0"));
+      addresses.add("addr add " + withPrefixLength(address) + " dev eth0");
+      // Without this route, connections from the node to a Service fail immediately.
+      routes.add("route add " + cidr + " dev eth0 src " + address);
+    }
+    applySysctls(place.name(), settings);
+    addresses.addAll(routes);
+    runIpBatch(List.of("-n", place.name()), addresses);
+  }
+
+  private static void applySysctls(String name, List<String> settings) throws IOException {
+    List<String> command =
+        new ArrayList<>(List.of("nsenter", "--net=" + namespace(name), "--", "sysctl", "-qw"));
+    command.addAll(settings);
+    CommandRunner.run(command.toArray(String[]::new));
+  }
+
+  private static void runIpBatch(List<String> options, List<String> lines) throws IOException {
+    List<String> command = new ArrayList<>(List.of("ip"));
+    command.addAll(options);
+    command.addAll(List.of("-batch", "-"));
+    CommandRunner.runWithInput(String.join("\n", lines) + "\n", command.toArray(String[]::new));
+  }
+
+  /**
+   * Returns whether {@code kfab} is a bridge namespace created by this class, rather than by other
+   * software.
+   */
+  public static boolean isOwnedByKontiki() throws IOException {
+    return Files.exists(namespace(NetworkDefaults.BRIDGE_NAMESPACE))
+        && CommandRunner.tryRun(
+                "",
+                List.of(
+                    "ip",
+                    "-n",
+                    NetworkDefaults.BRIDGE_NAMESPACE,
+                    "link",
+                    "show",
+                    NetworkDefaults.BRIDGE))
+            .isSuccess();
+  }
+
+  /**
+   * Removes the existing parts of the network. Deleting a namespace also deletes its rules and
+   * routes.
+   */
+  public static void remove(ClusterSpec spec) throws IOException {
+    if (spec.network().isHostNode()) {
+      HostNetworkSetup.remove(spec);
+      return;
+    }
+    if (Files.exists(LINKS.resolve(NetworkDefaults.HOST_LINK))) {
+      ConnectionHold.remove();
+      CommandRunner.run("ip", "link", "del", NetworkDefaults.HOST_LINK);
+    }
+    for (String name : namespaceNames(spec).reversed()) {
+      removeNamespace(name);
+    }
+    if (Files.exists(netnsMountMarker(spec)) && Files.isDirectory(NAMESPACES)) {
+      try (Stream<Path> others = Files.list(NAMESPACES)) {
+        if (others.findAny().isPresent()) {
+          return;
+        }
+      }
+      HostMounts.detachBelow(NAMESPACES);
+      Files.delete(NAMESPACES);
+    }
+  }
+
+  private static void removeNamespace(String name) throws IOException {
+    if (Files.exists(namespace(name))) {
+      CommandRunner.run("ip", "netns", "del", name);
+    }
+  }
+}

@@ -1,0 +1,337 @@
+package kontiki.node.host.machine;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.proxy.ProxyMode;
+import kontiki.node.proxy.SampleNftRules;
+import kontiki.node.proxy.network.PodNetwork;
+import kontiki.node.proxy.program.CommandRunner;
+import kontiki.orchestrator.api.value.IpFamily;
+
+/**
+ * Checks whether a cluster can run on this host. Each problem is one line that says what is wrong
+ * and how to fix it. Changes nothing, except for loading kernel modules.
+ */
+public final class PreflightChecks {
+
+  static final long DISK_BYTES = 2L << 30;
+  static final long MEMORY_BYTES_BASE = 900L << 20;
+  static final long MEMORY_BYTES_PER_INSTANCE = 250L << 20;
+
+  /**
+   * A Unix socket path is limited to 107 bytes, and the longest one below the data directory needs
+   * the rest.
+   */
+  static final int PATH_LIMIT = 70;
+
+  private static final int SOCKET_LIMIT = 107;
+
+  private static final List<String> MODULES =
+      List.of("overlay", "br_netfilter", "bridge", "veth", "nf_tables", "nft_masq", "nft_fib_ipv4");
+
+  private static final String KERNEL_PROBE_SCRIPT =
+      """
+      ip link add kb0 type bridge && ip link add kv0 type veth peer name kv1 && nft -f - <<'NFT'
+      table ip kontiki-trial {
+        map m { type ipv4_addr . inet_proto . inet_service : verdict; }
+        chain a { type nat hook prerouting priority dstnat; fib daddr type local meta l4proto . th dport vmap { tcp . 1 : accept }; numgen random mod 2 vmap { 0 : accept, 1 : accept }; }
+        chain b { type nat hook postrouting priority srcnat; meta mark 1 masquerade fully-random; }
+        chain c { type filter hook forward priority filter; ct state new reject; }
+      }
+      NFT
+      """;
+
+  private final Path dataDirectory;
+  private final int members;
+  private final int nodes;
+  private final List<String> problems = new ArrayList<>();
+
+  private PreflightChecks(Path dataDirectory, int members, int nodes) {
+    this.dataDirectory = dataDirectory;
+    this.members = members;
+    this.nodes = nodes;
+  }
+
+  /**
+   * Checks the OS, the user and the data directory path. Run this before looking for required
+   * programs.
+   */
+  public static List<String> basicProblems(Path dataDirectory) throws IOException {
+    List<String> problems = new ArrayList<>();
+    if (!System.getProperty("os.name").equals("Linux")) {
+      problems.add("this is " + System.getProperty("os.name") + ": a cluster needs Linux");
+    } else if (!isRoot()) {
+      problems.add("not root: creating network namespaces requires root; run with sudo");
+    }
+    if (!dataDirectory.toString().matches("[A-Za-z0-9._/-]+")) {
+      problems.add(
+          "--data-dir "
+              + dataDirectory
+              + " has unusual characters: use letters, digits, '.', '_', '-'");
+    } else if (dataDirectory.toString().length() > PATH_LIMIT) {
+      problems.add(
+          "--data-dir "
+              + dataDirectory
+              + " is too long for unix sockets: use one of at most "
+              + PATH_LIMIT
+              + " characters");
+    }
+    return problems;
+  }
+
+  private static boolean isRoot() throws IOException {
+    return Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
+  }
+
+  /** Returns all kernel and resource problems for a cluster of this size and these IP families. */
+  public static List<String> hostProblems(ClusterSpec spec) throws IOException {
+    List<String> problems = kernelProblems(spec);
+    problems.addAll(resourceProblems(spec));
+    return problems;
+  }
+
+  /** Returns the features that the kernel and nft lack. */
+  public static List<String> kernelProblems(ClusterSpec spec) throws IOException {
+    PreflightChecks preflight =
+        new PreflightChecks(spec.dataDirectory(), spec.members(), spec.nodes());
+    preflight.checkKernel();
+    if (preflight.problems.isEmpty() && spec.proxyMode() == ProxyMode.NFTABLES) {
+      nftProblem("nft").ifPresent(preflight.problems::add);
+    }
+    if (spec.network().families().contains(IpFamily.IPV6)) {
+      preflight.checkIpv6();
+    }
+    preflight.checkCgroups();
+    return preflight.problems;
+  }
+
+  /** Returns shortages of disk space, memory and inotify instances. */
+  public static List<String> resourceProblems(ClusterSpec spec) throws IOException {
+    PreflightChecks preflight =
+        new PreflightChecks(spec.dataDirectory(), spec.members(), spec.nodes());
+    preflight.checkDisk();
+    preflight.checkMemory();
+    preflight.checkInotify();
+    return preflight.problems;
+  }
+
+  /** Returns problems that affect some pods but do not prevent the cluster from running. */
+  public static List<String> warnings() throws IOException {
+    return HostMounts.isRootPropagating(
+            List.of(
+                Files.readString(Path.of("/proc/self/mountinfo"), StandardCharsets.ISO_8859_1)
+                    .split("\n")))
+        ? List.of()
+        : List.of(
+            "/ is not a shared mount, so pods that use mountPropagation, such as node-exporter,"
+                + " cannot start: run 'mount --make-rshared /' now or later");
+  }
+
+  /** Returns conflicts with other programs, or with an earlier run, that prevent a first start. */
+  public static List<String> conflicts(ClusterSpec spec) throws IOException {
+    PreflightChecks preflight =
+        new PreflightChecks(spec.dataDirectory(), spec.members(), spec.nodes());
+    preflight.checkPorts(spec.ports());
+    if (spec.network().isHostNode()) {
+      preflight.checkHostNode(spec);
+    } else {
+      preflight.checkLeftovers();
+    }
+    return preflight.problems;
+  }
+
+  /** Returns a problem for each required port that is in use. */
+  public static List<String> portConflicts(ClusterSpec spec) throws IOException {
+    PreflightChecks preflight =
+        new PreflightChecks(spec.dataDirectory(), spec.members(), spec.nodes());
+    preflight.checkPorts(spec.ports());
+    return preflight.problems;
+  }
+
+  private void checkKernel() throws IOException {
+    // Ignore modprobe failures: a module may be built in. The probe below shows what works.
+    String load = "command -v modprobe && modprobe -qa " + String.join(" ", MODULES) + "; true";
+    CommandRunner.tryRun("", List.of("sh", "-c", load));
+    if (!Files.readString(Path.of("/proc/filesystems")).contains("overlay")) {
+      problems.add("the kernel has no overlay file system: load it with 'modprobe overlay'");
+    }
+    if (!Files.exists(Path.of("/proc/sys/net/bridge/bridge-nf-call-iptables"))) {
+      problems.add(
+          "the kernel does not filter bridged packets: load it with 'modprobe br_netfilter'");
+    }
+    CommandRunner.Result result =
+        CommandRunner.tryRun(
+            "", List.of("unshare", "--net", "--", "sh", "-c", KERNEL_PROBE_SCRIPT));
+    if (!result.isSuccess()) {
+      problems.add(
+          "the kernel rejects a bridge, veth or nftables rules ("
+              + result.lastLine()
+              + "): load bridge, veth, nf_tables, nft_masq, nft_numgen, nft_fib_ipv4 and"
+              + " nft_reject_ipv4");
+    }
+  }
+
+  /**
+   * Loads a sample of the proxy's rules in a scratch network namespace, and returns the problem if
+   * that fails.
+   */
+  static Optional<String> nftProblem(String nft) throws IOException {
+    CommandRunner.Result result =
+        CommandRunner.tryRun(
+            SampleNftRules.nftScript(), List.of("unshare", "--net", "--", nft, "-f", "-"));
+    return result.isSuccess()
+        ? Optional.empty()
+        : Optional.of(
+            "nft or the kernel rejects the rules for Services ("
+                + result.errors().lines().findFirst().orElse(result.lastLine())
+                + "): install nftables 1.0.2 or newer, or use --proxy-mode iptables");
+  }
+
+  private void checkIpv6() throws IOException {
+    for (String links : List.of("all", "default")) {
+      Path setting = Path.of("/proc/sys/net/ipv6/conf", links, "disable_ipv6");
+      // Read as lines: the kernel returns a sysctl in the first read only.
+      if (!Files.exists(setting) || !Files.readAllLines(setting).getFirst().strip().equals("0")) {
+        problems.add(
+            "the cluster uses IPv6, which is disabled on this host: enable it with 'sysctl"
+                + " net.ipv6.conf."
+                + links
+                + ".disable_ipv6=0'");
+      }
+    }
+  }
+
+  private void checkDisk() throws IOException {
+    Path existing = dataDirectory;
+    while (!Files.exists(existing)) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    FileStore store = Files.getFileStore(existing);
+    if (store.getUsableSpace() < DISK_BYTES) {
+      problems.add(
+          "only "
+              + (store.getUsableSpace() >> 20)
+              + " MB are free for "
+              + dataDirectory
+              + ": at least "
+              + (DISK_BYTES >> 20)
+              + " MB are required; free some space, or choose another --data-dir");
+    }
+  }
+
+  private void checkMemory() throws IOException {
+    long needed = MEMORY_BYTES_BASE + MEMORY_BYTES_PER_INSTANCE * (members - 1L + nodes);
+    for (String line : Files.readAllLines(Path.of("/proc/meminfo"))) {
+      if (line.startsWith("MemAvailable:")) {
+        long available = Long.parseLong(line.replaceAll("\\D", "")) << 10;
+        if (available < needed) {
+          problems.add(
+              "only "
+                  + (available >> 20)
+                  + " MB of memory are available and this cluster needs about "
+                  + (needed >> 20)
+                  + " MB: stop other programs, or use fewer --nodes or --members");
+        }
+      }
+    }
+  }
+
+  private void checkInotify() throws IOException {
+    // A few instances for each containerd, plus some for the rest of the host.
+    long needed = 16 + 4L * nodes;
+    Path setting = Path.of("/proc/sys/fs/inotify/max_user_instances");
+    // Read as lines: the kernel returns a sysctl in the first read only.
+    long limit = Long.parseLong(Files.readAllLines(setting).getFirst().strip());
+    if (limit < needed) {
+      problems.add(
+          "fs.inotify.max_user_instances is "
+              + limit
+              + ": raise it with 'sysctl fs.inotify.max_user_instances=512'");
+    }
+  }
+
+  private void checkCgroups() throws IOException {
+    switch (ClusterCgroups.version()) {
+      case V1 -> {}
+      case V2 -> {
+        List<String> missing = ClusterCgroups.missingV2Controllers();
+        if (!missing.isEmpty()) {
+          problems.add(
+              "cgroup v2 lacks the controllers "
+                  + String.join(", ", missing)
+                  + ": unmount the cgroup v1 hierarchies, or boot with"
+                  + " 'systemd.unified_cgroup_hierarchy=1'");
+        }
+      }
+      case NONE ->
+          problems.add(
+              "no cgroups are mounted at /sys/fs/cgroup: mount cgroup v2 with 'mount -t cgroup2"
+                  + " none /sys/fs/cgroup'");
+    }
+  }
+
+  private void checkPorts(List<Integer> ports) throws IOException {
+    List<ListeningSocket> listeners = ListeningSocket.all();
+    for (int port : ports) {
+      for (ListeningSocket listener : listeners) {
+        if (listener.port() == port && listener.conflictsWithLoopback()) {
+          problems.add(
+              "port "
+                  + port
+                  + " is in use by "
+                  + listener.describeOwner()
+                  + ": stop it, then try again");
+          break;
+        }
+      }
+    }
+  }
+
+  /**
+   * Checks a host that is itself the node. Starting would break another pod network that uses the
+   * same bridge.
+   */
+  private void checkHostNode(ClusterSpec spec) throws IOException {
+    if (CommandRunner.tryRun("", List.of("ip", "link", "show", PodNetwork.BRIDGE)).isSuccess()) {
+      problems.add(
+          "the interface "
+              + PodNetwork.BRIDGE
+              + " already exists: stop the other pod network on this host, then run 'ip link del "
+              + PodNetwork.BRIDGE
+              + "'");
+    }
+    String node = spec.network().node();
+    if (spec.layout().runtimeSocket(node).toString().length() > SOCKET_LIMIT) {
+      problems.add(
+          "the node name "
+              + node
+              + " is too long for unix sockets below "
+              + dataDirectory
+              + ": choose a shorter one with --node-name");
+    }
+  }
+
+  private void checkLeftovers() throws IOException {
+    for (String leftover : NodeBridgeNetwork.existingParts(nodes)) {
+      problems.add(
+          leftover
+              + " already exists: run '"
+              + ProgramName.NAME
+              + " down' to clean up after an earlier run");
+    }
+    String network = "10.200.0.";
+    if (CommandRunner.run("ip", "-4", "-o", "addr").contains(" " + network)
+        && NodeBridgeNetwork.existingParts(nodes).isEmpty()) {
+      problems.add("an interface has an address in 10.200.0.0/24, which the nodes need: remove it");
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package kontiki.node.host.machine;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kontiki.node.host.images.HostFeatures;
+
+/** Finds and installs the distribution packages that a cluster needs. */
+public final class SystemPackages {
+
+  /** A package that counts as installed if any of these files exists. */
+  private record RequiredPackage(String name, List<String> anyOf) {
+    Optional<Path> find(Path root) {
+      return anyOf.stream()
+          .map(file -> Path.of(root.toString(), file))
+          .filter(Files::exists)
+          .findFirst();
+    }
+  }
+
+  /** The locations used by Debian, the CNI project and Fedora. */
+  private static final List<String> CNI_DIRECTORIES =
+      List.of("/usr/lib/cni", "/opt/cni/bin", "/usr/libexec/cni");
+
+  private static final RequiredPackage BUSYBOX = program("busybox-static", "busybox");
+
+  private static final List<RequiredPackage> REQUIRED =
+      List.of(
+          program("containerd", "containerd"),
+          program("runc", "runc"),
+          new RequiredPackage(
+              "containernetworking-plugins",
+              CNI_DIRECTORIES.stream().map(directory -> directory + "/bridge").toList()),
+          program("nftables", "nft"),
+          program("iptables", "iptables"),
+          program("conntrack", "conntrack"),
+          BUSYBOX,
+          program("iproute2", "ip"),
+          program("procps", "sysctl"),
+          program("util-linux", "nsenter"));
+
+  /** The packages that Fedora and RHEL name differently from Debian. */
+  private static final Map<String, String> DNF_NAMES =
+      Map.of(
+          "iptables", "iptables-nft",
+          "conntrack", "conntrack-tools",
+          "busybox-static", "busybox",
+          "iproute2", "iproute",
+          "procps", "procps-ng");
+
+  private static final Path ROOT = Path.of("/");
+  private static final Path POLICY_RC_D = Path.of("/usr/sbin/policy-rc.d");
+
+  private SystemPackages() {}
+
+  private static RequiredPackage program(String name, String program) {
+    return new RequiredPackage(
+        name,
+        Stream.of("/usr/bin", "/usr/sbin", "/bin", "/sbin", "/usr/local/bin", "/usr/local/sbin")
+            .map(directory -> directory + "/" + program)
+            .toList());
+  }
+
+  /** Returns the Debian names of the packages that are not installed. */
+  public static List<String> missing() {
+    return missing(ROOT, true);
+  }
+
+  /**
+   * Returns only the missing packages that are essential. An existing cluster still starts without
+   * AppArmor.
+   */
+  public static List<String> missingToRun() {
+    return missing(ROOT, false);
+  }
+
+  static List<String> missing(Path root, boolean withAppArmor) {
+    List<String> missing = new ArrayList<>();
+    REQUIRED.stream()
+        .filter(required -> required.find(root).isEmpty())
+        .forEach(required -> missing.add(required.name()));
+    try {
+      if (withAppArmor
+          && HostFeatures.kernelHasAppArmor(root)
+          && !HostFeatures.of(root).appArmor()) {
+        missing.add("apparmor");
+      }
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+    return List.copyOf(missing);
+  }
+
+  /** Returns the error message for a host without apt-get. */
+  public static String installHint(List<String> missing) {
+    return installHint(ROOT, missing);
+  }
+
+  static String installHint(Path root, List<String> missing) {
+    if (!Files.exists(root.resolve("usr/bin/dnf"))) {
+      return "packages are missing: install your distribution's " + String.join(" ", missing);
+    }
+    return missing.stream()
+        .map(name -> DNF_NAMES.getOrDefault(name, name))
+        .collect(Collectors.joining(" ", "packages are missing: run 'dnf install ", "'"));
+  }
+
+  /** Returns the path of busybox. */
+  public static Path busybox() {
+    return BUSYBOX.find(ROOT).orElse(Path.of("/bin/busybox"));
+  }
+
+  /** Returns the directory of the CNI plugins. */
+  public static Path cniPlugins() {
+    return CNI_DIRECTORIES.stream()
+        .map(Path::of)
+        .filter(directory -> Files.exists(directory.resolve("bridge")))
+        .findFirst()
+        .orElse(Path.of("/usr/lib/cni"));
+  }
+
+  public static boolean canInstall() {
+    return Files.exists(Path.of("/usr/bin/apt-get"));
+  }
+
+  /**
+   * Installs packages without starting their services, because the cluster runs its own containerd
+   * for each node.
+   */
+  public static void install(List<String> packages) throws IOException, InterruptedException {
+    boolean createdPolicy = false;
+    if (!Files.exists(POLICY_RC_D)) {
+      Files.writeString(POLICY_RC_D, "#!/bin/sh\nexit 101\n");
+      Files.setPosixFilePermissions(POLICY_RC_D, PosixFilePermissions.fromString("rwxr-xr-x"));
+      createdPolicy = true;
+    }
+    try {
+      aptGet(List.of("update", "-qq"));
+      List<String> install =
+          new ArrayList<>(List.of("install", "-y", "-qq", "--no-install-recommends"));
+      install.addAll(packages);
+      aptGet(install);
+    } finally {
+      if (createdPolicy) {
+        Files.deleteIfExists(POLICY_RC_D);
+      }
+    }
+    List<String> stillMissing = missing().stream().filter(packages::contains).toList();
+    if (!stillMissing.isEmpty()) {
+      throw new IOException(
+          "still missing after apt-get install: " + String.join(" ", stillMissing));
+    }
+  }
+
+  private static void aptGet(List<String> arguments) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("apt-get"));
+    command.addAll(arguments);
+    Path log = Files.createTempFile("kontiki-apt", ".log");
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("DEBIAN_FRONTEND", "noninteractive");
+    builder.redirectErrorStream(true).redirectOutput(log.toFile());
+    builder.redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
+    int code = builder.start().waitFor();
+    if (code != 0) {
+      throw new IOException(
+          String.join(" ", command) + " failed (" + code + "); its output is in " + log);
+    }
+    Files.delete(log);
+  }
+}

@@ -1,0 +1,205 @@
+package kontiki.node.host.network;
+
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.proxy.peers.PeerNode;
+import kontiki.node.proxy.peers.PeerReachability;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.pki.transport.Reach.Obstacle;
+
+/**
+ * Reports which nodes can reach each other and explains each failure. Does no I/O.
+ *
+ * @param nodes all known nodes
+ * @param incompleteReason why the list of nodes may be incomplete; empty if it is complete
+ */
+public record ConnectivityReport(List<NodeConnectivity> nodes, String incompleteReason) {
+  private static final String FORMAT = "%-16s %-16s %-6s %-8s %-11s %s";
+  private static final String THIS_HOST = "this machine";
+
+  /** Groups the failed connections that have the same target node and cause. */
+  private record Failure(PeerNode to, Obstacle obstacle) {}
+
+  public ConnectivityReport {
+    nodes = nodes.stream().sorted(Comparator.comparing(node -> node.peer().name())).toList();
+  }
+
+  /** Returns whether every node is Ready, responds, and reaches the peers that it probes. */
+  public boolean isHealthy() {
+    return incompleteReason.isEmpty() && problems().isEmpty();
+  }
+
+  /** Formats the report as a table followed by the problems. */
+  public String text() {
+    List<String> lines = new ArrayList<>();
+    lines.add(FORMAT.formatted("NODE", "ADDRESS", "READY", "REACHES", "REACHED BY", "SLOWEST WAY"));
+    nodes.forEach(node -> lines.add(formatRow(node)));
+    lines.add("");
+    if (!incompleteReason.isEmpty()) {
+      lines.add(incompleteReason);
+    }
+    List<String> problems = problems();
+    lines.addAll(problems);
+    if (problems.isEmpty()) {
+      lines.add(healthySummary());
+    }
+    return String.join(System.lineSeparator(), lines);
+  }
+
+  private String healthySummary() {
+    if (nodes.size() == 1) {
+      return "There is only one node, so there are no connections to check.";
+    }
+    return nodes.size() > PeerNode.MAX_WATCHED + 1
+        ? "Each node probes " + PeerNode.MAX_WATCHED + " others, and reaches them."
+        : "All nodes reach each other.";
+  }
+
+  private String formatRow(NodeConnectivity node) {
+    List<PeerReachability> to =
+        nodes.stream()
+            .flatMap(item -> item.links().stream())
+            .filter(link -> link.peer().name().equals(node.peer().name()))
+            .toList();
+    String slowest =
+        node.links().stream()
+            .filter(PeerReachability::isReachable)
+            .max(Comparator.comparing(PeerReachability::roundTrip))
+            .map(link -> millis(link) + " to " + link.peer().name())
+            .orElse("-");
+    return FORMAT.formatted(
+        node.peer().name(),
+        node.peer().address(),
+        node.notReadyReason().isEmpty() ? "yes" : "no",
+        node.queryFailure().isEmpty() ? reachedRatio(node.links()) : "?",
+        reachedRatio(to),
+        slowest);
+  }
+
+  private static String reachedRatio(List<PeerReachability> links) {
+    return links.isEmpty()
+        ? "-"
+        : links.stream().filter(PeerReachability::isReachable).count() + " of " + links.size();
+  }
+
+  private static String millis(PeerReachability link) {
+    double nanos = link.roundTrip().toNanos();
+    return String.format(Locale.ROOT, "%.1f ms", nanos / TimeUnit.MILLISECONDS.toNanos(1));
+  }
+
+  /** Returns one sentence for each problem. */
+  List<String> problems() {
+    List<String> problems = new ArrayList<>();
+    for (NodeConnectivity node : nodes) {
+      node.notReadyReason()
+          .ifPresent(reason -> problems.add(node.peer().name() + " is not Ready: " + reason));
+    }
+    if (nodes.size() > 1) {
+      nodes.stream()
+          .filter(node -> node.queryFailure().isEmpty() && node.links().isEmpty())
+          .forEach(node ->
+              problems.add(
+                  node.peer().name()
+                      + " has not reported its connectivity yet: it has just started, or runs an"
+                      + " older release"));
+    }
+    Map<Failure, Map<String, PeerReachability>> failures = new LinkedHashMap<>();
+    nodes.forEach(node ->
+        Stream.concat(
+                node.queryFailure().stream().map(link -> Map.entry(THIS_HOST, link)),
+                node.links().stream().map(link -> Map.entry(node.peer().name(), link)))
+            .filter(link -> !link.getValue().isReachable())
+            .forEach(link -> {
+              PeerReachability reachability = link.getValue();
+              Failure failure =
+                  new Failure(reachability.peer(), reachability.parseFailure().orElseThrow());
+              failures
+                  .computeIfAbsent(failure, _ -> new LinkedHashMap<>())
+                  .put(link.getKey(), reachability);
+            }));
+    failures.forEach((failure, from) -> problems.add(describeFailure(failure, from)));
+    return problems;
+  }
+
+  private String describeFailure(Failure failure, Map<String, PeerReachability> from) {
+    PeerReachability first =
+        from.values().stream().min(Comparator.comparing(PeerReachability::since)).orElseThrow();
+    return String.join(", ", from.keySet())
+        + (from.size() == 1 ? " is unable to reach " : " are unable to reach ")
+        + failure.to().name()
+        + " at "
+        + failure.to().address()
+        + ":"
+        + NetworkDefaults.PROXY_PORT
+        + " since "
+        + first.since().truncatedTo(ChronoUnit.SECONDS)
+        + ": "
+        + explain(failure, first.detail());
+  }
+
+  private String explain(Failure failure, String detail) {
+    String node = failure.to().name();
+    return switch (failure.obstacle()) {
+      case REFUSED ->
+          "connection refused. The proxy on "
+              + node
+              + " is not running (check '"
+              + ProgramName.NAME
+              + " status' there), or a firewall rejects the port";
+      case SILENT ->
+          "no response. "
+              + (isUnready(node)
+                  ? "Its host is down or hung"
+                  : "A firewall drops packets to the port")
+              + ", or the network is partitioned";
+      case NO_ROUTE -> "no route to this address (" + detail + "), or its host is down";
+      case CERTIFICATE ->
+          "a certificate was rejected ("
+              + detail
+              + "). Run '"
+              + ProgramName.NAME
+              + " pki verify' for details";
+      case BROKEN -> "the connection was closed before the response (" + detail + ")";
+    };
+  }
+
+  private boolean isUnready(String name) {
+    return nodes.stream()
+        .filter(node -> node.peer().name().equals(name))
+        .anyMatch(node -> node.notReadyReason().isPresent());
+  }
+
+  /** Returns the report as JSON, with every connection and the same problem messages. */
+  public JsonObject toJson() {
+    JsonArray list = new JsonArray();
+    for (NodeConnectivity node : nodes) {
+      JsonObject item =
+          JsonObject.of(
+              "name",
+              node.peer().name(),
+              "address",
+              node.peer().address(),
+              "ready",
+              node.notReadyReason().isEmpty(),
+              "answers",
+              node.queryFailure().isEmpty(),
+              "ways",
+              node.links().stream().map(PeerReachability::toJson).toList());
+      list.append(item);
+    }
+    List<String> problems =
+        new ArrayList<>(incompleteReason.isEmpty() ? List.of() : List.of(incompleteReason));
+    problems.addAll(problems());
+    return JsonObject.of("nodes", list, "problems", problems);
+  }
+}

@@ -1,0 +1,139 @@
+package kontiki.node.host.plane;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import kontiki.kvstore.api.pb.Member;
+import kontiki.node.host.cluster.ApiServerList;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.supervise.KubeconfigGenerator;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.DeleteOptions;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.ca.PkiDirectory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes a control plane from a cluster that keeps running without it. */
+public final class ControlPlaneRemover {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneRemover.class);
+
+  private final ClusterSpec spec;
+
+  /**
+   * Creates a remover that runs on a control plane.
+   *
+   * @param spec the spec of this host
+   */
+  public ControlPlaneRemover(ClusterSpec spec) {
+    this.spec = spec;
+  }
+
+  private PkiDirectory pki() {
+    return PkiDirectory.open(spec.layout().pki());
+  }
+
+  /** Returns the etcd client URLs of all known control planes, with the local one last. */
+  private List<String> etcdEndpoints() throws IOException {
+    return ApiServerList.read(spec).reversed().stream()
+        .map(ApiServerList::host)
+        .map(EtcdMembership::clientUrl)
+        .toList();
+  }
+
+  /** Returns whether this host knows of other control planes. Reads only local files. */
+  public boolean hasOthers() throws IOException {
+    return spec.joined().isPresent() || ApiServerList.read(spec).size() > 1;
+  }
+
+  /**
+   * Removes this host's etcd member.
+   *
+   * @return whether other members remain
+   */
+  public boolean leave() throws IOException, InterruptedException {
+    try (EtcdMembership members = EtcdMembership.connect(etcdEndpoints(), pki())) {
+      return members.leave(EtcdMembership.peerUrl(spec.network().address()));
+    }
+  }
+
+  /**
+   * Returns a self-contained kubeconfig for the remaining API servers, which still works after the
+   * local files are deleted.
+   */
+  public KubeConfig kubeconfigForOthers() throws IOException {
+    List<String> others =
+        ApiServerList.read(spec).stream()
+            .filter(server -> !server.equals(spec.network().server()))
+            .map(server -> "https://" + server)
+            .toList();
+    return new KubeconfigGenerator(pki(), spec.network()).admin().withServers(others);
+  }
+
+  /**
+   * Removes the etcd member and the Node of a control plane whose host is lost.
+   *
+   * @param name the node name, or the member name if the Node no longer exists
+   * @throws IOException if the member still responds or does not exist
+   */
+  public void remove(String name) throws IOException, InterruptedException {
+    try (ApiClient api =
+            ApiClient.connect(KubeConfig.load(KubeconfigGenerator.hostKubeconfig(spec)));
+        EtcdMembership members = EtcdMembership.connect(etcdEndpoints(), pki())) {
+      Optional<Node> node = api.resource(Node.class).find(name);
+      Optional<String> address = node.flatMap(ControlPlaneRemover::address);
+      List<Member> lost =
+          members.all().stream()
+              .filter(member ->
+                  member.getName().equals(name)
+                      || address
+                          .filter(hostAddress ->
+                              member
+                                  .getPeerURLsList()
+                                  .contains(EtcdMembership.peerUrl(hostAddress)))
+                          .isPresent())
+              .toList();
+      if (lost.isEmpty()) {
+        throw new IOException(
+            "there is no etcd member on "
+                + name
+                + ": run '"
+                + ProgramName.NAME
+                + " status' to list the members");
+      }
+      if (EtcdMembership.responds(lost.getFirst(), pki())) {
+        throw new IOException(
+            name
+                + " is still running: run '"
+                + ProgramName.NAME
+                + " reset' there instead; nothing was changed");
+      }
+      boolean unused = members.leave(lost.getFirst().getPeerURLs(0));
+      if (node.isPresent()) {
+        boolean deleted = api.resource(Node.class).deleteIfPresent(name, DeleteOptions.DEFAULT);
+        LOG.debug("node={} deleted={}", name, deleted);
+      }
+    }
+  }
+
+  /** Returns the node's InternalIP. */
+  private static Optional<String> address(Node node) {
+    return node.getStatus() == null
+        ? Optional.empty()
+        : node.getStatus().getAddresses().stream()
+            .filter(item -> item.getType().equals("InternalIP"))
+            .map(NodeAddress::getAddress)
+            .findFirst();
+  }
+
+  /** Returns whether a node is Ready and runs on a host other than the one with this address. */
+  public static boolean isReadyOnOtherHost(Node node, String hostAddress) {
+    return node.getStatus() != null
+        && node.getStatus().getConditions().stream()
+            .anyMatch(item -> "Ready".equals(item.getType()) && "True".equals(item.getStatus()))
+        && !address(node).equals(Optional.of(hostAddress));
+  }
+}

@@ -1,0 +1,92 @@
+package kontiki.node.host.plane;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import kontiki.kvstore.api.pb.Member;
+
+/**
+ * Reports the etcd members and how many more failures the cluster tolerates. Does no I/O.
+ *
+ * @param members all members
+ * @param responding the IDs of the members that currently respond
+ */
+public record EtcdQuorumStatus(List<Member> members, Set<Long> responding) {
+
+  public EtcdQuorumStatus {
+    members = List.copyOf(members);
+    responding = Set.copyOf(responding);
+  }
+
+  /** Returns how many voters can fail before quorum is lost. Negative if it is already lost. */
+  int failureTolerance() {
+    long voters = members.stream().filter(EtcdMembership::isVoter).count();
+    long present =
+        members.stream()
+            .filter(EtcdMembership::isVoter)
+            .filter(member -> responding.contains(member.getID()))
+            .count();
+    return Math.toIntExact(present - (voters / 2 + 1));
+  }
+
+  /**
+   * Returns whether a member may restart: either quorum survives it, or it is the only voter and is
+   * healthy.
+   */
+  public boolean allowsRestart() {
+    return members.stream().filter(EtcdMembership::isVoter).count() == 1
+        ? failureTolerance() >= 0
+        : failureTolerance() > 0;
+  }
+
+  /** Returns a one-line summary. */
+  public String text() {
+    List<Member> voters = members.stream().filter(EtcdMembership::isVoter).toList();
+    StringBuilder text = new StringBuilder("Store: ");
+    text.append(voters.size())
+        .append(voters.size() == 1 ? " member, " : " members, ")
+        .append(names(voters));
+    List<Member> unreachable =
+        voters.stream().filter(member -> !responding.contains(member.getID())).toList();
+    if (!unreachable.isEmpty()) {
+      text.append("; unreachable: ").append(names(unreachable));
+    }
+    int tolerance = failureTolerance();
+    if (tolerance < 0) {
+      text.append(". Quorum is lost: writes fail until ")
+          .append(-tolerance)
+          .append(" more voting member(s) recover.");
+    } else if (tolerance == 0) {
+      text.append(
+          unreachable.isEmpty()
+              ? ". It tolerates no member failure."
+              : ". It tolerates no further failure.");
+    } else {
+      text.append(". It survives the loss of ").append(tolerance).append('.');
+    }
+    List<Member> learners =
+        members.stream().filter(member -> !EtcdMembership.isVoter(member)).toList();
+    if (!learners.isEmpty()) {
+      text.append(' ')
+          .append(names(learners))
+          .append(learners.size() == 1 ? " is a" : " are each a")
+          .append(" learner (non-voting)")
+          .append(voters.size() == 1 ? " until a third control plane joins." : ".");
+    }
+    return text.toString();
+  }
+
+  private static String names(List<Member> members) {
+    return members.stream().map(EtcdQuorumStatus::name).collect(Collectors.joining(", "));
+  }
+
+  /** Returns the member's name, with its host address unless that is loopback. */
+  private static String name(Member member) {
+    String host = URI.create(member.getPeerURLs(0)).getHost();
+    if (member.getName().isEmpty()) {
+      return host;
+    }
+    return host.startsWith("127.") ? member.getName() : member.getName() + " (" + host + ")";
+  }
+}

@@ -1,0 +1,330 @@
+package kontiki.node.host.record;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import kontiki.node.host.Main;
+import kontiki.node.host.bringup.ClusterBootstrapper;
+import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.machine.ClusterProcessFinder;
+import kontiki.node.host.machine.HostMounts;
+import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.host.supervise.ComponentLauncher;
+import kontiki.node.host.supervise.ComponentPhase;
+import kontiki.node.host.supervise.ComponentReport;
+import kontiki.node.host.supervise.LocalCertificateRenewer;
+import kontiki.node.host.supervise.ProcessSpec;
+import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.node.host.supervise.SupervisedComponent;
+import kontiki.node.host.supervise.Supervisor;
+import kontiki.node.host.supervise.SupervisorStateFile;
+import kontiki.node.host.teardown.ConditionPoller;
+import kontiki.node.host.teardown.DirectoryTrees;
+import kontiki.node.proxy.program.CommandRunner;
+import kontiki.pki.ca.PkiDirectory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * Runs a small cluster once, with the same processes as {@code up}, so that each JVM records an AOT
+ * cache (JEP 514, 515) of its classes and hot method profiles. This process is recorded too: it
+ * acts as the supervisor and runs CLI commands. The container runtime is a fake. {@code .ci/record}
+ * runs this command in a separate network namespace, where the cluster's addresses and ports are
+ * free and the proxy's rules affect nothing else.
+ */
+@Command(
+    name = "train",
+    mixinStandardHelpOptions = true,
+    description = "Run a small cluster once to record the AOT caches (used by .ci/record).")
+public final class AotTrainCommand implements Callable<Integer> {
+  private static final Duration TIMEOUT = Duration.ofSeconds(240);
+
+  /**
+   * Extra time for node components. A first {@code up} may still be installing the packages they
+   * need.
+   */
+  private static final Duration NODE_TIMEOUT = Duration.ofSeconds(60);
+
+  /** The header lines of /proc/net/dev. If only one interface follows, it is lo. */
+  private static final int HEADER_LINES = 2;
+
+  private static final int ROUNDS = 3;
+
+  @Option(
+      names = "--into",
+      required = true,
+      paramLabel = "DIR",
+      description = "Output directory for control-plane.aot, node.aot, etcd.aot and kv.aot.")
+  private Path outputDirectory = Path.of("");
+
+  /** Called by picocli. */
+  public AotTrainCommand() {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    long links = Files.readAllLines(Path.of("/proc/self/net/dev")).size() - HEADER_LINES;
+    if (links != 1 || !DirectoryTrees.isEmpty(Path.of("/sys/fs/cgroup"))) {
+      throw new IOException(
+          "this command must run in separate namespaces, with no network and no cgroups: use"
+              + " .ci/record");
+    }
+    CommandRunner.run("ip", "link", "set", "lo", "up");
+    for (String address : List.of(NetworkDefaults.HOST_IP, NetworkDefaults.nodeAddress(1))) {
+      CommandRunner.run("ip", "addr", "add", address + "/24", "dev", "lo");
+    }
+    Path directory = Files.createTempDirectory("kontiki-train");
+    try {
+      train(directory);
+    } finally {
+      // The kubelet leaves its directory mounted on exit, because its pods normally keep running.
+      HostMounts.detachBelow(directory);
+      DirectoryTrees.delete(directory);
+    }
+    return 0;
+  }
+
+  private void train(Path directory) throws IOException, InterruptedException {
+    ClusterSpec spec =
+        new ClusterSpec(
+            UUID.randomUUID().toString(),
+            ClusterSpec.localMachineId(),
+            directory,
+            1,
+            1,
+            ProcessMode.SHARED,
+            Optional.empty());
+    DataDirLayout layout = spec.layout();
+    String node = NetworkDefaults.nodeName(1);
+    Files.createDirectories(layout.temporary());
+    Files.createDirectories(layout.cniConfiguration(node));
+    spec.write(layout.spec());
+    StepPrinter silentTimeline = new StepPrinter(new PrintWriter(Writer.nullWriter()));
+    PkiDirectory pki = new ClusterBootstrapper(spec, silentTimeline).prepareCredentials();
+    ProcessTopology topology = new ProcessTopology(spec, pki);
+    List<ProcessSpec> processes =
+        topology.processes().stream()
+            .filter(process -> !process.name().equals(ProcessTopology.runtimeName(1)))
+            .map(this::withRecording)
+            .toList();
+    ClusterProcessFinder running = new ClusterProcessFinder(spec.id());
+    try (FakeCriServer runtime = new FakeCriServer(layout.runtimeSocket(node))) {
+      assert runtime != null;
+      InstantSource clock = InstantSource.system();
+      LocalCertificateRenewer renewal = new LocalCertificateRenewer(layout, pki, clock);
+      Thread supervisor = supervise(new Supervisor(spec, processes, renewal, clock));
+      try {
+        awaitHealth(layout, processes);
+        runWorkload(directory);
+      } finally {
+        supervisor.interrupt();
+        supervisor.join();
+        processes.reversed().forEach(process -> stopAndAwaitCache(running, process.name()));
+      }
+    } finally {
+      running.all().forEach(ProcessIdentity::kill);
+    }
+    new EtcdAotTraining(directory.resolve("alone"), pki, aotCacheOption("etcd.aot")).run();
+  }
+
+  /** Returns the process with AOT recording enabled, and outside its node's namespaces. */
+  private ProcessSpec withRecording(ProcessSpec process) {
+    String cache = process.name().substring(process.name().indexOf('/') + 1) + ".aot";
+    SortedMap<String, String> environment = new TreeMap<>(process.environment());
+    environment.merge(
+        ComponentLauncher.JVM_OPTIONS_VARIABLE,
+        aotCacheOption(cache),
+        (options, more) -> options + " " + more);
+    return new ProcessSpec(
+        process.name(),
+        Optional.empty(),
+        process.command(),
+        environment,
+        process.log(),
+        process.components());
+  }
+
+  private String aotCacheOption(String cache) {
+    return "-XX:AOTCacheOutput=" + outputDirectory.resolve(cache);
+  }
+
+  private static Thread supervise(Supervisor supervisor) {
+    return Thread.ofPlatform()
+        .start(() -> {
+          try {
+            supervisor.run();
+          } catch (IOException failed) {
+            System.err.println("error: the supervisor failed during AOT training: " + failed);
+          } catch (InterruptedException done) {
+            Thread.currentThread().interrupt();
+          }
+        });
+  }
+
+  /** Runs the commands that a new user typically runs first, some of them several times. */
+  private void runWorkload(Path directory) throws IOException, InterruptedException {
+    String admin = "--kubeconfig=" + new DataDirLayout(directory).adminKubeconfig();
+    run("status", "--data-dir=" + directory);
+    Path manifest = Files.writeString(directory.resolve("train.yaml"), MANIFEST);
+    run("ctl", "apply", "-f", manifest.toString(), admin);
+    for (int i = 0; i < ROUNDS; i++) {
+      run("ctl", "get", "pods", "-o", "wide", admin);
+      run("ctl", "scale", "deployment/train", "--replicas=" + i % 3, admin);
+      run("kv", "put", "train/" + i, "value", "--data-dir=" + directory);
+      run("kv", "get", "--prefix", "train/", "--data-dir=" + directory);
+    }
+    run("ctl", "create", "deployment", "web", "--image=nginx", "--replicas=0", admin);
+    run("ctl", "rollout", "status", "deployment/web", "--timeout=5s", admin);
+    run("ctl", "expose", "deployment", "web", "--port=80", admin);
+    run("ctl", "get", "service", "web", "-o", "jsonpath={.spec.ports[0].port}", admin);
+    run("ctl", "describe", "deployment", "train", admin);
+    run("ctl", "delete", "-f", manifest.toString(), "--wait=false", admin);
+    run("--help");
+    recordKv(directory);
+  }
+
+  /** Records the {@code kv} command in a separate process, which has a short class path. */
+  private void recordKv(Path directory) throws IOException, InterruptedException {
+    ProcessBuilder command =
+        new ProcessBuilder(
+            System.getenv(ComponentLauncher.SCRIPT_VARIABLE),
+            "kv",
+            "get",
+            "train/0",
+            "--data-dir=" + directory);
+    Map<String, String> environment = command.environment();
+    environment.put(
+        ComponentLauncher.JVM_OPTIONS_VARIABLE,
+        aotCacheOption("kv.aot") + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m");
+    int code =
+        command
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start()
+            .waitFor();
+    if (code != 0) {
+      throw new IOException("cannot record the kv command: exit code " + code);
+    }
+  }
+
+  /** Stops a process and waits until it has written its cache. */
+  private static void stopAndAwaitCache(ClusterProcessFinder running, String name) {
+    Optional<ProcessIdentity> process = running.component(name);
+    process.ifPresent(ProcessIdentity::terminate);
+    if (!ConditionPoller.until(TIMEOUT, () -> process.filter(ProcessIdentity::isAlive).isEmpty())) {
+      System.err.println("error: " + name + " did not exit, so its cache is missing");
+    }
+  }
+
+  private static int run(String... arguments) {
+    return Main.run(
+        new PrintWriter(Writer.nullWriter()), new PrintWriter(Writer.nullWriter()), arguments);
+  }
+
+  /**
+   * Waits for the components to become healthy by polling the supervisor's state file, which adds
+   * nothing to the recordings. A host that only runs etcd may lack the node packages; node
+   * processes are then recorded only partially.
+   */
+  private static void awaitHealth(DataDirLayout layout, List<ProcessSpec> processes)
+      throws IOException {
+    List<String> components =
+        processes.stream()
+            .flatMap(item -> item.components().stream())
+            .map(SupervisedComponent::name)
+            .toList();
+    List<String> controlPlane = components.stream().filter(name -> !name.contains("/")).toList();
+    if (!ConditionPoller.until(TIMEOUT, () -> healthy(layout).containsAll(controlPlane))) {
+      throw new IOException("the cluster for AOT training did not start: " + reports(layout));
+    }
+    if (!ConditionPoller.until(NODE_TIMEOUT, () -> healthy(layout).containsAll(components))) {
+      reports(layout).stream()
+          .filter(item -> item.phase() != ComponentPhase.RUNNING)
+          .forEach(item ->
+              System.err.println(
+                  "warning: "
+                      + item.name()
+                      + " was only partially recorded: "
+                      + item.problem()
+                      + "; for a full recording, install the packages that 'kontiki up' installs"
+                      + " and run .ci/build and .ci/record"));
+    }
+  }
+
+  private static Set<String> healthy(DataDirLayout layout) {
+    return reports(layout).stream()
+        .filter(item -> item.phase() == ComponentPhase.RUNNING)
+        .map(ComponentReport::name)
+        .collect(Collectors.toSet());
+  }
+
+  private static List<ComponentReport> reports(DataDirLayout layout) {
+    try {
+      return SupervisorStateFile.read(layout.state());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The policy is included because its expression loads the CEL compiler. */
+  private static final String MANIFEST =
+      """
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingAdmissionPolicy
+      metadata:
+        name: train
+      spec:
+        matchConstraints:
+          resourceRules:
+          - apiGroups: [apps]
+            apiVersions: [v1]
+            operations: [CREATE, UPDATE]
+            resources: [deployments]
+        validations:
+        - expression: object.spec.replicas < 100 && object.metadata.name.startsWith('train')
+      ---
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingAdmissionPolicyBinding
+      metadata:
+        name: train
+      spec:
+        policyName: train
+        validationActions: [Deny]
+      ---
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: train
+      spec:
+        replicas: 2
+        selector:
+          matchLabels:
+            app: train
+        template:
+          metadata:
+            labels:
+              app: train
+          spec:
+            terminationGracePeriodSeconds: 1
+            containers:
+            - name: train
+              image: kontiki/kubia
+      """;
+}

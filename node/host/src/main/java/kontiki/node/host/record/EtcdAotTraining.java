@@ -1,0 +1,183 @@
+package kontiki.node.host.record;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import kontiki.node.host.Main;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.supervise.ComponentLauncher;
+import kontiki.node.host.teardown.ConditionPoller;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.PkiDirectory;
+
+/**
+ * Runs three etcd members under client load while the first records its AOT cache. That member runs
+ * as leader and as follower, with and without TLS, and with both generated and provided
+ * certificates, so the cache has the classes for every way a member can be started. Not
+ * thread-safe.
+ */
+final class EtcdAotTraining {
+  private static final int MEMBERS = 3;
+  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(240);
+  private static final String PLAINTEXT_PORT_PREFIX = "1";
+
+  /**
+   * The JVM's default C2 thresholds. Methods that C2 compiles during training are compiled
+   * immediately, with the recorded profile, in every member that uses the cache.
+   */
+  private static final String DEFAULT_C2_THRESHOLDS =
+      "-XX:Tier4InvocationThreshold=5000 -XX:Tier4MinInvocationThreshold=600"
+          + " -XX:Tier4CompileThreshold=15000 -XX:Tier4BackEdgeThreshold=40000";
+
+  private final Path directory;
+  private final PkiDirectory pki;
+  private final String aotCacheOption;
+
+  /**
+   * @param directory the directory for the members' data
+   * @param aotCacheOption the JVM option that names the cache file
+   */
+  EtcdAotTraining(Path directory, PkiDirectory pki, String aotCacheOption) {
+    this.directory = directory;
+    this.pki = pki;
+    this.aotCacheOption = aotCacheOption;
+  }
+
+  void run() throws IOException, InterruptedException {
+    Files.createDirectories(directory);
+    List<Process> members = new ArrayList<>();
+    try {
+      for (int number = 1; number <= MEMBERS; number++) {
+        members.add(start(number));
+      }
+      runWorkload();
+    } finally {
+      members.forEach(Process::destroy);
+      for (Process member : members) {
+        member.waitFor(); // the first member writes its cache on exit
+      }
+    }
+  }
+
+  private Process start(int number) throws IOException {
+    String name = NetworkDefaults.memberName(number);
+    String peer = "https://127.0.0.1:" + NetworkDefaults.peerPort(number);
+    String all =
+        IntStream.rangeClosed(1, MEMBERS)
+            .mapToObj(index ->
+                NetworkDefaults.memberName(index)
+                    + "=https://127.0.0.1:"
+                    + NetworkDefaults.peerPort(index))
+            .collect(Collectors.joining(","));
+    String member = NetworkDefaults.memberName(1); // its certificate is valid for all members
+    ProcessBuilder command =
+        new ProcessBuilder(
+            System.getenv(ComponentLauncher.SCRIPT_VARIABLE),
+            "etcd",
+            "--name=" + name,
+            "--data-dir=" + directory.resolve(name),
+            "--auto-tls",
+            "--listen-client-urls="
+                + plaintextUrl(number)
+                + ",https://127.0.0.1:"
+                + NetworkDefaults.clientPort(number),
+            "--advertise-client-urls=" + plaintextUrl(number),
+            "--listen-peer-urls=" + peer,
+            "--initial-advertise-peer-urls=" + peer,
+            "--initial-cluster=" + all,
+            "--peer-cert-file=" + pki.certificate(CertificateSet.STORE_PEER, member),
+            "--peer-key-file=" + pki.key(CertificateSet.STORE_PEER, member),
+            "--peer-trusted-ca-file=" + pki.authority(CertificateSet.STORE_PEER),
+            "--peer-client-cert-auth");
+    String options = ComponentLauncher.etcdJvmOptions(directory);
+    command
+        .environment()
+        .put(
+            ComponentLauncher.JVM_OPTIONS_VARIABLE,
+            number == 1
+                ? String.join(" ", options, DEFAULT_C2_THRESHOLDS, aotCacheOption)
+                : options);
+    File log = directory.resolve(name + ".log").toFile();
+    return command.redirectErrorStream(true).redirectOutput(log).start();
+  }
+
+  private static String plaintextUrl(int number) {
+    return "http://127.0.0.1:" + PLAINTEXT_PORT_PREFIX + NetworkDefaults.clientPort(number);
+  }
+
+  private void runWorkload() throws IOException, InterruptedException {
+    String all =
+        "--endpoints="
+            + IntStream.rangeClosed(1, MEMBERS)
+                .mapToObj(EtcdAotTraining::plaintextUrl)
+                .collect(Collectors.joining(","));
+    if (!ConditionPoller.until(
+        STARTUP_TIMEOUT, () -> runKv("put", "train", "x", "--endpoints=" + plaintextUrl(1)) == 0)) {
+      throw new IOException("the etcd cluster for AOT training did not start");
+    }
+    for (String member : memberIds(all)) {
+      runKv("move-leader", member, all);
+      runBenchmark("put", 1, "2s");
+      runBenchmark("put", 32, "3s");
+      runBenchmark("range", 32, "1s");
+      runBenchmark("txn", 32, "1s");
+      runBenchmark("lease", 32, "1s");
+    }
+    runKv("get", "--prefix", "train", "--endpoints=" + plaintextUrl(1));
+  }
+
+  /**
+   * Runs a benchmark over TLS against the recorded member. Errors are printed but do not stop the
+   * training.
+   */
+  private void runBenchmark(String kind, int clients, String time) {
+    Main.run(
+        new PrintWriter(Writer.nullWriter()),
+        new PrintWriter(System.err, true, StandardCharsets.UTF_8),
+        "kv",
+        "bench",
+        kind,
+        "--endpoints=https://127.0.0.1:" + NetworkDefaults.clientPort(1),
+        "--cacert="
+            + directory.resolve(NetworkDefaults.memberName(1)).resolve("fixtures/client/cert.pem"),
+        "--cert=" + pki.certificate(CertificateSet.STORE_CLIENT, "kv"),
+        "--key=" + pki.key(CertificateSet.STORE_CLIENT, "kv"),
+        "--clients=" + clients,
+        "--time=" + time,
+        "--warm-up=0s",
+        "--rounds=1");
+  }
+
+  /** Returns the member IDs, so that leadership can be moved to each in turn. */
+  private static List<String> memberIds(String endpoints) throws IOException, InterruptedException {
+    ProcessBuilder command =
+        new ProcessBuilder(
+            System.getenv(ComponentLauncher.SCRIPT_VARIABLE), "kv", "member", "list", endpoints);
+    command
+        .environment()
+        .remove(
+            ComponentLauncher.JVM_OPTIONS_VARIABLE); // these options are for recording this process
+    Process list = command.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    String output = new String(list.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (list.waitFor() != 0) {
+      throw new IOException("cannot list the members of the etcd cluster for AOT training");
+    }
+    return output.lines().map(line -> line.substring(0, line.indexOf(','))).toList();
+  }
+
+  private static int runKv(String... arguments) {
+    List<String> args = new ArrayList<>(List.of("kv"));
+    args.addAll(List.of(arguments));
+    PrintWriter discard = new PrintWriter(Writer.nullWriter());
+    return Main.run(discard, discard, args.toArray(String[]::new));
+  }
+}

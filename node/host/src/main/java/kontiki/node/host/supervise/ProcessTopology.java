@@ -1,0 +1,410 @@
+package kontiki.node.host.supervise;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.EtcdJoinState;
+import kontiki.node.host.cluster.KubeletConfigDirectory;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.SecretEncryptionKeys;
+import kontiki.node.host.machine.ClusterCgroups;
+import kontiki.node.host.machine.ContainerdSetup;
+import kontiki.node.kubelet.image.ImageArchive;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.IpFamily;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.PkiDirectory;
+
+/**
+ * Defines a cluster's processes, the components in each, and all their flags in one place. Has no
+ * side effects, and reads only the location of this executable and the keys and settings on disk.
+ */
+public final class ProcessTopology {
+
+  public static final String SUPERVISOR = "supervisor";
+  public static final String API_SERVER = "apiserver";
+
+  /**
+   * How long revision history is kept for inspecting and undoing changes. It takes about 10 MB per
+   * hour.
+   */
+  private static final String COMPACTION_INTERVAL = "6h";
+
+  /** Lists the upstream name servers for names outside the cluster. */
+  private static final Path HOST_RESOLV_CONF = Path.of("/etc/resolv.conf");
+
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final String CONTROL_PLANE = "control-plane";
+  private static final String NODE_SUFFIX = "/node";
+
+  /** A component, with the JVM options that it uses when it has its own process. */
+  private record ComponentConfig(
+      String name, JvmOptions options, CommandLineBuilder arguments, HealthProbe probe) {}
+
+  private final ClusterSpec spec;
+  private final DataDirLayout layout;
+  private final PkiDirectory pki;
+  private final NetworkSpec network;
+  private final KubeconfigGenerator kubeconfigs;
+
+  public ProcessTopology(ClusterSpec spec, PkiDirectory pki) {
+    this.spec = spec;
+    this.layout = spec.layout();
+    this.pki = pki;
+    this.network = spec.network();
+    this.kubeconfigs = new KubeconfigGenerator(pki, network);
+  }
+
+  /**
+   * Returns all processes in display order. They start concurrently, and each waits for its own
+   * dependencies.
+   */
+  public List<ProcessSpec> processes() {
+    List<ProcessSpec> processes = new ArrayList<>();
+    if (spec.hasControlPlane()) {
+      addControlPlane(processes);
+    }
+    spec.localNodes().forEach(place -> addNode(place, processes));
+    return processes;
+  }
+
+  private void addControlPlane(List<ProcessSpec> processes) {
+    List<ComponentConfig> etcdMembers = spec.memberNumbers().map(this::etcdMember).toList();
+    List<ComponentConfig> controlPlane =
+        new ArrayList<>(List.of(apiServer(), controllers(), scheduler()));
+    if (isShared() && etcdMembers.size() == 1 && spec.joined().isEmpty()) {
+      controlPlane.addFirst(etcdMembers.getFirst());
+    } else {
+      // With several members, each gets its own process so that the cluster survives losing one. A
+      // joined member is separate too, so it keeps running when the local API server switches to
+      // it.
+      etcdMembers.forEach(store -> processes.add(dedicatedProcess(store)));
+    }
+    if (isShared()) {
+      processes.add(sharedProcess(CONTROL_PLANE, controlPlane, JvmOptions.CONTROL_PLANE));
+    } else {
+      controlPlane.forEach(component -> processes.add(dedicatedProcess(component)));
+    }
+  }
+
+  private boolean isShared() {
+    return spec.processes() == ProcessMode.SHARED;
+  }
+
+  private void addNode(LocalNode place, List<ProcessSpec> processes) {
+    processes.add(runtimeProcess(place.name()));
+    List<ComponentConfig> components = new ArrayList<>(List.of(kubelet(place), proxy(place)));
+    boolean hasGateway = spec.ingress().gateway() && place.equals(spec.localNodes().getFirst());
+    if (hasGateway) {
+      components.add(gateway(place));
+    }
+    if (isShared()) {
+      JvmOptions options = hasGateway ? JvmOptions.NODE_WITH_GATEWAY : JvmOptions.NODE;
+      processes.add(sharedProcess(place.name() + NODE_SUFFIX, components, options));
+    } else {
+      components.forEach(component -> processes.add(dedicatedProcess(component)));
+    }
+  }
+
+  public static String etcdMemberName(int member) {
+    return "store-" + NetworkDefaults.memberName(member);
+  }
+
+  public static String runtimeName(int node) {
+    return runtimeName(NetworkDefaults.nodeName(node));
+  }
+
+  public static String runtimeName(String node) {
+    return node + "/containerd";
+  }
+
+  private ComponentConfig etcdMember(int number) {
+    String member = NetworkDefaults.memberName(number);
+    // Other hosts reach a member at its host's address. Local clients use loopback, so they do not
+    // depend on that address.
+    String host = network.isHostNode() ? network.address() : LOOPBACK;
+    String local = url(LOOPBACK, NetworkDefaults.clientPort(number));
+    String client = url(host, NetworkDefaults.clientPort(number));
+    String peer = url(host, NetworkDefaults.peerPort(number));
+    String initialCluster =
+        spec.joined()
+            .map(EtcdJoinState::initialCluster)
+            .orElseGet(() ->
+                spec.memberNumbers()
+                    .map(index ->
+                        NetworkDefaults.memberName(index)
+                            + "="
+                            + url(host, NetworkDefaults.peerPort(index)))
+                    .collect(Collectors.joining(",")));
+    CommandLineBuilder arguments =
+        new CommandLineBuilder("etcd")
+            .add("--name", spec.joined().isPresent() ? network.node() : member)
+            .add("--data-dir", layout.store(member))
+            .add("--listen-client-urls", client.equals(local) ? local : local + "," + client)
+            .add("--advertise-client-urls", client)
+            .add("--listen-peer-urls", peer)
+            .add("--initial-advertise-peer-urls", peer)
+            .add("--initial-cluster", initialCluster)
+            .add("--initial-cluster-state", spec.joined().isPresent() ? "existing" : "new")
+            .add("--initial-cluster-token", spec.id())
+            .add("--cert-file", pki.certificate(CertificateSet.STORE_CLIENT, member))
+            .add("--key-file", pki.key(CertificateSet.STORE_CLIENT, member))
+            .add("--trusted-ca-file", pki.authority(CertificateSet.STORE_CLIENT))
+            .flag("--client-cert-auth")
+            .add("--peer-cert-file", pki.certificate(CertificateSet.STORE_PEER, member))
+            .add("--peer-key-file", pki.key(CertificateSet.STORE_PEER, member))
+            .add("--peer-trusted-ca-file", pki.authority(CertificateSet.STORE_PEER))
+            .flag("--peer-client-cert-auth");
+    HealthProbe probe = new HealthProbe.Https(kubeconfigs.etcdProbe(local), "/health", "/livez");
+    return new ComponentConfig(etcdMemberName(number), JvmOptions.ETCD, arguments, probe);
+  }
+
+  private ComponentConfig apiServer() {
+    CommandLineBuilder arguments =
+        new CommandLineBuilder("apiserver")
+            .add(
+                "--etcd-servers",
+                spec.joined()
+                    .flatMap(EtcdJoinState::voterEndpoint)
+                    .orElseGet(
+                        () -> String.join(",", NetworkDefaults.etcdEndpoints(spec.members()))))
+            .add("--etcd-cafile", pki.authority(CertificateSet.STORE_CLIENT))
+            .add("--etcd-certfile", pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"))
+            .add("--etcd-keyfile", pki.key(CertificateSet.STORE_CLIENT, "apiserver"))
+            .add("--etcd-compaction-interval", COMPACTION_INTERVAL)
+            .add("--bind-address", LOOPBACK + "," + String.join(",", network.addresses()))
+            .add("--secure-port", network.serverPort())
+            .add("--advertise-address", network.address())
+            .add("--tls-cert-file", pki.certificate(CertificateSet.API_SERVER, "apiserver"))
+            .add("--tls-private-key-file", pki.key(CertificateSet.API_SERVER, "apiserver"))
+            .add("--client-ca-file", pki.authority(CertificateSet.API_SERVER))
+            .add("--node-client-ca-file", pki.authority(CertificateSet.API_SERVER_NODE))
+            .add("--service-account-key-file", pki.serviceAccountPublicKey())
+            .add("--service-account-signing-key-file", pki.serviceAccountKey())
+            .add("--service-account-issuer", "https://kubernetes.default.svc." + network.domain())
+            .add("--service-cluster-ip-range", network.serviceCidr())
+            .add("--service-node-port-range", "30000-32767")
+            .add(
+                "--kubelet-client-certificate",
+                pki.certificate(CertificateSet.API_SERVER_NODE, "apiserver"))
+            .add("--kubelet-client-key", pki.key(CertificateSet.API_SERVER_NODE, "apiserver"))
+            .add("--kubelet-certificate-authority", pki.authority(CertificateSet.API_SERVER_NODE))
+            .add(
+                "--proxy-client-cert-file",
+                pki.certificate(CertificateSet.API_SERVER, "front-proxy"))
+            .add("--proxy-client-key-file", pki.key(CertificateSet.API_SERVER, "front-proxy"))
+            .add("--requestheader-client-ca-file", pki.authority(CertificateSet.API_SERVER))
+            // The same CA signs other clients, which must not be able to act as a front proxy.
+            .add("--requestheader-allowed-names", "front-proxy-client")
+            .add("--enable-bootstrap-token-auth", network.isHostNode());
+    Path secrets = SecretEncryptionKeys.path(pki.root());
+    if (Files.exists(secrets)) {
+      arguments
+          .add("--encryption-provider-config", secrets)
+          .flag("--encryption-provider-config-automatic-reload");
+    }
+    HealthProbe probe = new HealthProbe.Https(kubeconfigs.client("admin"), "/readyz", "/livez");
+    return new ComponentConfig(API_SERVER, JvmOptions.APISERVER, arguments, probe);
+  }
+
+  private ComponentConfig controllers() {
+    CommandLineBuilder arguments =
+        new CommandLineBuilder("controllers")
+            .add("--kubeconfig", layout.kubeconfig("controllers"))
+            .add("--root-ca-file", pki.authority(CertificateSet.API_SERVER))
+            .add("--service-account-private-key-file", pki.serviceAccountKey())
+            .add("--cluster-cidr", network.podCidr())
+            .add("--cluster-dns", network.dnsAddress())
+            .add("--node-disk-class", "standard")
+            .csrSigner("kube-apiserver-client", CertificateSet.API_SERVER, pki)
+            .csrSigner("kubelet-client", CertificateSet.API_SERVER_NODE, pki)
+            .csrSigner("kubelet-serving", CertificateSet.API_SERVER_NODE, pki)
+            .csrSigner("node-to-node", CertificateSet.NODE, pki)
+            .leaderElection(spec)
+            .healthEndpoint(LOOPBACK, NetworkDefaults.CONTROLLERS_PORT, PkiDirectory.HEALTH, pki);
+    if (!network.isHostNode()) {
+      // A change in load takes two periods to show fully, which is too slow for interactive use
+      // with the default.
+      arguments.add("--horizontal-pod-autoscaler-sync-period", "10s");
+    }
+    if (!spec.ingress().loadBalancerPool().isEmpty()) {
+      arguments.add("--load-balancer-pool", spec.ingress().loadBalancerPool());
+    }
+    HealthProbe probe = healthProbe(LOOPBACK, NetworkDefaults.CONTROLLERS_PORT);
+    return new ComponentConfig("controllers", JvmOptions.CONTROLLERS, arguments, probe);
+  }
+
+  private ComponentConfig scheduler() {
+    CommandLineBuilder arguments =
+        new CommandLineBuilder("scheduler")
+            .add("--kubeconfig", layout.kubeconfig("scheduler"))
+            .leaderElection(spec)
+            .healthEndpoint(LOOPBACK, NetworkDefaults.SCHEDULER_PORT, PkiDirectory.HEALTH, pki);
+    HealthProbe probe = healthProbe(LOOPBACK, NetworkDefaults.SCHEDULER_PORT);
+    return new ComponentConfig("scheduler", JvmOptions.SCHEDULER, arguments, probe);
+  }
+
+  private static String url(String address, int port) {
+    return "https://" + IpAddresses.withPort(address, port);
+  }
+
+  private HealthProbe healthProbe(String address, int port) {
+    return new HealthProbe.Https(kubeconfigs.healthProbe(url(address, port)), "/readyz", "/livez");
+  }
+
+  private ProcessSpec runtimeProcess(String node) {
+    String name = runtimeName(node);
+    SortedMap<String, String> settings = ContainerdSetup.environment(layout, node);
+    SortedMap<String, String> environment =
+        ComponentLauncher.withSettingsHash(
+            ComponentLauncher.identityVariables(spec, name), settings);
+    environment.putAll(settings);
+    return new ProcessSpec(
+        name,
+        namespace(name),
+        List.of("containerd", "-c", layout.node(node).resolve("containerd.toml").toString()),
+        environment,
+        layout.log(name),
+        List.of(
+            new SupervisedComponent(name, new HealthProbe.CriStatus(layout.runtimeSocket(node)))));
+  }
+
+  /** Returns the node whose namespaces a process enters, or empty if it runs in the host's. */
+  private Optional<String> namespace(String process) {
+    int slash = process.indexOf('/');
+    return slash < 0 || network.isHostNode()
+        ? Optional.empty()
+        : Optional.of(process.substring(0, slash));
+  }
+
+  private ComponentConfig kubelet(LocalNode place) {
+    String node = place.name();
+    CommandLineBuilder arguments =
+        new CommandLineBuilder("kubelet")
+            .add("--kubeconfig", layout.kubeconfig(node + "-kubelet"))
+            .add("--node-name", node)
+            .add("--node-ip", String.join(",", spec.addresses(place)))
+            .add("--container-runtime-endpoint", "unix://" + layout.runtimeSocket(node))
+            .add("--root-dir", layout.node(node).resolve("kubelet"))
+            .add("--port", NetworkDefaults.KUBELET_PORT)
+            .add("--tls-cert-file", pki.certificate(CertificateSet.API_SERVER_NODE, node))
+            .add("--tls-private-key-file", pki.key(CertificateSet.API_SERVER_NODE, node))
+            .add("--client-ca-file", pki.authority(CertificateSet.API_SERVER_NODE))
+            .add("--container-runtime-ca-file", layout.runtimeCertificate(node))
+            .add("--cluster-dns", network.dnsAddress())
+            .add("--cluster-domain", network.domain())
+            .add("--pod-infra-container-image", ImageArchive.PAUSE)
+            .add("--cgroup-root", "/" + ClusterCgroups.ROOT + "/" + node);
+    new KubeletConfigDirectory(spec, node).flags().forEach(arguments::flag);
+    String server = url(place.address(), NetworkDefaults.KUBELET_PORT);
+    String probeKubeconfig =
+        spec.hasControlPlane()
+            ? kubeconfigs.kubeletProbe(server)
+            : kubeconfigs.selfProbe(server, node);
+    HealthProbe probe = new HealthProbe.Https(probeKubeconfig, "/healthz", "/healthz");
+    return new ComponentConfig(node + "/kubelet", JvmOptions.KUBELET, arguments, probe);
+  }
+
+  private ComponentConfig proxy(LocalNode place) {
+    String node = place.name();
+    String address = place.address();
+    CommandLineBuilder arguments =
+        new CommandLineBuilder("proxy")
+            .add("--kubeconfig", layout.kubeconfig(node + "-proxy"))
+            .add("--node-name", node)
+            .add("--node-ip", address)
+            .add("--proxy-mode", spec.proxyMode().flagValue())
+            .add("--cluster-cidr", network.podCidr())
+            .add("--service-cluster-ip-range", network.serviceCidr())
+            .add("--cni-conf-dir", layout.cniConfiguration(node))
+            .add("--cni-data-dir", layout.cniData(node))
+            .add("--node-kubeconfig", layout.kubeconfig(node + "-kubelet"))
+            .add("--node-cert-file", pki.certificate(CertificateSet.NODE, node))
+            .add("--node-key-file", pki.key(CertificateSet.NODE, node))
+            .add("--node-ca-file", pki.authority(CertificateSet.NODE))
+            .add("--cluster-dns", network.dnsAddress())
+            .add("--cluster-domain", network.domain())
+            .add(
+                "--upstream-dns",
+                network.isHostNode() ? HOST_RESOLV_CONF : layout.nodeResolvConf());
+    if (network.isHostNode()) {
+      arguments.add("--cni-bin-dir", ContainerdSetup.cniBinDirectory(layout, node));
+    }
+    // A node that joined with an older release has no node-to-node certificate, and uses its
+    // serving certificate.
+    boolean hasNodeCertificate = Files.exists(pki.certificate(CertificateSet.NODE, node));
+    CertificateSet set = hasNodeCertificate ? CertificateSet.NODE : CertificateSet.API_SERVER_NODE;
+    arguments.healthEndpoint(address, NetworkDefaults.PROXY_PORT, set, node, pki);
+    String server = url(address, NetworkDefaults.PROXY_PORT);
+    String probeKubeconfig =
+        spec.hasControlPlane()
+            ? kubeconfigs.healthProbe(server)
+            : hasNodeCertificate
+                ? kubeconfigs.peerProbe(server, node)
+                : kubeconfigs.selfProbe(server, node);
+    HealthProbe probe = new HealthProbe.Https(probeKubeconfig, "/readyz", "/livez");
+    return new ComponentConfig(node + "/proxy", JvmOptions.PROXY, arguments, probe);
+  }
+
+  /** The gateway listens on the node's ports, so it publishes the node's addresses. */
+  private ComponentConfig gateway(LocalNode place) {
+    CommandLineBuilder arguments =
+        new CommandLineBuilder("gateway")
+            .add("--kubeconfig", layout.kubeconfig("gateway"))
+            .add("--listen-address", network.families().contains(IpFamily.IPV6) ? "::" : "0.0.0.0")
+            .add("--cluster-domain", network.domain())
+            .add("--cluster-cidr", network.podCidr() + "," + network.serviceCidr())
+            .healthEndpoint(place.address(), NetworkDefaults.GATEWAY_PORT, place.name(), pki);
+    spec.addresses(place).forEach(address -> arguments.add("--publish-address", address));
+    if (!spec.ingress().loadBalancerPool().isEmpty()) {
+      arguments.add("--node", place.name() + "=" + place.address());
+    }
+    HealthProbe probe = healthProbe(place.address(), NetworkDefaults.GATEWAY_PORT);
+    return new ComponentConfig(place.name() + "/gateway", JvmOptions.GATEWAY, arguments, probe);
+  }
+
+  /** Returns a process that runs one component. */
+  private ProcessSpec dedicatedProcess(ComponentConfig component) {
+    return process(
+        component.name(),
+        List.of(component),
+        component.options(),
+        component.arguments().withOverrides(spec.arguments()));
+  }
+
+  /** Returns a process that runs several components. */
+  private ProcessSpec sharedProcess(
+      String name, List<ComponentConfig> components, JvmOptions options) {
+    List<String> args = new ArrayList<>(List.of(ComponentLauncher.TOGETHER));
+    for (ComponentConfig component : components) {
+      if (args.size() > 1) {
+        args.add(ComponentLauncher.SEPARATOR);
+      }
+      args.addAll(component.arguments().withOverrides(spec.arguments()));
+    }
+    return process(name, components, options, args);
+  }
+
+  private ProcessSpec process(
+      String name, List<ComponentConfig> components, JvmOptions options, List<String> arguments) {
+    return new ProcessSpec(
+        name,
+        namespace(name),
+        ComponentLauncher.command(options, layout, arguments),
+        ComponentLauncher.withSettingsHash(
+            ComponentLauncher.environment(spec, name, options), arguments),
+        layout.log(name),
+        components.stream()
+            .map(component -> new SupervisedComponent(component.name(), component.probe()))
+            .toList());
+  }
+}

@@ -1,0 +1,233 @@
+package kontiki.node.host.teardown;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.KubeletConfigDirectory;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.firewall.IptablesFirewall;
+import kontiki.node.host.machine.ClusterCgroups;
+import kontiki.node.host.machine.ClusterProcessFinder;
+import kontiki.node.host.machine.HostMounts;
+import kontiki.node.host.machine.NodeBridgeNetwork;
+import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.host.outbound.OutboundAccess;
+import kontiki.node.host.service.SystemdServiceControl;
+import kontiki.node.host.supervise.ProcessTopology;
+
+/**
+ * Stops a cluster in any state, even partly created or crashed, and removes what it added to the
+ * host. The order matters: first the components that would restart things, then pods through their
+ * runtimes, the control plane and the runtimes, then remaining processes by force, and finally
+ * mounts, cgroups, network and files. Only processes that have the cluster's ID or are in its
+ * cgroups are killed.
+ */
+public final class ClusterTeardown {
+
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(4);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
+
+  private final ClusterSpec spec;
+  private final DataDirLayout layout;
+  private final ClusterProcessFinder processes;
+  private final Consumer<String> progress;
+
+  /**
+   * Creates a teardown.
+   *
+   * @param progress receives a message after each step
+   */
+  public ClusterTeardown(ClusterSpec spec, Consumer<String> progress) {
+    this.spec = spec;
+    this.layout = spec.layout();
+    this.processes = new ClusterProcessFinder(spec.id());
+    this.progress = progress;
+  }
+
+  /** Stops all processes and removes everything except the files in the data directory. */
+  public void run() throws IOException, InterruptedException {
+    run(Long.MAX_VALUE);
+  }
+
+  /** Like {@link #run()}, but caps the grace period of every pod. */
+  public void run(long graceLimitSeconds) throws IOException, InterruptedException {
+    stop("supervisor", GRACE_PERIOD, ProcessTopology.SUPERVISOR::equals);
+    stop(
+        "kubelets and proxies",
+        kubeletGracePeriod(),
+        name -> name.contains("/") && !name.endsWith("/containerd"));
+    TreeSet<String> sandboxes = stopPods(graceLimitSeconds);
+    stopControlPlane();
+    stop("container runtimes", GRACE_PERIOD, name -> name.endsWith("/containerd"));
+    killRemaining();
+    HostMounts.detachBelow(layout.root(), ClusterTeardown::isPodMount);
+    RuntimeLeftoverCleanup.remove(spec, sandboxes);
+    ClusterCgroups.remove();
+    NodeBridgeNetwork.remove(spec);
+    restoreHost(progress);
+    progress.accept("network, mounts and cgroups removed");
+  }
+
+  /** Removes the host's firewall and NAT rules, and restores its kernel settings. */
+  public static void restoreHost(Consumer<String> progress) throws IOException {
+    IptablesFirewall.remove();
+    List<String> bridges = OutboundAccess.closeHost();
+    if (!bridges.isEmpty()) {
+      progress.accept(
+          "warning: IP forwarding stays on for %s, so this host can route between its networks; 'iptables -P FORWARD DROP' prevents that"
+              .formatted(String.join(", ", bridges)));
+    }
+  }
+
+  /**
+   * Returns whether a mount belongs to pods. Other mounts in the data directory are the user's
+   * disks, which a restart needs.
+   */
+  static boolean isPodMount(Path relative) {
+    return relative
+        .toString()
+        .matches("(?s)nodes/[^/]+/(kubelet(/(?!disks$).+)?|containerd/(?!root$).+)|run/.+");
+  }
+
+  /** Stops the components and containerd, and leaves containers and their network running. */
+  public void stopComponents() {
+    stop("supervisor", GRACE_PERIOD, ProcessTopology.SUPERVISOR::equals);
+    stop("kubelets, proxies and containerd", GRACE_PERIOD, name -> name.contains("/"));
+    stopControlPlane();
+  }
+
+  /**
+   * Returns how long to wait for kubelets. During a host shutdown a kubelet first stops its pods,
+   * within its configured shutdown grace period.
+   */
+  private Duration kubeletGracePeriod() {
+    Duration longest = Duration.ZERO;
+    for (LocalNode place : spec.localNodes()) {
+      try {
+        Duration shutdownTime =
+            new KubeletConfigDirectory(spec, place.name()).shutdownGracePeriod();
+        longest = shutdownTime.compareTo(longest) > 0 ? shutdownTime : longest;
+      } catch (IOException e) {
+        progress.accept("not waiting for the pods on " + place.name() + ": " + e.getMessage());
+      }
+    }
+    return GRACE_PERIOD.plus(longest);
+  }
+
+  private void stopControlPlane() {
+    stop("control plane and datastore", GRACE_PERIOD, name -> !name.contains("/"));
+  }
+
+  /** Sends SIGTERM to the matching components, then SIGKILL after the grace period. */
+  private void stop(String description, Duration grace, Predicate<String> nameFilter) {
+    Supplier<List<ProcessIdentity>> running =
+        () ->
+            processes.all().stream()
+                .filter(process ->
+                    ClusterProcessFinder.component(process).filter(nameFilter).isPresent())
+                .toList();
+    List<ProcessIdentity> found = running.get();
+    if (found.isEmpty()) {
+      return;
+    }
+    found.forEach(ProcessIdentity::terminate);
+    if (!ConditionPoller.until(grace, () -> found.stream().noneMatch(ProcessIdentity::isAlive))) {
+      found.forEach(ProcessIdentity::kill);
+      ConditionPoller.until(KILL_TIMEOUT, () -> found.stream().noneMatch(ProcessIdentity::isAlive));
+    }
+    progress.accept(description + " stopped");
+  }
+
+  /** Stops the pods of all nodes in parallel, and returns the IDs of all their sandboxes. */
+  private TreeSet<String> stopPods(long graceLimitSeconds)
+      throws IOException, InterruptedException {
+    List<SandboxStopper> stoppers = new ArrayList<>();
+    List<Thread> threads = new ArrayList<>();
+    for (LocalNode place : spec.localNodes()) {
+      SandboxStopper stopper =
+          new SandboxStopper(
+              layout.runtimeSocket(place.name()),
+              graceLimitSeconds,
+              step -> progress.accept(place.name() + ": " + step));
+      if (processes.component(ProcessTopology.runtimeName(place.name())).isPresent()) {
+        threads.add(Thread.ofVirtual().start(stopper));
+      }
+      stoppers.add(stopper);
+    }
+    for (Thread thread : threads) {
+      thread.join();
+    }
+    TreeSet<String> sandboxes = new TreeSet<>();
+    stoppers.forEach(stopper -> sandboxes.addAll(stopper.sandboxes()));
+    if (!sandboxes.isEmpty()) {
+      progress.accept("pods stopped");
+    }
+    for (LocalNode place : spec.localNodes()) {
+      sandboxes.addAll(RuntimeLeftoverCleanup.sandboxes(layout, place.name()));
+    }
+    return sandboxes;
+  }
+
+  private void killRemaining() throws IOException {
+    for (ProcessIdentity process : remainingProcesses()) {
+      process.kill();
+    }
+    if (!ConditionPoller.until(KILL_TIMEOUT, () -> remainingProcesses().isEmpty())) {
+      throw new IOException(
+          "process "
+              + remainingProcesses().getFirst().pid()
+              + " did not exit: try '"
+              + ProgramName.NAME
+              + " "
+              + spec.teardownCommand()
+              + "' again");
+    }
+  }
+
+  private List<ProcessIdentity> remainingProcesses() {
+    try {
+      List<ProcessIdentity> remaining = new ArrayList<>(processes.all());
+      remaining.addAll(ClusterCgroups.processes());
+      remaining.removeIf(process -> process.pid() == ProcessHandle.current().pid());
+      return remaining;
+    } catch (IOException gone) {
+      return List.of();
+    }
+  }
+
+  /** Removes the data directory, or with {@code keepData} only its temporary files. */
+  public void removeFiles(boolean keepData) throws IOException {
+    if (keepData) {
+      DirectoryTrees.delete(layout.run());
+    } else {
+      removeDataDirectory();
+    }
+    Files.deleteIfExists(SystemdServiceControl.PID_FILE);
+    Files.deleteIfExists(DataDirLayout.ACTIVE_SPEC);
+    progress.accept(
+        keepData
+            ? "objects, volumes and images kept in " + layout.root()
+            : layout.root() + " removed");
+  }
+
+  /** Deletes the data directory. If it is a mount point, it is emptied and stays mounted. */
+  private void removeDataDirectory() throws IOException {
+    Path root = layout.root();
+    HostMounts.detachBelow(root, relative -> !relative.toString().isEmpty());
+    if (HostMounts.isMountPoint(root)) {
+      DirectoryTrees.deleteAllExcept(root.resolve("lost+found"), root);
+    } else {
+      DirectoryTrees.delete(root);
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package kontiki.node.host.teardown;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
+import kontiki.node.cri.CriClient;
+import kontiki.node.cri.CriException;
+import kontiki.node.cri.pb.PodSandbox;
+import kontiki.node.cri.pb.PodSandboxFilter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops every pod of one container runtime, gracefully first. Failures are left to the forced
+ * cleanup that follows, so an unhealthy runtime never aborts a teardown.
+ */
+final class SandboxStopper implements Runnable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SandboxStopper.class);
+
+  private final Path socket;
+  private final Set<String> sandboxes = new ConcurrentSkipListSet<>();
+
+  private final long graceLimitSeconds;
+  private final Consumer<String> progress;
+
+  SandboxStopper(Path socket, long graceLimitSeconds, Consumer<String> progress) {
+    this.socket = socket;
+    this.graceLimitSeconds = graceLimitSeconds;
+    this.progress = progress;
+  }
+
+  @Override
+  public void run() {
+    try (CriClient runtime = CriClient.open(socket)) {
+      new PodShutdown(runtime, graceLimitSeconds).run(progress);
+      List<PodSandbox> pods = runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance());
+      List<Thread> threads =
+          pods.stream()
+              .map(pod -> Thread.ofVirtual().start(() -> stopSandbox(runtime, pod.getId())))
+              .toList();
+      for (Thread thread : threads) {
+        thread.join();
+      }
+    } catch (CriException unavailable) {
+      LOG.debug(
+          "the container runtime does not respond: socket={} reason={}",
+          socket,
+          unavailable.getMessage());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void stopSandbox(CriClient runtime, String sandbox) {
+    sandboxes.add(sandbox);
+    try {
+      // Stop but do not remove: the kubelet continues restart counts from the stopped containers.
+      runtime.stopPodSandbox(sandbox);
+    } catch (CriException failed) {
+      LOG.debug("cannot stop pod: sandbox={} reason={}", sandbox, failed.getMessage());
+    }
+  }
+
+  /** Returns the IDs of all sandboxes that the runtime had. */
+  Set<String> sandboxes() {
+    return new TreeSet<>(sandboxes);
+  }
+}

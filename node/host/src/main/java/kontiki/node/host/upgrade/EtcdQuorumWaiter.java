@@ -1,0 +1,44 @@
+package kontiki.node.host.upgrade;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import kontiki.node.host.plane.EtcdQuorumStatus;
+
+/** Waits until the datastore can keep quorum while one member restarts. Stateless. */
+final class EtcdQuorumWaiter {
+  private static final long INTERVAL_MILLIS = 200;
+
+  private EtcdQuorumWaiter() {}
+
+  /** Queries the quorum status. */
+  interface StatusQuery {
+    EtcdQuorumStatus get() throws IOException;
+  }
+
+  /**
+   * Blocks until a member may restart. Failed queries are retried too, because a member on a busy
+   * host may exceed the request timeout.
+   *
+   * @throws IOException on timeout, with the last status in its message
+   */
+  static void await(StatusQuery query, Duration timeout) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (true) {
+      String state;
+      try {
+        EtcdQuorumStatus status = query.get();
+        if (status.allowsRestart()) {
+          return;
+        }
+        state = status.text() + " A restart here is not safe: start the other members first.";
+      } catch (IOException unreachable) {
+        state = unreachable.getMessage() + ". Cannot tell whether a restart here is safe.";
+      }
+      if (System.nanoTime() > deadline) {
+        throw new IOException(state + " Components that were not restarted keep running unchanged");
+      }
+      TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
+    }
+  }
+}

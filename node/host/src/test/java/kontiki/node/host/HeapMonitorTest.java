@@ -1,0 +1,31 @@
+package kontiki.node.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class HeapMonitorTest {
+  @Test
+  void allowsAsMuchGarbageAsLiveData() {
+    long mb = 1 << 20;
+    assertThat(HeapMonitor.shouldCollect(250 * mb, 0)).isFalse();
+    assertThat(HeapMonitor.shouldCollect(257 * mb, 0)).isTrue();
+    assertThat(HeapMonitor.shouldCollect(1_250 * mb, 500 * mb)).isFalse();
+    assertThat(HeapMonitor.shouldCollect(1_257 * mb, 500 * mb)).isTrue();
+  }
+
+  @Test
+  void warnsOnceUntilHeapRecovers() {
+    HeapMonitor watch = new HeapMonitor();
+    assertThat(watch.warning(80, 100)).isEmpty();
+    assertThat(watch.warning(90L << 20, 100L << 20))
+        .get()
+        .asString()
+        .contains("used=90MB limit=100MB");
+    assertThat(watch.warning(95, 100)).isEmpty();
+    assertThat(watch.warning(80, 100)).isEmpty();
+    assertThat(watch.warning(90, 100)).isEmpty();
+    assertThat(watch.warning(50, 100)).isEmpty();
+    assertThat(watch.warning(90, 100)).isPresent();
+  }
+}

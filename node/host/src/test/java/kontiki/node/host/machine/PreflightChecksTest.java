@@ -1,0 +1,32 @@
+package kontiki.node.host.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import kontiki.node.proxy.program.CommandRunner;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PreflightChecksTest {
+  @TempDir Path directory;
+
+  @Test
+  void reportsIncompatibleNftWithAlternative() throws IOException {
+    assumeTrue(
+        CommandRunner.tryRun("", List.of("unshare", "--net", "nft", "list", "tables")).isSuccess(),
+        "needs root and nft");
+    assertThat(PreflightChecks.nftProblem("nft")).isEmpty();
+
+    Path old = directory.resolve("nft");
+    Files.writeString(
+        old, "#!/bin/sh\n! grep -q numgen || { echo 'Error: no numgen' >&2; exit 1; }\n");
+    Files.setPosixFilePermissions(old, PosixFilePermissions.fromString("rwx------"));
+    assertThat(PreflightChecks.nftProblem(old.toString()).orElseThrow())
+        .contains("Error: no numgen", "--proxy-mode iptables");
+  }
+}

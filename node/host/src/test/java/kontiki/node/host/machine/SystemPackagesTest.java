@@ -1,0 +1,42 @@
+package kontiki.node.host.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SystemPackagesTest {
+  @TempDir Path root;
+
+  private void put(String name, String text) throws IOException {
+    Files.createDirectories(root.resolve(name).getParent());
+    Files.writeString(root.resolve(name), text);
+  }
+
+  @Test
+  void supportsFedoraPathsAndNames() throws IOException {
+    put("usr/libexec/cni/bridge", "");
+    put("usr/sbin/busybox", "");
+    put("usr/bin/dnf", "");
+    List<String> missing = SystemPackages.missing(root, true);
+    assertThat(SystemPackages.installHint(root, missing))
+        .endsWith(
+            "'dnf install containerd runc nftables iptables-nft conntrack-tools iproute procps-ng"
+                + " util-linux'");
+  }
+
+  @Test
+  void requiresAppArmorOnlyIfKernelEnablesIt() throws IOException {
+    assertThat(SystemPackages.missing(root, true)).doesNotContain("apparmor");
+    put("sys/kernel/security/apparmor/profiles", "");
+    put("sys/module/apparmor/parameters/enabled", "Y\n");
+    assertThat(SystemPackages.missing(root, true)).contains("apparmor");
+    assertThat(SystemPackages.missing(root, false)).doesNotContain("apparmor");
+    put("sbin/apparmor_parser", "");
+    assertThat(SystemPackages.missing(root, true)).doesNotContain("apparmor");
+  }
+}

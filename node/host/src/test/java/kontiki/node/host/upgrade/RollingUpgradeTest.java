@@ -1,0 +1,158 @@
+package kontiki.node.host.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.Release;
+import kontiki.node.host.machine.ClusterProcessFinder;
+import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.host.supervise.HealthProbe;
+import kontiki.node.host.supervise.LocalCertificateRenewer;
+import kontiki.node.host.supervise.ProcessSpec;
+import kontiki.node.host.supervise.SupervisedComponent;
+import kontiki.node.host.supervise.Supervisor;
+import kontiki.node.host.teardown.ConditionPoller;
+import kontiki.pki.ca.PkiDirectory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests upgrades with small system processes under a supervisor. */
+class RollingUpgradeTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  @TempDir private Path directory;
+  private ClusterSpec spec;
+  private Thread supervisor;
+  private final List<String> progress = new ArrayList<>();
+
+  @BeforeEach
+  void createCluster() throws IOException {
+    spec =
+        new ClusterSpec(
+            UUID.randomUUID().toString(),
+            "m",
+            directory,
+            0,
+            1,
+            ProcessMode.SHARED,
+            Optional.empty());
+    Files.createDirectories(spec.layout().run());
+    spec.write(spec.layout().spec());
+  }
+
+  @AfterEach
+  void tearDown() throws InterruptedException {
+    supervisor.interrupt();
+    supervisor.join();
+    all().forEach(ProcessIdentity::kill);
+    assertThat(ConditionPoller.until(TIMEOUT, () -> all().isEmpty())).isTrue();
+  }
+
+  private List<ProcessIdentity> all() {
+    return new ClusterProcessFinder(spec.id()).all();
+  }
+
+  private ProcessSpec process(String name, String release, String script) {
+    TreeMap<String, String> environment = new TreeMap<>();
+    environment.put(ClusterSpec.CLUSTER_VARIABLE, spec.id());
+    environment.put(ClusterSpec.COMPONENT_VARIABLE, name);
+    environment.put(Release.VARIABLE, release);
+    return new ProcessSpec(
+        name,
+        Optional.empty(),
+        List.of("sh", "-c", script),
+        environment,
+        spec.layout().log(name),
+        List.of(new SupervisedComponent(name, new HealthProbe.ProcessAlive())));
+  }
+
+  private UpgradePlan supervised(ProcessSpec... processes) {
+    List<ProcessSpec> planned = List.of(processes);
+    InstantSource clock = InstantSource.system();
+    LocalCertificateRenewer renewal =
+        new LocalCertificateRenewer(spec.layout(), PkiDirectory.open(directory), clock);
+    Supervisor one = new Supervisor(spec, planned, renewal, clock);
+    supervisor =
+        Thread.ofPlatform()
+            .start(() -> {
+              try {
+                one.run();
+              } catch (InterruptedException | IOException ended) {
+                Thread.currentThread().interrupt();
+              }
+            });
+    assertThat(
+            ConditionPoller.until(
+                TIMEOUT,
+                () -> UpgradePlan.of(spec, planned).runningProcesses().size() == planned.size()))
+        .isTrue();
+    return UpgradePlan.of(spec, planned);
+  }
+
+  private RollingUpgrade upgrade() {
+    return new RollingUpgrade(spec, PkiDirectory.open(directory), progress::add);
+  }
+
+  @Test
+  void restartsOnlyOutdatedProcesses() throws Exception {
+    ProcessSpec old = process("kn1/node", "0.0.1 (commit old)", "exec sleep 1000");
+    ProcessSpec present = process("kn2/node", Release.current().toString(), "exec sleep 1000");
+    UpgradePlan plan = supervised(old, present);
+    assertThat(plan.outdated())
+        .extracting(UpgradePlan.RunningProcess::name)
+        .containsExactly("kn1/node");
+    upgrade().run(plan);
+    assertThat(progress).singleElement().asString().startsWith("kn1/node healthy with ");
+    UpgradePlan after = UpgradePlan.of(spec, List.of(old, present));
+    assertThat(after.runningProcesses().getFirst().process())
+        .isNotEqualTo(plan.runningProcesses().getFirst().process());
+    assertThat(after.runningProcesses().getLast()).isEqualTo(plan.runningProcesses().getLast());
+  }
+
+  @Test
+  void reportsFailedComponentWithLogLineAndHint() {
+    String once = "[ ! -e " + directory + "/ran ] || { echo 'error: no such flag'; exit 3; }; ";
+    String script = once + "touch " + directory + "/ran; exec sleep 1000";
+    ProcessSpec first = process("kn1/node", "old", script);
+    ProcessSpec second = process("kn2/node", "old", "exec sleep 1000");
+    UpgradePlan plan = supervised(first, second);
+    assertThat(ConditionPoller.until(TIMEOUT, () -> Files.exists(directory.resolve("ran"))))
+        .isTrue();
+    assertThatThrownBy(() -> upgrade().run(plan))
+        .isInstanceOf(IOException.class)
+        .hasMessageStartingWith("kn1/node did not become healthy with ")
+        .hasMessageContaining("last error: error: no such flag")
+        .hasMessageEndingWith("install the previous release and run it with that");
+    assertThat(plan.runningProcesses().getLast().process().isAlive())
+        .as("the next one runs on")
+        .isTrue();
+  }
+
+  @Test
+  void phaseRestartsOnlyItsOwnProcesses() throws Exception {
+    UpgradePlan plan =
+        supervised(
+            process("control-plane", "old", "exec sleep 1000"),
+            process("kn1/node", "old", "exec sleep 1000"));
+    assertThat(plan.limitedTo(true, false).outdated())
+        .containsExactly(plan.runningProcesses().getFirst());
+    upgrade().run(plan.limitedTo(false, true));
+    assertThat(plan.runningProcesses())
+        .extracting(part -> part.process().isAlive())
+        .containsExactly(true, false);
+  }
+}
