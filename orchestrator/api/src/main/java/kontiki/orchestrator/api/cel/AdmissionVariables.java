@@ -8,6 +8,9 @@ import dev.cel.common.types.StructType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.orchestrator.api.cel.internal.functions.AuthorizerFunctions;
+import kontiki.orchestrator.api.cel.internal.functions.CelBaseEnvironment;
+import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 

@@ -5,8 +5,6 @@ package kontiki.orchestrator.api.cel;
  * comparison. The limits are the same as in Kubernetes (apiserver, pkg/apis/cel). Not thread-safe.
  */
 public final class Budget {
-  /** The cost limit for one evaluation of one expression, roughly 0.1 seconds. */
-  static final long PER_CALL = 1_000_000;
 
   private static final long VALIDATION = 10_000_000;
   private static final long MATCH_CONDITIONS = 2_500_000;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.orchestrator.api.cel.internal.functions.CelBaseEnvironment;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -22,11 +22,6 @@ public final class EvaluationException extends RuntimeException {
     return tooCostly;
   }
 
-  /** Creates the error for a function or operator that does not accept the argument types. */
-  static EvaluationException noSuchOverload() {
-    return new EvaluationException("no such overload");
-  }
-
   @Override
   public String getMessage() {
     return String.valueOf(super.getMessage());

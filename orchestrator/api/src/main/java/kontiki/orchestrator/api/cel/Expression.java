@@ -6,6 +6,11 @@ import dev.cel.common.types.CelType;
 import dev.cel.common.types.CelTypes;
 import java.util.Set;
 import java.util.stream.Collectors;
+import kontiki.orchestrator.api.cel.internal.runtime.CelCostTracker;
+import kontiki.orchestrator.api.cel.internal.runtime.CelEvalNode;
+import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
+import kontiki.orchestrator.api.cel.internal.runtime.CelPlanner;
+import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
 import org.jspecify.annotations.Nullable;
 
 /** A compiled CEL expression. Immutable and thread-safe. */

@@ -7,6 +7,8 @@ import dev.cel.common.types.SimpleType;
 import dev.cel.common.types.StructType;
 import java.util.List;
 import java.util.Map;
+import kontiki.orchestrator.api.cel.internal.functions.CelBaseEnvironment;
+import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.tree.JsonObject;
 

@@ -11,6 +11,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import kontiki.orchestrator.api.cel.internal.functions.CelBaseEnvironment;
+import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.RegularExpressions;

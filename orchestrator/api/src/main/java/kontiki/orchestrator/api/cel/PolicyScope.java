@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.orchestrator.api.cel.internal.functions.CelBaseEnvironment;
+import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.validation.FieldError.Type;

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.cel.internal.functions.CelBaseEnvironment;
 import kontiki.orchestrator.api.cel.internal.schema.CelIdentifierEscaper;
 import kontiki.orchestrator.api.custom.CustomVersion;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;

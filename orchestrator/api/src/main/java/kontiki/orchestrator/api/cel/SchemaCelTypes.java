@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import kontiki.orchestrator.api.cel.internal.functions.CelBaseEnvironment;
 import kontiki.orchestrator.api.cel.internal.schema.CelIdentifierEscaper;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,9 @@ package kontiki.orchestrator.api.cel;
 
 import dev.cel.common.CelAbstractSyntaxTree;
 import java.util.Optional;
+import kontiki.orchestrator.api.cel.internal.functions.CelBaseEnvironment;
+import kontiki.orchestrator.api.cel.internal.runtime.CelCostEstimator;
+import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
 import kontiki.orchestrator.api.cel.internal.schema.SchemaSizeEstimator;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cel.common.types.SimpleType;
 import java.util.List;
 import java.util.Map;
+import kontiki.orchestrator.api.cel.internal.functions.AuthorizerFunctions;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;

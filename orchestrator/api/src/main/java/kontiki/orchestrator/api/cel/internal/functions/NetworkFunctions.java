@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.functions;
 
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.BOOL;
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.INT;
@@ -6,6 +6,7 @@ import static kontiki.orchestrator.api.cel.internal.types.CelValueType.STRING;
 
 import java.net.InetAddress;
 import java.util.function.Predicate;
+import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
 import kontiki.orchestrator.api.cel.internal.types.Address;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.functions;
 
 import static dev.cel.extensions.CelListsExtensions.Function.DISTINCT;
 import static dev.cel.extensions.CelListsExtensions.Function.FLATTEN;
@@ -21,20 +21,21 @@ import dev.cel.extensions.CelExtensions;
 import dev.cel.parser.CelStandardMacro;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
 
 /**
  * The base CEL environment, without variables: the compiler, the standard functions and Kubernetes'
  * functions. Initialized once, when the first expression is compiled.
  */
-final class CelBaseEnvironment {
+public final class CelBaseEnvironment {
   private static final CelOptions OPTIONS =
       CelOptions.current()
           .enableHeterogeneousNumericComparisons(true)
           .maxExpressionCodePointSize(100_000)
           .build();
 
-  static final CelFunctionRegistry FUNCTIONS = functions();
-  static final CelCompiler COMPILER = compiler();
+  public static final CelFunctionRegistry FUNCTIONS = functions();
+  public static final CelCompiler COMPILER = compiler();
 
   private CelBaseEnvironment() {}
 
@@ -66,17 +67,17 @@ final class CelBaseEnvironment {
   }
 
   /** Creates a struct type with the given fields. */
-  static StructType struct(String name, Map<String, CelType> fields) {
+  public static StructType struct(String name, Map<String, CelType> fields) {
     ImmutableMap<String, CelType> known = ImmutableMap.copyOf(fields);
     return StructType.create(name, known.keySet(), field -> Optional.ofNullable(known.get(field)));
   }
 
   /** Provides the struct types of an expression's variables to the type checker. */
   @Immutable
-  static final class StructTypeProvider implements CelTypeProvider {
+  public static final class StructTypeProvider implements CelTypeProvider {
     private final ImmutableMap<String, CelType> byName;
 
-    StructTypeProvider(Iterable<StructType> types) {
+    public StructTypeProvider(Iterable<StructType> types) {
       ImmutableMap.Builder<String, CelType> named = ImmutableMap.builder();
       types.forEach(type -> named.put(type.name(), type));
       this.byName = named.buildOrThrow();

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.functions;
 
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.BOOL;
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.DOUBLE;
@@ -7,6 +7,8 @@ import static kontiki.orchestrator.api.cel.internal.types.CelValueType.STRING;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import kontiki.orchestrator.api.cel.EvaluationException;
+import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 import kontiki.orchestrator.api.cel.internal.types.Semver;
 import kontiki.orchestrator.api.value.Quantity;

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.functions;
 
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.ANY;
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.BOOL;
@@ -15,6 +15,11 @@ import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import kontiki.orchestrator.api.cel.EvaluationException;
+import kontiki.orchestrator.api.cel.internal.runtime.CelCostTracker;
+import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
+import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
+import kontiki.orchestrator.api.cel.internal.runtime.FieldAccess;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 
 /**

@@ -1,9 +1,11 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.runtime;
 
+import kontiki.orchestrator.api.cel.EvaluationException;
+import kontiki.orchestrator.api.cel.Variables;
 import org.jspecify.annotations.Nullable;
 
 /** An executable node of a compiled expression. Immutable and thread-safe. */
-interface CelEvalNode {
+public interface CelEvalNode {
   /**
    * Evaluates this node.
    *
@@ -17,12 +19,12 @@ interface CelEvalNode {
     private final @Nullable Object[] locals;
     private final CelCostTracker meter = new CelCostTracker();
 
-    Frame(Variables variables, int locals) {
+    public Frame(Variables variables, int locals) {
       this.variables = variables;
       this.locals = new @Nullable Object[locals];
     }
 
-    CelCostTracker meter() {
+    public CelCostTracker meter() {
       return meter;
     }
 

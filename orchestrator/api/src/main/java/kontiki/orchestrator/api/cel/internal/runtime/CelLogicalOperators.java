@@ -1,6 +1,7 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.runtime;
 
 import java.util.List;
+import kontiki.orchestrator.api.cel.EvaluationException;
 
 /**
  * Implements the short-circuiting, equality and membership operators. An error in one operand of a
@@ -13,7 +14,7 @@ final class CelLogicalOperators {
     if (value instanceof Boolean bool) {
       return bool;
     }
-    throw EvaluationException.noSuchOverload();
+    throw CelValues.noSuchOverload();
   }
 
   /**
@@ -80,7 +81,7 @@ final class CelLogicalOperators {
       return false;
     }
     if (!CelValues.isMap(collection)) {
-      throw EvaluationException.noSuchOverload();
+      throw CelValues.noSuchOverload();
     }
     frame.meter().charge(1);
     return CelValues.find(collection, target) != null;

@@ -1,6 +1,9 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.functions;
 
 import java.util.List;
+import kontiki.orchestrator.api.cel.internal.runtime.CelCostTracker;
+import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
+import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 
 /**

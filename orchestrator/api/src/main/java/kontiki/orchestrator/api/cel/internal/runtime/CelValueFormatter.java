@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.runtime;
 
 import dev.cel.common.values.CelByteString;
 import dev.cel.common.values.NullValue;
@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.tree.Json;
 import org.jspecify.annotations.Nullable;
 
 /** Converts CEL values to strings and implements {@code format()} (cel-go, ext/formatting.go). */
-final class CelValueFormatter {
+public final class CelValueFormatter {
   private static final int MAX_PRECISION = 100;
 
   private CelValueFormatter() {}
@@ -65,7 +66,7 @@ final class CelValueFormatter {
   }
 
   /** Expands the clauses of a format string: {@code %s %d %f %e %b %o %x %X %%}. */
-  static String format(String template, List<?> arguments) {
+  public static String format(String template, List<?> arguments) {
     StringBuilder text = new StringBuilder();
     Iterator<?> next = arguments.iterator();
     int at = 0;

@@ -1,16 +1,17 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.runtime;
 
 import java.util.List;
 import java.util.Optional;
+import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.cel.internal.schema.CelIdentifierEscaper;
 import org.jspecify.annotations.Nullable;
 
 /** Implements CEL field selection and indexing, including on optional values. */
-final class FieldAccess {
+public final class FieldAccess {
   private FieldAccess() {}
 
   /** Selects a field by its CEL identifier, which may be escaped. */
-  static Optional<Object> field(Object operand, String identifier) {
+  public static Optional<Object> field(Object operand, String identifier) {
     if (operand instanceof Optional<?> optional) {
       return optional.isPresent() ? field(optional.get(), identifier) : Optional.empty();
     }
@@ -22,7 +23,7 @@ final class FieldAccess {
   }
 
   /** Returns {@code operand[key]}, or empty if there is no such entry. */
-  static Optional<Object> item(Object operand, Object key) {
+  public static Optional<Object> item(Object operand, Object key) {
     return Optional.ofNullable(lookup(operand, key));
   }
 
@@ -32,7 +33,7 @@ final class FieldAccess {
     }
     if (operand instanceof List<?> items) {
       if (!(key instanceof Number number) || number.doubleValue() != number.longValue()) {
-        throw EvaluationException.noSuchOverload();
+        throw CelValues.noSuchOverload();
       }
       long position = number.longValue();
       return position < 0 || position >= items.size()
@@ -40,13 +41,13 @@ final class FieldAccess {
           : CelValues.of(items.get((int) position));
     }
     if (!CelValues.isMap(operand)) {
-      throw EvaluationException.noSuchOverload();
+      throw CelValues.noSuchOverload();
     }
     return CelValues.find(operand, key);
   }
 
   /** Returns {@code operand[key]}. A missing entry is an error unless the operand is optional. */
-  static Object index(Object operand, Object key) {
+  public static Object index(Object operand, Object key) {
     Optional<Object> value = item(operand, key);
     if (operand instanceof Optional<?>) {
       return value;
@@ -57,11 +58,11 @@ final class FieldAccess {
                 + CelValueFormatter.stringify(key)));
   }
 
-  static Optional<?> asOptional(Object value) {
+  public static Optional<?> asOptional(Object value) {
     if (value instanceof Optional<?> optional) {
       return optional;
     }
-    throw EvaluationException.noSuchOverload();
+    throw CelValues.noSuchOverload();
   }
 
   /**

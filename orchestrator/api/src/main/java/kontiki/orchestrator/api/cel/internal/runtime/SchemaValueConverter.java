@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.runtime;
 
 import com.google.common.primitives.UnsignedLong;
 import dev.cel.common.types.CelType;
@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.runtime;
 
 import com.google.common.primitives.UnsignedLong;
 import dev.cel.common.values.CelByteString;

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.runtime;
 
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.ast.CelConstant;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.cel.internal.schema.CelIdentifierEscaper;
 import org.jspecify.annotations.Nullable;
 
@@ -22,23 +23,23 @@ import org.jspecify.annotations.Nullable;
  * Compiles a type-checked AST into a tree of executable nodes. An instance handles one expression
  * on one thread.
  */
-final class CelPlanner {
+public final class CelPlanner {
   private final CelAbstractSyntaxTree tree;
   private final CelFunctionRegistry functions;
   private final Map<String, Integer> scope = new HashMap<>();
   private int locals;
 
-  CelPlanner(CelAbstractSyntaxTree tree, CelFunctionRegistry functions) {
+  public CelPlanner(CelAbstractSyntaxTree tree, CelFunctionRegistry functions) {
     this.tree = tree;
     this.functions = functions;
   }
 
-  CelEvalNode plan() {
+  public CelEvalNode plan() {
     return plan(tree.getExpr());
   }
 
   /** Returns the number of frame slots that the expression's macros need. */
-  int locals() {
+  public int locals() {
     return locals;
   }
 

@@ -1,10 +1,13 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.functions;
 
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.BOOL;
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.STRING;
 
 import java.util.List;
+import kontiki.orchestrator.api.cel.Authorizer;
 import kontiki.orchestrator.api.cel.Authorizer.Decision;
+import kontiki.orchestrator.api.cel.EvaluationException;
+import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -14,9 +17,9 @@ import kontiki.orchestrator.api.value.Names;
  * The CEL authorizer library, as in {@code authorizer.group('apps').resource('deployments')
  * .check('delete').allowed()} (apiserver, pkg/cel/library/authz.go).
  */
-final class AuthorizerFunctions {
+public final class AuthorizerFunctions {
   /** An authorization check that is still being built. */
-  record Question(Authorizer authorizer, JsonObject spec) {
+  public record Question(Authorizer authorizer, JsonObject spec) {
     private Question with(String section, String key, Object value) {
       JsonObject copy = spec.deepCopy();
       (section.isEmpty() ? copy : copy.ensureObject(section)).put(key, value);
@@ -28,7 +31,7 @@ final class AuthorizerFunctions {
     }
 
     /** Returns a check on the resource of an admission request, with the verb still unset. */
-    static Question ofRequest(Authorizer authorizer, JsonObject request) {
+    public static Question ofRequest(Authorizer authorizer, JsonObject request) {
       JsonObject resource = new JsonObject();
       JsonObject requestResource = request.object("resource");
       resource.put("group", requestResource == null ? "" : requestResource.string("group", ""));
@@ -41,9 +44,9 @@ final class AuthorizerFunctions {
     }
   }
 
-  static final CelValueType AUTHORIZER =
+  public static final CelValueType AUTHORIZER =
       CelValueType.opaque("kubernetes.authorization.Authorizer", Question.class);
-  static final CelValueType RESOURCE_CHECK =
+  public static final CelValueType RESOURCE_CHECK =
       CelValueType.opaque("kubernetes.authorization.ResourceCheck", Question.class);
   private static final CelValueType PATH_CHECK =
       CelValueType.opaque("kubernetes.authorization.PathCheck", Question.class);

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.runtime;
 
 import com.google.common.primitives.UnsignedLong;
 import dev.cel.common.values.CelByteString;
@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** A CEL type used as a value, as in {@code type(self.port) == string}. */
-record CelTypeValue(String name) {
-  static CelTypeValue of(Object value) {
+public record CelTypeValue(String name) {
+  public static CelTypeValue of(Object value) {
     return new CelTypeValue(
         switch (value) {
           case String text -> "string";

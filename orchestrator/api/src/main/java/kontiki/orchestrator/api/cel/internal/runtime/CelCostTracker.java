@@ -1,28 +1,31 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.runtime;
 
 /** Tracks the runtime cost of one evaluation and aborts it at the limit. Not thread-safe. */
-final class CelCostTracker {
+public final class CelCostTracker {
   /**
    * Aborts the evaluation. Unlike other errors, it is not absorbed by logical operators or macros.
    */
-  static final class LimitException extends RuntimeException {
+  public static final class LimitException extends RuntimeException {
     LimitException() {
       super("operation cancelled: actual cost limit exceeded", null, false, false);
     }
   }
 
+  /** The cost limit for one evaluation of one expression, roughly 0.1 seconds. */
+  private static final long LIMIT = 1_000_000;
+
   private long cost;
 
   void charge(long units) {
     cost += units;
-    if (cost > Budget.PER_CALL) {
+    if (cost > LIMIT) {
       // The operation is not executed, so do not charge its full cost.
-      cost = Budget.PER_CALL + 1;
+      cost = LIMIT + 1;
       throw new LimitException();
     }
   }
 
-  long cost() {
+  public long cost() {
     return cost;
   }
 }

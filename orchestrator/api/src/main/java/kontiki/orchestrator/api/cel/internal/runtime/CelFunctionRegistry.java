@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.runtime;
 
 import com.google.common.collect.ImmutableList;
 import dev.cel.common.CelFunctionDecl;
@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 
 /**
@@ -30,9 +31,9 @@ import kontiki.orchestrator.api.cel.internal.types.CelValueType;
  * precedence over the standard functions of cel-java. Populated once, then immutable and
  * thread-safe.
  */
-final class CelFunctionRegistry {
+public final class CelFunctionRegistry {
   /** The implementation of a function. The receiver of a member function is the first argument. */
-  interface Body {
+  public interface Body {
     Object apply(Object[] arguments);
   }
 
@@ -54,7 +55,7 @@ final class CelFunctionRegistry {
   private final Map<String, List<Overload>> overloads = new HashMap<>();
   private final Map<String, CelFunctionOverload> standard = new HashMap<>();
 
-  CelFunctionRegistry(CelOptions options) {
+  public CelFunctionRegistry(CelOptions options) {
     RuntimeEquality equality = RuntimeEquality.create(RuntimeHelpers.create(), options);
     CelStandardFunctions.newBuilder()
         .build()
@@ -88,7 +89,7 @@ final class CelFunctionRegistry {
   }
 
   /** Declares and implements the global function {@code name(parameters)}. */
-  CelFunctionRegistry global(
+  public CelFunctionRegistry global(
       String name, CelValueType result, Body body, CelValueType... parameters) {
     List<CelValueType> kinds = List.of(parameters);
     declare(name, CelOverloadDecl.newGlobalOverload(id(name, kinds), result.type(), types(kinds)));
@@ -99,7 +100,7 @@ final class CelFunctionRegistry {
    * Declares and implements the member function {@code target.name(parameters)}. The receiver is
    * the first parameter.
    */
-  CelFunctionRegistry member(
+  public CelFunctionRegistry member(
       String name, CelValueType result, Body body, CelValueType... parameters) {
     List<CelValueType> kinds = List.of(parameters);
     declare(
@@ -109,7 +110,7 @@ final class CelFunctionRegistry {
   }
 
   /** Implements a function that is declared elsewhere. */
-  CelFunctionRegistry implement(String name, Body body, CelValueType... parameters) {
+  public CelFunctionRegistry implement(String name, Body body, CelValueType... parameters) {
     overloads
         .computeIfAbsent(name, key -> new ArrayList<>())
         .add(new Overload(List.of(parameters), body));
@@ -133,14 +134,14 @@ final class CelFunctionRegistry {
     return id.toString();
   }
 
-  List<CelFunctionDecl> declarations() {
+  public List<CelFunctionDecl> declarations() {
     List<CelFunctionDecl> functions = new ArrayList<>();
     declarations.forEach(
         (name, all) -> functions.add(CelFunctionDecl.newFunctionDeclaration(name, all)));
     return functions;
   }
 
-  Object call(String name, Object[] arguments) {
+  public Object call(String name, Object[] arguments) {
     List<Overload> candidates = overloads.get(name);
     if (candidates != null) {
       for (Overload overload : candidates) {
@@ -151,7 +152,7 @@ final class CelFunctionRegistry {
     }
     CelFunctionOverload fallback = standard.get(name);
     if (fallback == null) {
-      throw EvaluationException.noSuchOverload();
+      throw CelValues.noSuchOverload();
     }
     try {
       return fallback.apply(arguments);
@@ -160,7 +161,7 @@ final class CelFunctionRegistry {
     } catch (CelNumericOverflowException e) {
       throw new EvaluationException("integer overflow");
     } catch (CelOverloadNotFoundException | ClassCastException e) {
-      throw EvaluationException.noSuchOverload();
+      throw CelValues.noSuchOverload();
     } catch (CelEvaluationException | RuntimeException e) {
       throw new EvaluationException(String.valueOf(e.getMessage()));
     }

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.runtime;
 
 import com.google.common.primitives.UnsignedLong;
 import dev.cel.common.values.CelByteString;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -24,17 +25,17 @@ import org.jspecify.annotations.Nullable;
  * a map with string keys and a {@link JsonArray} is a list. Expressions create {@link List} and
  * {@link Map} values, and null is {@link NullValue}. No method here modifies its arguments.
  */
-final class CelValues {
+public final class CelValues {
   private CelValues() {}
 
   /** A value that is not a JSON tree and whose fields may be computed on demand. */
-  interface LazyFields {
+  public interface LazyFields {
     /** Returns the value of a field, or null if there is no such field. */
     @Nullable Object field(String name);
   }
 
   /** Converts a JSON value to a CEL value. */
-  static Object of(@Nullable Object tree) {
+  public static Object of(@Nullable Object tree) {
     return switch (tree) {
       case null -> NullValue.NULL_VALUE;
       case BigInteger large -> large.doubleValue();
@@ -43,7 +44,7 @@ final class CelValues {
   }
 
   /** Converts a CEL value to a JSON tree that can be stored or sent. */
-  static @Nullable Object toTree(Object value) {
+  public static @Nullable Object toTree(Object value) {
     return switch (value) {
       case NullValue nullValue -> null;
       case JsonObject object -> object.deepCopy();
@@ -68,7 +69,7 @@ final class CelValues {
   }
 
   /** Returns the value for a key in a map or object, or null if the key is missing. */
-  static @Nullable Object find(Object container, Object key) {
+  public static @Nullable Object find(Object container, Object key) {
     return switch (container) {
       case JsonObject object when key instanceof String name -> {
         int index = object.indexOf(name);
@@ -85,7 +86,7 @@ final class CelValues {
   }
 
   /** Returns the number of characters, bytes, items or keys in a value, or 1 for any other type. */
-  static long size(Object value) {
+  public static long size(Object value) {
     return switch (value) {
       case String text -> text.codePointCount(0, text.length());
       case List<?> items -> items.size();
@@ -98,12 +99,12 @@ final class CelValues {
   }
 
   /** Iterates over the range of a macro: the items of a list or the keys of a map. */
-  static Iterator<?> iterate(Object value) {
+  public static Iterator<?> iterate(Object value) {
     return switch (value) {
       case List<?> items -> items.iterator();
       case JsonObject object -> object.keys().iterator();
       case Map<?, ?> map -> map.keySet().iterator();
-      default -> throw EvaluationException.noSuchOverload();
+      default -> throw noSuchOverload();
     };
   }
 
@@ -112,7 +113,7 @@ final class CelValues {
    *
    * @param costTracker charged for the elements that are compared
    */
-  static boolean equal(Object one, Object other, CelCostTracker costTracker) {
+  public static boolean equal(Object one, Object other, CelCostTracker costTracker) {
     if (one == other) {
       return true;
     }
@@ -130,7 +131,7 @@ final class CelValues {
     };
   }
 
-  static boolean isMap(Object value) {
+  public static boolean isMap(Object value) {
     return value instanceof JsonObject || value instanceof Map<?, ?>;
   }
 
@@ -188,7 +189,7 @@ final class CelValues {
   }
 
   /** Compares two values of the same ordered type. */
-  static int order(Object one, Object other) {
+  public static int order(Object one, Object other) {
     if (one instanceof Number a && other instanceof Number b) {
       return compare(a, b);
     }
@@ -197,12 +198,12 @@ final class CelValues {
       case Boolean a when other instanceof Boolean b -> a.compareTo(b);
       case Instant a when other instanceof Instant b -> a.compareTo(b);
       case Duration a when other instanceof Duration b -> a.compareTo(b);
-      default -> throw EvaluationException.noSuchOverload();
+      default -> throw noSuchOverload();
     };
   }
 
   /** Returns a view of two lists concatenated, without copying them. */
-  static List<Object> concat(List<?> first, List<?> second) {
+  public static List<Object> concat(List<?> first, List<?> second) {
     return new AbstractList<>() {
       private final int middle = first.size();
       private final int end = middle + second.size();
@@ -220,15 +221,15 @@ final class CelValues {
   }
 
   /** A list that a macro can append to in place, without a copy for each item. */
-  static final class MutableList extends ArrayList<Object> {
-    MutableList() {
+  public static final class MutableList extends ArrayList<Object> {
+    public MutableList() {
       super(8);
     }
   }
 
   /** A map built by a map literal or a macro. */
-  static class MutableMap extends LinkedHashMap<Object, Object> {
-    void insert(Object key, Object value) {
+  public static class MutableMap extends LinkedHashMap<Object, Object> {
+    public void insert(Object key, Object value) {
       if (putIfAbsent(key, value) != null) {
         throw new EvaluationException(
             "insert failed: key " + CelValueFormatter.stringify(key) + " already exists");
@@ -237,15 +238,20 @@ final class CelValues {
   }
 
   /** An object built by a typed literal, such as {@code Object.spec{...}}. */
-  static final class ObjectLiteral extends MutableMap {
+  public static final class ObjectLiteral extends MutableMap {
     private final String type;
 
     ObjectLiteral(String type) {
       this.type = type;
     }
 
-    String type() {
+    public String type() {
       return type;
     }
+  }
+
+  /** Creates the error for a function or operator that does not accept the argument types. */
+  public static EvaluationException noSuchOverload() {
+    return new EvaluationException("no such overload");
   }
 }

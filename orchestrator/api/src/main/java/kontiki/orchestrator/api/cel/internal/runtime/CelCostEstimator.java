@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.runtime;
 
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.ast.CelConstant;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * checker/cost.go). Unknown sizes count as small, so the result never exceeds Kubernetes' estimate.
  * An instance handles one expression on one thread.
  */
-final class CelCostEstimator {
+public final class CelCostEstimator {
   private static final double TRAVERSAL_COST_FACTOR = 0.1;
   private static final double REGEX_COST_FACTOR = 0.25;
 
@@ -49,7 +49,7 @@ final class CelCostEstimator {
   /**
    * @param schema the schema of {@code self} and {@code oldSelf}
    */
-  static double of(CelAbstractSyntaxTree tree, JsonObject schema) {
+  public static double of(CelAbstractSyntaxTree tree, JsonObject schema) {
     CelCostEstimator estimate = new CelCostEstimator(tree);
     estimate.variables.put("self", fromSchema(schema, 0));
     estimate.variables.put("oldSelf", fromSchema(schema, 0));

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.cel;
+package kontiki.orchestrator.api.cel.internal.functions;
 
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.ANY;
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.STRING;
@@ -10,6 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import kontiki.orchestrator.api.cel.EvaluationException;
+import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
+import kontiki.orchestrator.api.cel.internal.runtime.CelTypeValue;
+import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
+import kontiki.orchestrator.api.cel.internal.runtime.FieldAccess;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 
 /**
@@ -43,7 +48,7 @@ final class CoreFunctions {
 
   private static Object size(Object value) {
     if (value instanceof Optional<?> || CelValues.size(value) == 1 && !hasSize(value)) {
-      throw EvaluationException.noSuchOverload();
+      throw CelValues.noSuchOverload();
     }
     return CelValues.size(value);
   }
@@ -100,7 +105,7 @@ final class CoreFunctions {
    */
   private static Object insert(Object accumulator, Object entries) {
     if (!(accumulator instanceof CelValues.MutableMap map)) {
-      throw EvaluationException.noSuchOverload();
+      throw CelValues.noSuchOverload();
     }
     for (Iterator<?> keys = CelValues.iterate(entries); keys.hasNext(); ) {
       Object key = keys.next();
