@@ -18,7 +18,7 @@ class DocsTest {
             ROOT.resolve(
                 "kvstore/junit/src/test/java/kontiki/kvstore/junit/example/OrdersTest.java"));
     String copied = example.replaceFirst("package .*;", "").strip();
-    assertThat(Files.readString(ROOT.resolve("docs/junit.md")))
+    assertThat(Files.readString(ROOT.resolve("docs/etcd/junit.md")))
         .contains("```java\n" + copied + "\n```");
   }
 }

@@ -12,7 +12,8 @@ final class FailpointOptions {
       names = "--failpoints",
       paramLabel = "NAME=ACTION",
       description =
-          "For tests: inject a failure at this point; see docs/hacking.md. Not an etcd flag.")
+          "For tests: inject a failure at this point; see docs/etcd/failpoints.md. Not an etcd"
+              + " flag.")
   @Nullable String failpoints;
 
   @Option(

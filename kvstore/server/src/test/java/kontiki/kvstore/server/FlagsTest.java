@@ -69,13 +69,13 @@ class FlagsTest {
 
   @Test
   void documentedFlagTableIsUpToDate() throws IOException {
-    Path document = ROOT.resolve("docs/etcd-flags.md");
-    String intro = Files.readString(document).replaceFirst("(?s)\\| flag.*", "");
+    Path document = ROOT.resolve("docs/etcd/flags.md");
+    String intro = Files.readString(document).replaceFirst("(?s)\\| Flag.*", "");
     String table =
         EtcdFlags.all().values().stream()
             .map(FlagsTest::row)
             .collect(
-                Collectors.joining("\n", "| flag | what happens | why |\n|---|---|---|\n", "\n"));
+                Collectors.joining("\n", "| Flag | Support | Reason |\n|---|---|---|\n", "\n"));
     if (Boolean.getBoolean("golden.rewrite")) {
       Files.writeString(document, intro + table);
     }
@@ -85,13 +85,13 @@ class FlagsTest {
   private static String row(EtcdFlags.Flag flag) {
     String what =
         switch (flag.treatment()) {
-          case SUPPORTED -> "honoured";
+          case SUPPORTED -> "supported";
           case FIXED ->
               "only "
                   + flag.values().stream()
                       .map(value -> value.isEmpty() ? "empty" : "`" + value + "`")
                       .collect(Collectors.joining(", "));
-          case IGNORED -> "warning";
+          case IGNORED -> "ignored";
         };
     return "| `" + flag.name() + "` | " + what + " | " + flag.reason() + " |";
   }

@@ -1,6 +1,6 @@
 /**
  * The backup file format: a snapshot plus every later change, which allows point-in-time recovery.
- * See docs/kv.md for the directory layout.
+ * See docs/etcd/recovery.md for the directory layout.
  */
 @NullMarked
 package kontiki.kvstore.api.backup;

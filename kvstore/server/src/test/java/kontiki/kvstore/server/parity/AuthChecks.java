@@ -10,29 +10,29 @@ import kontiki.kvstore.api.pb.AuthenticateResponse;
  * Parity checks for the codes and messages of the auth API. Another test compares etcdctl's output.
  */
 final class AuthChecks {
-  private static final String COMMANDS = "AuthParityTest.everyAnswerIsEtcds";
+  private static final String COMMANDS = "AuthParityTest.outputMatchesEtcd";
 
   private AuthChecks() {}
 
   static List<ParityCheck> rows() {
     return List.of(
-        ParityCheck.of(67, "auth: it needs the user root with the role root", AuthChecks::enabling)
-            .alsoCoveredBy(COMMANDS),
-        ParityCheck.of(68, "auth: users, roles and permissions of ranges", AuthChecks::users)
-            .alsoCoveredBy(COMMANDS),
         ParityCheck.of(
-                69, "auth: put, transaction, previous value, watch, lease", AuthChecks::permissions)
+                67, "auth: enabling needs the user root with the role root", AuthChecks::enabling)
             .alsoCoveredBy(COMMANDS),
-        ParityCheck.of(70, "auth: tokens, simple and signed", AuthChecks::tokens)
+        ParityCheck.of(68, "auth: users, roles and range permissions", AuthChecks::users)
+            .alsoCoveredBy(COMMANDS),
+        ParityCheck.of(69, "auth: put, txn, prev_kv, watch, lease", AuthChecks::permissions)
+            .alsoCoveredBy(COMMANDS),
+        ParityCheck.of(70, "auth: simple and JWT tokens", AuthChecks::tokens)
             .alsoCoveredBy(
-                "AuthClusterTest.aTokenIsGoodAtEveryMember",
-                "AuthClusterTest.aSignedTokenOutlivesTheMemberAndNoChangeOfUsers",
+                "AuthClusterTest.tokenIsValidOnEveryMember",
+                "AuthClusterTest.jwtSurvivesRestartButNotAuthChange",
                 "JwtTokenProviderTest.rejectsExpiredOrTamperedToken"),
         ParityCheck.coveredElsewhere(
             71,
-            "auth: the certificate's common name is a user, but not through the gateway",
+            "auth: the certificate's common name is the user, except through the JSON gateway",
             COMMANDS,
-            "AuthClusterTest.throughTheGatewayOnlyTokensCount"));
+            "AuthClusterTest.gatewayAuthenticatesOnlyByToken"));
   }
 
   private static void enabling(ScriptSession session) {

@@ -10,17 +10,17 @@ final class CliToolChecks {
     return List.of(
         ParityCheck.of(72, "HTTP: version", session -> session.get("/version")),
         ParityCheck.of(73, "HTTP: health", CliToolChecks::health)
-            .alsoCoveredBy("GatewayTest.thePagesOfMonitoring"),
-        ParityCheck.coveredElsewhere(74, "HTTP: metrics", "GatewayTest.thePagesOfMonitoring"),
+            .alsoCoveredBy("GatewayTest.servesMonitoringEndpoints"),
+        ParityCheck.coveredElsewhere(74, "HTTP: metrics", "GatewayTest.servesMonitoringEndpoints"),
         ParityCheck.coveredElsewhere(
             75,
             "HTTP: the JSON gateway",
-            "GatewayTest.theGatewayIsEtcds",
+            "GatewayTest.gatewayMatchesEtcd",
             "GatewayRoutesTest.everyRpcExceptRangeStreamHasPath"),
-        ParityCheck.of(76, "etcdctl: formats", CliToolChecks::formats)
-            .alsoCoveredBy("EtcdctlComparisonTest.readsPrintTheSame"),
+        ParityCheck.of(76, "etcdctl: output formats", CliToolChecks::formats)
+            .alsoCoveredBy("EtcdctlComparisonTest.readsMatchEtcdctl"),
         ParityCheck.of(77, "etcdctl: errors", CliToolChecks::errors)
-            .alsoCoveredBy("EtcdctlComparisonTest.errorsHaveTheSameExitCode"));
+            .alsoCoveredBy("EtcdctlComparisonTest.exitCodesMatchEtcdctl"));
   }
 
   private static void health(ScriptSession session) throws Exception {

@@ -18,15 +18,15 @@ final class ClusterChecks {
 
   static List<ParityCheck> rows() {
     return List.of(
-        ParityCheck.of(57, "a learner that does not run", ClusterChecks::learner)
-            .alsoCoveredBy("MembershipTest.aLearnerFollowsAndIsPromoted"),
-        ParityCheck.of(63, "the leader is moved", ClusterChecks::moveLeader),
-        ParityCheck.of(46, "a watch goes on at another member", ClusterChecks::failover),
-        ParityCheck.of(58, "no change of members while one is away", ClusterChecks::strict),
-        ParityCheck.of(13, "a minority answers serializable reads only", ClusterChecks::minority)
-            .alsoCoveredBy("StaleReadTest.aLeaderThatIsCutOffNeverAnswersWithAnOldValue"),
+        ParityCheck.of(57, "members: a learner that is not running", ClusterChecks::learner)
+            .alsoCoveredBy("MembershipTest.learnerReplicatesAndIsPromoted"),
+        ParityCheck.of(63, "moving the leader", ClusterChecks::moveLeader),
+        ParityCheck.of(46, "watch: resuming on another member", ClusterChecks::failover),
+        ParityCheck.of(58, "members: no changes while a member is down", ClusterChecks::strict),
+        ParityCheck.of(13, "a minority serves only serializable reads", ClusterChecks::minority)
+            .alsoCoveredBy("StaleReadTest.partitionedLeaderNeverReturnsStaleValue"),
         ParityCheck.of(
-            44, "who wants a leader is told that there is none", ClusterChecks::noLeader));
+            44, "require-leader requests fail without a leader", ClusterChecks::noLeader));
   }
 
   private static void learner(ScriptSession session) throws InterruptedException {

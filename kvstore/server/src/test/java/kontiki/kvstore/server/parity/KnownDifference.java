@@ -13,8 +13,8 @@ record KnownDifference(int row, String request, String etcd, String kontiki, Str
   boolean explains(int number, ScriptSession.Exchange theirs, ScriptSession.Exchange ours) {
     return number == row
         && ours.request().startsWith(request)
-        && theirs.sendUnrecorded().contains(etcd)
-        && ours.sendUnrecorded().contains(kontiki);
+        && theirs.response().contains(etcd)
+        && ours.response().contains(kontiki);
   }
 
   String markdown() {

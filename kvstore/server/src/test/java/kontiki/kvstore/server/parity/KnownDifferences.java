@@ -3,30 +3,29 @@ package kontiki.kvstore.server.parity;
 import java.util.List;
 
 /**
- * All responses that differ from those of Debian's etcd, each with its reason. The parity page
+ * All responses that differ from those of Debian's etcd, each with its reason. The checklist page
  * shows this list.
  */
 final class KnownDifferences {
-  private static final String NEWER = "later versions say so";
+  private static final String NEWER = "same as later etcd versions";
 
   static final List<KnownDifference> ALL =
       List.of(
           new KnownDifference(
-              3, "AuthStatus", "UNIMPLEMENTED", "header", "Debian's etcd is too old for it"),
+              3, "AuthStatus", "UNIMPLEMENTED", "header", "etcd 3.4 does not have this RPC"),
           new KnownDifference(7, "Range", "kvs", "invalid sort option", NEWER),
           new KnownDifference(
               13,
               "",
               "UNKNOWN: context deadline exceeded",
               "UNAVAILABLE: etcdserver: request timed out",
-              "etcd's own error of a request that no leader took, instead of Go's text without a"
-                  + " code"),
+              "etcd's error for a request without a leader, instead of a Go error without a code"),
           new KnownDifference(
               25,
               "",
               "received message larger than max",
               "message exceeds maximum size",
-              "the same code and the same numbers, in the words of gRPC's Java library"),
+              "same code and sizes; the message comes from gRPC for Java"),
           new KnownDifference(
               34, "create_request", "created: true", "required revision has been compacted", NEWER),
           new KnownDifference(
@@ -34,32 +33,32 @@ final class KnownDifferences {
               "3 events",
               "",
               "prev_kv",
-              "the history keeps what a change replaced, also where that revision is compacted"),
+              "an event keeps its previous value even if that revision is compacted"),
           new KnownDifference(
               39,
               "history",
               "",
               "2. 1.",
-              "a watcher that is behind gets history in pieces of whole revisions, about 512 KiB"
-                  + " each, whether it asks for fragments or not: memory is bounded"),
+              "to bound memory, a watcher that lags gets whole revisions in batches of about 512"
+                  + " KiB, even without fragmentation"),
           new KnownDifference(
               50,
               "LeaseLeases",
               "leases { ID: -1 } leases { ID: 1 }",
               "leases { ID: 3 } leases { ID: -1 }",
-              "in the order of their ids at every member; etcd's leader has them in the order in"
-                  + " which they end, its followers in none"),
-          new KnownDifference(60, "Alarm", "", "header", "later versions give a header"),
+              "every member sorts by ID; in etcd, the leader sorts by expiry and followers do not"
+                  + " sort"),
+          new KnownDifference(60, "Alarm", "", "header", "later etcd versions return a header"),
           new KnownDifference(
               61,
               "HashKV revision:",
               "has been compacted",
               "compact_revision",
-              "later versions know the hash of the compacted revision itself"),
+              "later etcd versions can hash the compacted revision"),
           new KnownDifference(67, "Range", "invalid auth token", "header", NEWER),
-          new KnownDifference(72, "GET /version", "3.4", "3.6", "it speaks the protocol of 3.6"),
+          new KnownDifference(72, "GET /version", "3.4", "3.6", "Kontiki implements the 3.6 API"),
           new KnownDifference(
-              73, "GET /health", "health", "reason", "later versions give a reason"));
+              73, "GET /health", "health", "reason", "later etcd versions return a reason"));
 
   private KnownDifferences() {}
 }

@@ -10,18 +10,18 @@ final class LeaseChecks {
 
   static List<ParityCheck> rows() {
     return List.of(
-        ParityCheck.of(47, "lease: limits of the time to live, and ids", LeaseChecks::grants),
-        ParityCheck.of(48, "lease: keep alive, also of an unknown one", LeaseChecks::keepAlive)
+        ParityCheck.of(47, "lease: TTL limits and IDs", LeaseChecks::grants),
+        ParityCheck.of(48, "lease: keep-alive, including an unknown lease", LeaseChecks::keepAlive)
             .alsoCoveredBy("LessorTest.renewalResetsTtlUntilLeaseExpires"),
-        ParityCheck.of(49, "lease: time to live, with keys", LeaseChecks::timeToLive),
+        ParityCheck.of(49, "lease: TimeToLive with keys", LeaseChecks::timeToLive),
         ParityCheck.of(50, "lease: list", LeaseChecks::list),
-        ParityCheck.of(51, "lease: revoke deletes in the order of keys", LeaseChecks::revoke),
-        ParityCheck.of(52, "lease: another lease takes the key", LeaseChecks::attach),
+        ParityCheck.of(51, "lease: revoke deletes in key order", LeaseChecks::revoke),
+        ParityCheck.of(52, "lease: moving a key to another lease", LeaseChecks::attach),
         ParityCheck.of(
-                53, "lease: the end; a change of leaders only extends it", LeaseChecks::expiry)
+                53, "lease: expiry, which a leader change can only delay", LeaseChecks::expiry)
             .alsoCoveredBy("LessorTest.onlyLeaderTracksLeasesAndNewLeaderResetsTtls"),
         ParityCheck.of(54, "lock and election", LeaseChecks::locks)
-            .alsoCoveredBy("ConcurrencyTest.locksAndElectionsAreEtcds"));
+            .alsoCoveredBy("ConcurrencyTest.locksAndElectionsMatchEtcd"));
   }
 
   private static void grants(ScriptSession session) {

@@ -23,26 +23,26 @@ final class MaintenanceChecks {
 
   static List<ParityCheck> rows() {
     return List.of(
-        ParityCheck.of(
-                55, "members: list, and changes that are refused", MaintenanceChecks::members)
-            .alsoCoveredBy("MembershipTest.aMemberJoinsAndTheLeaderLeaves"),
+        ParityCheck.of(55, "members: list, and rejected changes", MaintenanceChecks::members)
+            .alsoCoveredBy("MembershipTest.addsMemberAndRemovesLeader"),
         ParityCheck.of(
             56,
-            "members: another address",
+            "members: updating the peer URL",
             session -> session.send("MemberUpdate ID:404 peerURLs:'https://127.0.0.1:1'")),
         ParityCheck.of(59, "status", MaintenanceChecks::status),
         ParityCheck.of(60, "the alarms NOSPACE and CORRUPT", MaintenanceChecks::alarms)
-            .alsoCoveredBy("SpaceTest.aUsedUpQuotaStopsPutsEverywhereUntilSpaceIsMade"),
+            .alsoCoveredBy("SpaceTest.exceededQuotaBlocksPutsOnAllMembersUntilSpaceIsFreed"),
         ParityCheck.of(
             61,
-            "hashes of histories, written and by chance",
+            "HashKV of fixed and random histories",
             session -> {
               hashes(session);
               random(session);
             }),
-        ParityCheck.of(62, "the stream of a snapshot", MaintenanceChecks::snapshot)
+        ParityCheck.of(62, "snapshot stream", MaintenanceChecks::snapshot)
             .alsoCoveredBy(
-                "SnapshotTest.etcdRestoresIt", "RestoreTest.threeMembersGoOnWhereEtcdStopped"),
+                "SnapshotTest.etcdRestoresSnapshot",
+                "RestoreTest.restoresEtcdSnapshotToThreeMembers"),
         ParityCheck.of(
             66,
             "gRPC health",

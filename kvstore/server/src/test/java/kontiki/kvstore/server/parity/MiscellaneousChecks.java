@@ -9,43 +9,41 @@ final class MiscellaneousChecks {
   static List<ParityCheck> rows() {
     return List.of(
         ParityCheck.coveredElsewhere(
-            27,
-            "RangeStream equals Range",
-            "RangeStreamTest.aLargeRangeComesAsAStreamOfOneRevision"),
-        ParityCheck.of(28, "RangeStream: what it cannot", MiscellaneousChecks::rangeStream)
-            .alsoCoveredBy("RangeStreamTest.aStreamSaysWhatItCannot"),
+            27, "RangeStream equals Range", "RangeStreamTest.streamsLargeRangeAtOneRevision"),
+        ParityCheck.of(28, "RangeStream: unsupported options", MiscellaneousChecks::rangeStream)
+            .alsoCoveredBy("RangeStreamTest.rejectsUnsupportedStreamOptions"),
         ParityCheck.coveredElsewhere(
             45,
-            "a slow watcher loses nothing and blocks nobody",
+            "watch: a slow watcher loses no events and blocks no others",
             "WatchTest.slowWatcherLosesNoEventsAndBlocksNoOthers"),
         ParityCheck.coveredElsewhere(
-            64,
-            "a defragmentation holds nobody up",
-            "SpaceTest.putsAreAnsweredWhileADefragmentationRuns"),
-        ParityCheck.of(65, "downgrade: answers", MiscellaneousChecks::downgrade)
-            .alsoCoveredBy("RangeStreamTest.aStreamSaysWhatItCannot"),
+            64, "defragmentation blocks no requests", "SpaceTest.servesPutsDuringDefragmentation"),
+        ParityCheck.of(65, "downgrade responses", MiscellaneousChecks::downgrade)
+            .alsoCoveredBy("RangeStreamTest.rejectsUnsupportedStreamOptions"),
         ParityCheck.coveredElsewhere(
             78,
-            "flags, variables, a file",
-            "FlagsTest.theFlagsAreEtcds",
-            "FlagsTest.variablesAreTreatedAsFlagsAre",
-            "FlagsTest.aFileSaysWhatFlagsSayAndNothingElseCounts"),
+            "flags, environment variables, configuration file",
+            "FlagsTest.flagListMatchesEtcd",
+            "FlagsTest.treatsEnvironmentVariablesLikeFlags",
+            "FlagsTest.configFileMatchesFlagsAndOverridesEverything"),
         ParityCheck.coveredElsewhere(
             79,
-            "a cluster from a static list; discovery is refused by name",
-            "MembershipTest.aMemberJoinsAndTheLeaderLeaves",
-            "BadInputTest.flagsAreRefusedByName"),
+            "static bootstrap; discovery flags are rejected",
+            "MembershipTest.addsMemberAndRemovesLeader",
+            "BadInputTest.rejectsInvalidFlagsByName"),
         ParityCheck.coveredElsewhere(
             80,
-            "TLS: mutual, leaf and authority change without a restart",
-            "TlsServerGrpcTest.refusesClientsOfOtherAuthorities",
-            "RotationTest.changesTheAuthorityUnderAnOpenStream"),
+            "TLS: mutual, with certificates and CAs reloaded without a restart",
+            "TlsServerGrpcTest.rejectsClientsOfOtherCas",
+            "CertificateReloadTest.rotatesCaWhileStreamIsOpen"),
         ParityCheck.coveredElsewhere(
-            81, "auto-compaction, both modes", "AutoCompactionTest.aStoreCompactsItself"),
+            81,
+            "auto-compaction, both modes",
+            "AutoCompactionSchedulerTest.storeCompactsAutomatically"),
         ParityCheck.coveredElsewhere(
             82,
             "kill -9 loses no acknowledged write",
-            "CrashTest.noAcknowledgedWriteIsLostWhenTheLeaderAndThenEverybodyIsKilled"));
+            "CrashTest.losesNoAcknowledgedWriteWhenLeaderThenAllMembersAreKilled"));
   }
 
   private static void rangeStream(ScriptSession session) {

@@ -23,13 +23,13 @@ final class ParityReport {
     @Override
     public String toString() {
       String asked =
-          etcd.request().equals(kontiki.request()) ? "" : "\n  of etcd: " + etcd.request();
+          etcd.request().equals(kontiki.request()) ? "" : "\n  request to etcd: " + etcd.request();
       return kontiki.request()
           + asked
           + "\n  etcd: "
-          + truncate(etcd.sendUnrecorded())
-          + "\n  here: "
-          + truncate(kontiki.sendUnrecorded());
+          + truncate(etcd.response())
+          + "\n  Kontiki: "
+          + truncate(kontiki.response());
     }
   }
 
@@ -37,7 +37,7 @@ final class ParityReport {
     String markdown() {
       String tests =
           operations == 0 && row.coveredBy().isEmpty()
-              ? "not shown yet"
+              ? "not tested"
               : row.coveredBy().stream().map(t -> "`" + t + "`").collect(Collectors.joining(" "));
       return "| %d %s | %s | %s | %s | %s |"
           .formatted(
@@ -61,7 +61,7 @@ final class ParityReport {
 
   private static List<ExchangePair> compare(
       List<ScriptSession.Exchange> etcd, List<ScriptSession.Exchange> kontiki) {
-    ScriptSession.Exchange nothing = new ScriptSession.Exchange("", "nothing was asked");
+    ScriptSession.Exchange nothing = new ScriptSession.Exchange("", "no request was sent");
     List<ExchangePair> compared = new ArrayList<>();
     for (int i = 0; i < Math.max(etcd.size(), kontiki.size()); i++) {
       compared.add(
@@ -82,14 +82,14 @@ final class ParityReport {
       List<String> failures) {
     for (String failure : failures) {
       if (!failure.isEmpty()) {
-        unexplained.add(row.number() + " " + row.name() + " broke off: " + failure);
+        unexplained.add(row.number() + " " + row.name() + " failed: " + failure);
       }
     }
     List<ExchangePair> compared = compare(etcd, kontiki);
     int equal = 0;
     int explained = 0;
     for (ExchangePair one : compared) {
-      responses.add(one.kontiki().sendUnrecorded());
+      responses.add(one.kontiki().response());
       if (one.equal()) {
         equal++;
       } else if (isExplained(row, one)) {
@@ -137,9 +137,9 @@ final class ParityReport {
     return uncoveredErrors;
   }
 
-  /** Returns the summary sentence, with the same line break as on the parity page. */
+  /** Returns the summary sentence of docs/compatibility.md. */
   String totals() {
-    return "%d questions, %d answers\nas etcd's, %d otherwise for a reason"
+    return "Of %d requests, %d get the same response and %d differ"
         .formatted(sum(Line::operations), sum(Line::equal), sum(Line::explained));
   }
 
@@ -151,21 +151,22 @@ final class ParityReport {
   String markdown() {
     lines.sort(Comparator.comparingInt(line -> line.row.number()));
     StringBuilder text = new StringBuilder();
-    text.append("| line | asked | equal | explained | shown, or shown too, by |\n");
+    text.append("## Items\n\n| Item | Requests | Same | Different | Other tests |\n");
     text.append("|---|---|---|---|---|\n");
     lines.forEach(line -> text.append(line.markdown()).append('\n'));
     text.append(
-        "| **%d lines** | **%d** | **%d** | **%d** | |\n"
+        "| **%d items** | **%d** | **%d** | **%d** | |\n"
             .formatted(
                 lines.size(), sum(Line::operations), sum(Line::equal), sum(Line::explained)));
     text.append(
-        "\nOf %d errors the answers held %d, code and text. The others:\n\n"
+        "\n## Errors\n\nOf %d errors, the requests trigger %d, with the same code and message. The others are:\n\n"
             .formatted(
                 EtcdError.values().length, EtcdError.values().length - uncoveredErrors().size()));
-    text.append("| error | why |\n|---|---|\n");
+    text.append("| Error | Reason, or the test that covers it |\n|---|---|\n");
     UncoveredErrors.REASONS.forEach(
         (error, why) -> text.append("| `" + error.message() + "` | " + why + " |\n"));
-    text.append("\n| line | question | Debian's etcd | here | why |\n|---|---|---|---|---|\n");
+    text.append("\n## Differences\n\n");
+    text.append("| Item | Request | etcd 3.4 | Kontiki | Reason |\n|---|---|---|---|---|\n");
     for (KnownDifference difference : KnownDifferences.ALL) {
       text.append(difference.markdown()).append('\n');
     }

@@ -13,17 +13,19 @@ final class RangeChecks {
 
   static List<ParityCheck> rows() {
     return List.of(
-        ParityCheck.of(1, "a fresh store has revision 1, its first put 2", RangeChecks::fresh),
-        ParityCheck.of(3, "headers name one cluster and one member", RangeChecks::headerIds),
         ParityCheck.of(
-            4, "a range at an old revision has the current header", RangeChecks::oldRevision),
+            1, "a new store is at revision 1, and its first put at 2", RangeChecks::fresh),
+        ParityCheck.of(3, "headers have consistent cluster and member IDs", RangeChecks::headerIds),
+        ParityCheck.of(
+            4, "a range at an old revision returns the current header", RangeChecks::oldRevision),
         ParityCheck.of(5, "future and compacted revisions", RangeChecks::revisions),
         ParityCheck.of(6, "limit, more and count", RangeChecks::limits),
         ParityCheck.of(7, "5 sort targets, 3 orders", RangeChecks::sorting),
         ParityCheck.of(8, "keys only", RangeChecks::keysOnly),
         ParityCheck.of(9, "count only", RangeChecks::countOnly),
-        ParityCheck.of(10, "filters by creation and modification", RangeChecks::filters),
-        ParityCheck.of(11, "from a key, all keys, a prefix that ends in 0xff", RangeChecks::forms),
+        ParityCheck.of(10, "filters on create and mod revision", RangeChecks::filters),
+        ParityCheck.of(
+            11, "from-key, all keys, and a prefix that ends in 0xff", RangeChecks::forms),
         ParityCheck.of(12, "the empty key", RangeChecks::emptyKey));
   }
 

@@ -34,7 +34,7 @@ final class ScriptSession {
   private static final Executor THREADS = task -> Thread.ofVirtual().start(task);
 
   /** A request and its response. The two servers are compared by these pairs. */
-  record Exchange(String request, String sendUnrecorded) {}
+  record Exchange(String request, String response) {}
 
   private final ParityCluster side;
   private final List<Exchange> exchanges = new ArrayList<>();

@@ -16,12 +16,13 @@ final class TxnChecks {
 
   static List<ParityCheck> rows() {
     return List.of(
-        ParityCheck.of(18, "5 comparisons, 4 results, keys and ranges", TxnChecks::comparisons),
+        ParityCheck.of(
+            18, "txn: 5 compare targets, 4 operators, keys and ranges", TxnChecks::comparisons),
         ParityCheck.of(19, "a transaction has one revision", TxnChecks::oneRevision),
-        ParityCheck.of(20, "a key is changed once", TxnChecks::duplicates),
-        ParityCheck.of(21, "128 operations a list", TxnChecks::operations),
+        ParityCheck.of(20, "a transaction may change a key only once", TxnChecks::duplicates),
+        ParityCheck.of(21, "at most 128 operations in a transaction branch", TxnChecks::operations),
         ParityCheck.of(22, "nested transactions", TxnChecks::nested),
-        ParityCheck.of(23, "an error within applies nothing", TxnChecks::errors),
+        ParityCheck.of(23, "a failed transaction changes nothing", TxnChecks::errors),
         ParityCheck.of(24, "a transaction reads its own writes", TxnChecks::ownWrites));
   }
 

@@ -6,9 +6,9 @@ import kontiki.kvstore.api.EtcdError;
 
 /** The etcd errors that no checklist request triggers, each with the reason. */
 final class UncoveredErrors {
-  private static final String DOWNGRADE = "there is one storage format, and so no downgrade";
-  private static final String TRANSIENT = "a member says it in a moment that no script can hit";
-  private static final String UNUSED = "no server says it to a client";
+  private static final String DOWNGRADE = "downgrades are not supported";
+  private static final String TRANSIENT = "depends on timing that a script cannot control";
+  private static final String UNUSED = "never returned to a client";
 
   static final Map<EtcdError, String> REASONS =
       new EnumMap<>(
@@ -17,32 +17,40 @@ final class UncoveredErrors {
               Map.entry(EtcdError.WATCH_CANCELED, UNUSED),
               Map.entry(EtcdError.CLUSTER_ID_MISMATCH, UNUSED),
               Map.entry(EtcdError.NOT_CAPABLE, UNUSED),
-              Map.entry(EtcdError.MEMBER_EXIST, "members choose their ids, not clients"),
+              Map.entry(EtcdError.MEMBER_EXIST, "clients do not choose member IDs"),
               Map.entry(
                   EtcdError.MEMBER_NOT_ENOUGH_STARTED,
-                  "it takes several members that have never started"),
+                  "needs several members that have never started"),
               Map.entry(
-                  EtcdError.REQUEST_TOO_MANY_REQUESTS, "`ProposerTest.moreThanTheBoundIsRefused`"),
-              Map.entry(EtcdError.PASSWORD_TOO_LONG, "`AuthParityTest.laterEtcdsAreStricter`"),
-              Map.entry(EtcdError.VERIFY_ONLY, "`JwtTokensTest`"),
+                  EtcdError.REQUEST_TOO_MANY_REQUESTS, "`ProposerTest.rejectsRequestsBeyondLimit`"),
+              Map.entry(
+                  EtcdError.PASSWORD_TOO_LONG, "`AuthParityTest.isAsStrictAsNewerEtcdReleases`"),
+              Map.entry(EtcdError.VERIFY_ONLY, "`JwtTokenProviderTest`"),
               Map.entry(
                   EtcdError.AUTH_OLD_REVISION,
-                  "`AuthClusterTest.aSignedTokenOutlivesTheMemberAndNoChangeOfUsers`"),
+                  "`AuthClusterTest.jwtSurvivesRestartButNotAuthChange`"),
               Map.entry(
                   EtcdError.NOT_SUPPORTED_FOR_LEARNER,
-                  "`MembershipTest.aLearnerFollowsAndIsPromoted`"),
+                  "`MembershipTest.learnerReplicatesAndIsPromoted`"),
               Map.entry(EtcdError.LEADER_CHANGED, TRANSIENT),
               Map.entry(EtcdError.STOPPED, TRANSIENT),
-              Map.entry(EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL, "said as `TIMEOUT`"),
-              Map.entry(EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST, "said as `TIMEOUT`"),
-              Map.entry(EtcdError.TIMEOUT_WAIT_APPLIED_INDEX, "said as `TIMEOUT`"),
+              Map.entry(
+                  EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL,
+                  "returned as `etcdserver: request timed out`"),
+              Map.entry(
+                  EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST,
+                  "returned as `etcdserver: request timed out`"),
+              Map.entry(
+                  EtcdError.TIMEOUT_WAIT_APPLIED_INDEX,
+                  "returned as `etcdserver: request timed out`"),
               Map.entry(EtcdError.CLUSTER_VERSION_UNAVAILABLE, DOWNGRADE),
               Map.entry(EtcdError.DOWNGRADE_IN_PROCESS, DOWNGRADE),
               Map.entry(EtcdError.NO_INFLIGHT_DOWNGRADE, DOWNGRADE),
-              Map.entry(EtcdError.CANCELED, "the client has gone"),
-              Map.entry(EtcdError.DEADLINE_EXCEEDED, "the client says it itself"),
-              Map.entry(EtcdError.TXN_ANSWER_TOO_LARGE, "this store's own: etcd has no bound"),
-              Map.entry(EtcdError.DELETE_ANSWER_TOO_LARGE, "this store's own: etcd has no bound")));
+              Map.entry(EtcdError.CANCELED, "the client has disconnected"),
+              Map.entry(EtcdError.DEADLINE_EXCEEDED, "raised by the client"),
+              Map.entry(EtcdError.TXN_ANSWER_TOO_LARGE, "only in Kontiki; etcd has no such limit"),
+              Map.entry(
+                  EtcdError.DELETE_ANSWER_TOO_LARGE, "only in Kontiki; etcd has no such limit")));
 
   private UncoveredErrors() {}
 }

@@ -13,21 +13,26 @@ final class WatchChecks {
 
   static List<ParityCheck> rows() {
     return List.of(
-        ParityCheck.of(29, "created is said first, ids count from 0", WatchChecks::created),
-        ParityCheck.of(30, "a watch of a key, a range, from a key, of all", WatchChecks::forms),
-        ParityCheck.of(31, "from a revision of the past into the present", WatchChecks::past),
-        ParityCheck.of(32, "from a revision of the future", WatchChecks::future),
-        ParityCheck.of(33, "from, before and after the compacted revision", WatchChecks::compacted),
-        ParityCheck.of(34, "what is refused: start, range, id", WatchChecks::refused),
-        ParityCheck.of(35, "deletions, also by a lease", WatchChecks::deletions),
-        ParityCheck.of(36, "many watchers on one stream", WatchChecks::many),
-        ParityCheck.of(37, "filters", WatchChecks::filters),
-        ParityCheck.of(38, "previous values", WatchChecks::previous),
-        ParityCheck.of(39, "fragments of 2 MiB", WatchChecks::fragments),
-        ParityCheck.of(40, "progress on request", WatchChecks::progress),
-        ParityCheck.of(41, "progress of idle watchers", WatchChecks::idle),
-        ParityCheck.of(42, "cancel", WatchChecks::cancel),
-        ParityCheck.of(43, "a transaction of 50 keys is one response", WatchChecks::transaction));
+        ParityCheck.of(
+            29,
+            "watch: the created response comes first, and IDs start at 0",
+            WatchChecks::created),
+        ParityCheck.of(30, "watch: a key, a range, from-key, all keys", WatchChecks::forms),
+        ParityCheck.of(31, "watch: from a past revision", WatchChecks::past),
+        ParityCheck.of(32, "watch: from a future revision", WatchChecks::future),
+        ParityCheck.of(
+            33, "watch: at, before and after the compacted revision", WatchChecks::compacted),
+        ParityCheck.of(34, "watch: invalid start revision, range or ID", WatchChecks::refused),
+        ParityCheck.of(35, "watch: deletes, including those by a lease", WatchChecks::deletions),
+        ParityCheck.of(36, "watch: many watchers on one stream", WatchChecks::many),
+        ParityCheck.of(37, "watch: filters", WatchChecks::filters),
+        ParityCheck.of(38, "watch: prev_kv", WatchChecks::previous),
+        ParityCheck.of(39, "watch: fragments of 2 MiB", WatchChecks::fragments),
+        ParityCheck.of(40, "watch: progress requests", WatchChecks::progress),
+        ParityCheck.of(41, "watch: progress notifications when idle", WatchChecks::idle),
+        ParityCheck.of(42, "watch: cancel", WatchChecks::cancel),
+        ParityCheck.of(
+            43, "watch: a transaction of 50 keys is one response", WatchChecks::transaction));
   }
 
   private static void created(ScriptSession session) {

@@ -13,12 +13,12 @@ final class WriteChecks {
   static List<ParityCheck> rows() {
     return List.of(
         ParityCheck.of(
-            2, "a deletion resets creation, modification and version", WriteChecks::reset),
-        ParityCheck.of(14, "the previous value of a put", WriteChecks::previousOfPut),
-        ParityCheck.of(15, "the previous values of a deletion", WriteChecks::previousOfDelete),
+            2, "delete resets create revision, mod revision and version", WriteChecks::reset),
+        ParityCheck.of(14, "prev_kv of a put", WriteChecks::previousOfPut),
+        ParityCheck.of(15, "prev_kv of a delete", WriteChecks::previousOfDelete),
         ParityCheck.of(16, "ignore value, ignore lease", WriteChecks::ignore),
-        ParityCheck.of(17, "a deletion of nothing leaves the revision", WriteChecks::nothing),
-        ParityCheck.of(25, "requests beyond 1.5 and 2 MiB", WriteChecks::sizes),
+        ParityCheck.of(17, "deleting nothing does not change the revision", WriteChecks::nothing),
+        ParityCheck.of(25, "requests larger than 1.5 MiB and 2 MiB", WriteChecks::sizes),
         ParityCheck.of(26, "compaction: past, future, physical", WriteChecks::compaction));
   }
 
