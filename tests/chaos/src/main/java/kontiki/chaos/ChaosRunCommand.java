@@ -48,7 +48,7 @@ final class ChaosRunCommand implements Callable<Integer> {
 
   @Option(
       names = "--target",
-      paramLabel = "WHAT",
+      paramLabel = "TARGET",
       description =
           "store, or cluster for a full two-node cluster as started by 'kontiki up'; cluster"
               + " requires root (default: store).")

@@ -21,14 +21,14 @@ import picocli.CommandLine.Spec;
 final class ReportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "FOLDER", description = "The directory that the run printed.")
+  @Parameters(paramLabel = "DIR", description = "The directory that the run printed.")
   private Path directory = Path.of("");
 
   @Option(
       names = "--output",
       paramLabel = "FILE",
       description =
-          "File to write the report to; overwritten if it exists (default: report.html in FOLDER).")
+          "File to write the report to; overwritten if it exists (default: report.html in DIR).")
   private @Nullable Path output;
 
   @Override

@@ -13,14 +13,18 @@ import picocli.CommandLine.Option;
 final class CertificateOptions {
   private static final String ADVICE = ": generate them with kontiki pki init";
 
-  @Option(names = "--cert-file", description = "TLS certificate for client connections.")
+  @Option(
+      names = "--cert-file",
+      paramLabel = "FILE",
+      description = "TLS certificate for client connections.")
   @Nullable Path certFile;
 
-  @Option(names = "--key-file", description = "Private key for --cert-file.")
+  @Option(names = "--key-file", paramLabel = "FILE", description = "Private key for --cert-file.")
   @Nullable Path keyFile;
 
   @Option(
       names = "--trusted-ca-file",
+      paramLabel = "FILE",
       description = "CA for client certificates; makes them required.")
   @Nullable Path trustedCaFile;
 
@@ -38,13 +42,22 @@ final class CertificateOptions {
       description = "Generate the certificate for client connections at startup, in DIR/fixtures.")
   boolean autoTls;
 
-  @Option(names = "--peer-cert-file", description = "TLS certificate for peer connections.")
+  @Option(
+      names = "--peer-cert-file",
+      paramLabel = "FILE",
+      description = "TLS certificate for peer connections.")
   @Nullable Path peerCertFile;
 
-  @Option(names = "--peer-key-file", description = "Private key for --peer-cert-file.")
+  @Option(
+      names = "--peer-key-file",
+      paramLabel = "FILE",
+      description = "Private key for --peer-cert-file.")
   @Nullable Path peerKeyFile;
 
-  @Option(names = "--peer-trusted-ca-file", description = "CA for peer certificates.")
+  @Option(
+      names = "--peer-trusted-ca-file",
+      paramLabel = "FILE",
+      description = "CA for peer certificates.")
   @Nullable Path peerTrustedCaFile;
 
   @Option(

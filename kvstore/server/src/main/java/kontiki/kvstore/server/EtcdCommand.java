@@ -35,7 +35,7 @@ import picocli.CommandLine.Unmatched;
  */
 @Command(
     name = "etcd",
-    description = "Run one member of the store. The flags are etcd's; ETCD_NAME=m1 is --name m1.",
+    description = "Run a datastore member, with etcd's flags. ETCD_NAME=m1 equals --name=m1.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     defaultValueProvider = EtcdCommand.EnvironmentDefaults.class,
@@ -66,7 +66,10 @@ public final class EtcdCommand implements Callable<Integer> {
 
   @Mixin MemberOptions member = new MemberOptions();
 
-  @Option(names = "--data-dir", paramLabel = "DIR", description = "Default: NAME.etcd")
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "Data directory. Default: NAME.etcd")
   @Nullable Path dataDirectory;
 
   @Option(
@@ -119,7 +122,8 @@ public final class EtcdCommand implements Callable<Integer> {
 
   @Option(
       names = "--initial-cluster-state",
-      description = "new, or existing to join a running cluster.")
+      paramLabel = "STATE",
+      description = "new (default), or existing to join a running cluster.")
   String initialClusterState = "new";
 
   @Option(

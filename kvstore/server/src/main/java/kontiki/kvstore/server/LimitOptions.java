@@ -6,7 +6,10 @@ import picocli.CommandLine.Option;
 
 /** Flags for request limits, the storage quota and compaction. */
 final class LimitOptions {
-  @Option(names = "--max-txn-ops", paramLabel = "N", description = "Default: 128")
+  @Option(
+      names = "--max-txn-ops",
+      paramLabel = "N",
+      description = "Maximum operations in a transaction. Default: 128")
   int maxTxnOps = EtcdConfig.Limits.DEFAULT.maxTxnOps();
 
   /** A peer frame holds four requests, and its size is an int. */
@@ -15,7 +18,8 @@ final class LimitOptions {
   @Option(
       names = "--max-request-bytes",
       paramLabel = "BYTES",
-      description = "Default: 1572864. Capped at 512 MiB and at a quarter of the heap.")
+      description =
+          "Maximum request size, capped at 512 MiB and a quarter of the heap. Default: 1572864")
   int maxRequestBytes = EtcdConfig.Limits.DEFAULT.maxRequestBytes();
 
   @Option(

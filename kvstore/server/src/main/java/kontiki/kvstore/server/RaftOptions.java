@@ -9,10 +9,16 @@ final class RaftOptions {
   /** How long etcd requires all members to have been connected before a reconfiguration. */
   private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(5);
 
-  @Option(names = "--heartbeat-interval", paramLabel = "MS", description = "Default: 100")
+  @Option(
+      names = "--heartbeat-interval",
+      paramLabel = "MS",
+      description = "Raft heartbeat interval. Default: 100")
   long heartbeatMillis = 100;
 
-  @Option(names = "--election-timeout", paramLabel = "MS", description = "Default: 1000")
+  @Option(
+      names = "--election-timeout",
+      paramLabel = "MS",
+      description = "Raft election timeout. Default: 1000")
   long electionMillis = 1000;
 
   @Option(

@@ -42,7 +42,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "gateway",
     mixinStandardHelpOptions = true,
-    showDefaultValues = true,
     description = {
       "Run the ingress gateway: serves the cluster's Ingresses, and its HTTPRoutes and GRPCRoutes",
       "if the Gateway API is installed.",
@@ -76,21 +75,21 @@ public final class GatewayCommand implements Callable<Integer> {
       names = "--listen-address",
       defaultValue = "0.0.0.0",
       paramLabel = "ADDRESS",
-      description = "Address to listen on; can be repeated.")
+      description = "Address to listen on; can be repeated (default: ${DEFAULT-VALUE}).")
   private List<String> addresses = List.of();
 
   @Option(
       names = "--http-port",
       defaultValue = "80",
       paramLabel = "PORT",
-      description = "HTTP port; 0 disables it.")
+      description = "HTTP port; 0 disables it (default: ${DEFAULT-VALUE}).")
   private int httpPort;
 
   @Option(
       names = "--https-port",
       defaultValue = "443",
       paramLabel = "PORT",
-      description = "HTTPS port; 0 disables it.")
+      description = "HTTPS port; 0 disables it (default: ${DEFAULT-VALUE}).")
   private int httpsPort;
 
   @Option(
@@ -116,8 +115,8 @@ public final class GatewayCommand implements Callable<Integer> {
       defaultValue = "kontiki",
       paramLabel = "NAME",
       description = {
-        "IngressClass to create if it is missing. It becomes the default unless there already is"
-            + " one."
+        "IngressClass to create if it is missing (default: ${DEFAULT-VALUE}).",
+        "It becomes the default class unless there already is one."
       })
   private String className = "";
 
@@ -128,11 +127,11 @@ public final class GatewayCommand implements Callable<Integer> {
   private List<String> trustedProxies = List.of();
 
   @Option(
-      names = "--answer-timeout",
+      names = {"--response-timeout", "--answer-timeout"},
       defaultValue = "60s",
       converter = DurationFlag.class,
       paramLabel = "DURATION",
-      description = "How long to wait for a pod to start its response.")
+      description = "How long to wait for a pod to start its response (default: ${DEFAULT-VALUE}).")
   private Duration responseTimeout = Duration.ZERO;
 
   @Option(
@@ -140,7 +139,8 @@ public final class GatewayCommand implements Callable<Integer> {
       defaultValue = "10m",
       converter = DurationFlag.class,
       paramLabel = "DURATION",
-      description = "How long a connection may be idle before it is closed.")
+      description =
+          "How long a connection may be idle before it is closed (default: ${DEFAULT-VALUE}).")
   private Duration idleTimeout = Duration.ZERO;
 
   @Mixin private NetworkFlags networkFlags = new NetworkFlags();

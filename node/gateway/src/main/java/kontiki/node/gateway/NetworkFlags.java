@@ -18,7 +18,9 @@ final class NetworkFlags {
       names = "--cluster-domain",
       defaultValue = ClusterNetwork.DEFAULT_DOMAIN,
       paramLabel = "DOMAIN",
-      description = "The DNS domain of Services, for names in an auth-url or an ExternalName.")
+      description =
+          "The DNS domain of Services, for names in an auth-url or an ExternalName"
+              + " (default: ${DEFAULT-VALUE}).")
   private String domain = "";
 
   @Option(
@@ -29,7 +31,7 @@ final class NetworkFlags {
       paramLabel = "CIDR",
       description =
           "The pod and Service CIDRs. An auth-url or an ExternalName can reach them only by a"
-              + " Service's name.")
+              + " Service's name (default: ${DEFAULT-VALUE}).")
   private List<CidrBlock> cidrs = List.of();
 
   static final class CidrConverter implements ITypeConverter<CidrBlock> {

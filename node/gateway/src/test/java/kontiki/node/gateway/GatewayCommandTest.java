@@ -3,6 +3,7 @@ package kontiki.node.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
@@ -10,6 +11,8 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class GatewayCommandTest {
   @ParameterizedTest
@@ -22,5 +25,12 @@ class GatewayCommandTest {
     server.faults(MemoryApi.Faults.NONE);
     assertThat(GatewayCommand.ensureIngressClass(api, "kontiki", List.of())).isTrue();
     assertThat(api.resource(IngressClass.class).find("kontiki")).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--response-timeout", "--answer-timeout"})
+  void acceptsBothNamesOfResponseTimeout(String flag) {
+    var parsed = new CommandLine(new GatewayCommand()).parseArgs("--kubeconfig=k", flag, "7s");
+    assertThat(parsed.matchedOptionValue("--response-timeout", Duration.ZERO)).hasSeconds(7);
   }
 }

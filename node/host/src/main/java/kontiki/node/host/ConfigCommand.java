@@ -68,7 +68,7 @@ public final class ConfigCommand implements Callable<Integer> {
     @Parameters(
         arity = "0..1",
         defaultValue = "init-defaults",
-        paramLabel = "WHAT",
+        paramLabel = "DEFAULTS",
         description = "init-defaults or join-defaults (default: ${DEFAULT-VALUE}).")
     private String what = "";
 

@@ -113,7 +113,7 @@ public final class InitCommand implements Callable<Integer> {
 
   @Option(
       names = "--pod-network-cidr",
-      paramLabel = "RANGE",
+      paramLabel = "CIDR",
       description = {
         "The pod CIDR (default: " + NetworkDefaults.POD_CIDR + "). For dual-stack, add a comma",
         "and an IPv6 CIDR."
@@ -128,7 +128,7 @@ public final class InitCommand implements Callable<Integer> {
 
   @Option(
       names = "--service-cidr",
-      paramLabel = "RANGE",
+      paramLabel = "CIDR",
       description =
           "The Service CIDR, in the same IP families (default: "
               + NetworkDefaults.SERVICE_CIDR

@@ -160,7 +160,7 @@ public final class StatusCommand implements Callable<Integer> {
         out.println("Warning: " + SecretEncryptionKeys.UNENCRYPTED_HINT + ".");
       }
     } catch (IOException | PkiException failure) {
-      out.println("Store: " + failure.getMessage());
+      out.println("Datastore: " + failure.getMessage());
     }
     out.flush();
   }

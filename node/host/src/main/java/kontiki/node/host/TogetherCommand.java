@@ -46,7 +46,7 @@ public final class TogetherCommand implements Callable<Integer> {
 
   @Parameters(
       arity = "1..*",
-      paramLabel = "ROLE [FLAG...] [+ ROLE...]",
+      paramLabel = "COMPONENT [FLAG...] [+ COMPONENT...]",
       description = "Components with their flags, separated by +.")
   private List<String> arguments = List.of();
 

@@ -86,7 +86,7 @@ public final class UpCommand implements Callable<Integer> {
 
   @Option(
       names = "--processes",
-      paramLabel = "HOW",
+      paramLabel = "MODE",
       description = {
         "shared: one process for the control plane and one per node (default).",
         "separate: one process per component."

@@ -57,7 +57,7 @@ public final class WhyCommand implements Callable<Integer> {
       description = "The scheduler's --config, for its profiles (default: the built-in rules).")
   private @Nullable Path schedulerConfig;
 
-  @Parameters(arity = "1..2", paramLabel = "pod/NAME")
+  @Parameters(arity = "1..2", paramLabel = "pod/NAME", description = "The pod.")
   private List<String> arguments = List.of();
 
   public WhyCommand() {}

@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "kubelet",
     mixinStandardHelpOptions = true,
-    description = {
-      "Run the node agent, which runs the node's pods through a container runtime.",
+    description = {"Run the node agent, which runs the node's pods through a container runtime."},
+    footer = {
       "",
       "Example:",
       "  kontiki kubelet --kubeconfig kubelet.kubeconfig --node-name kn1 --node-ip 10.200.0.11 \\",

@@ -45,7 +45,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "proxy",
     mixinStandardHelpOptions = true,
-    showDefaultValues = true,
     description = {
       "Run the Service proxy, pod network and DNS of one node.",
       "Writes nftables rules for Services and network policies, routes to the other",
@@ -108,28 +107,29 @@ public final class ProxyCommand implements Callable<Integer> {
       names = "--cluster-cidr",
       defaultValue = "10.244.0.0/16",
       paramLabel = "CIDR",
-      description = "Pod CIDR of the cluster; comma-separated for dual-stack.")
+      description = "Pod CIDR; comma-separated for dual-stack (default: ${DEFAULT-VALUE}).")
   private String clusterCidr = "";
 
   @Option(
       names = "--service-cluster-ip-range",
       defaultValue = "10.96.0.0/16",
       paramLabel = "CIDR",
-      description = "Service CIDR of the cluster; comma-separated for dual-stack.")
+      description = "Service CIDR; comma-separated for dual-stack (default: ${DEFAULT-VALUE}).")
   private String serviceRange = "";
 
   @Option(
       names = "--cni-conf-dir",
       defaultValue = "/etc/cni/net.d",
       paramLabel = "DIR",
-      description = "CNI configuration directory of the container runtime.")
+      description =
+          "The container runtime's CNI configuration directory (default: ${DEFAULT-VALUE}).")
   private Path cniConfDir = Path.of("");
 
   @Option(
       names = "--cni-data-dir",
       defaultValue = "/var/lib/cni/networks",
       paramLabel = "DIR",
-      description = "Directory in which host-local stores its IP allocations.")
+      description = "Directory for the IP allocations of host-local (default: ${DEFAULT-VALUE}).")
   private Path cniDataDir = Path.of("");
 
   @Option(

@@ -33,7 +33,10 @@ final class DescribeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(arity = "1..*", paramLabel = "TYPE [NAME...] | TYPE/NAME")
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "TYPE [NAME...] | TYPE/NAME",
+      description = "The objects to describe.")
   private List<String> arguments = List.of();
 
   @Override

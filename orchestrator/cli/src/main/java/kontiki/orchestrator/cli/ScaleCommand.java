@@ -30,7 +30,10 @@ final class ScaleCommand implements Callable<Integer> {
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
   @Mixin private final MutationOptions write = new MutationOptions();
 
-  @Parameters(arity = "1..*", paramLabel = "TYPE NAME... | TYPE/NAME")
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "TYPE NAME... | TYPE/NAME",
+      description = "The workloads to scale.")
   private List<String> arguments = List.of();
 
   @Option(

@@ -73,7 +73,7 @@ final class TopCommand {
     @Spec CommandSpec spec = CommandSpec.create();
     @Mixin final ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "NAME")
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "Show only this one.")
     @Nullable String name;
 
     @Option(

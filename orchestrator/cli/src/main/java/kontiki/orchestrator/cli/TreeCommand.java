@@ -32,7 +32,7 @@ final class TreeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(arity = "1..2", paramLabel = "TYPE/NAME")
+  @Parameters(arity = "1..2", paramLabel = "TYPE/NAME", description = "The object.")
   private List<String> arguments = List.of();
 
   @Option(

@@ -41,7 +41,11 @@ final class WaitCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(arity = "1..*", paramLabel = "TYPE [NAME...] | TYPE/NAME", hideParamSyntax = true)
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "TYPE [NAME...] | TYPE/NAME",
+      description = "The objects to wait for.",
+      hideParamSyntax = true)
   private List<String> arguments = List.of();
 
   @Option(

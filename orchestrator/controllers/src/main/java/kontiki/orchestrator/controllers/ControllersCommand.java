@@ -36,10 +36,12 @@ import picocli.CommandLine.Option;
     description = {
       "Run the controller manager. It creates the pods of Deployments, StatefulSets and Jobs,"
           + " maintains Endpoints, assigns pod CIDRs to nodes, cleans up deleted namespaces, and"
-          + " more.",
+          + " more."
+    },
+    footer = {
       "",
       "Example:",
-      "  kontiki controllers --kubeconfig controllers.kubeconfig \\\\",
+      "  kontiki controllers --kubeconfig controllers.kubeconfig \\",
       "      --root-ca-file ca.crt --cluster-cidr 10.244.0.0/16"
     })
 public final class ControllersCommand implements Callable<Integer> {

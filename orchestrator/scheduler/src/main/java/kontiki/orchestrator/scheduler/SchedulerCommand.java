@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "scheduler",
     mixinStandardHelpOptions = true,
-    description = {
-      "Run the scheduler, which assigns pending pods to nodes.",
+    description = {"Run the scheduler, which assigns pending pods to nodes."},
+    footer = {
       "",
       "Example:",
       "  kontiki scheduler --kubeconfig scheduler.kubeconfig",

@@ -42,7 +42,7 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
   /** Formats the report as a table followed by the problems. */
   public String text() {
     List<String> lines = new ArrayList<>();
-    lines.add(FORMAT.formatted("NODE", "ADDRESS", "READY", "REACHES", "REACHED BY", "SLOWEST WAY"));
+    lines.add(FORMAT.formatted("NODE", "ADDRESS", "READY", "REACHES", "REACHED BY", "MAX LATENCY"));
     nodes.forEach(node -> lines.add(formatRow(node)));
     lines.add("");
     if (!incompleteReason.isEmpty()) {

@@ -43,7 +43,7 @@ public record EtcdQuorumStatus(List<Member> members, Set<Long> responding) {
   /** Returns a one-line summary. */
   public String text() {
     List<Member> voters = members.stream().filter(EtcdMembership::isVoter).toList();
-    StringBuilder text = new StringBuilder("Store: ");
+    StringBuilder text = new StringBuilder("Datastore: ");
     text.append(voters.size())
         .append(voters.size() == 1 ? " member, " : " members, ")
         .append(names(voters));

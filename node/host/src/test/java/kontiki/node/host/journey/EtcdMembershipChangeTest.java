@@ -144,7 +144,7 @@ class EtcdMembershipChangeTest {
         assertThat(voters(members.all())).isEqualTo(3);
       }
       assertThat(EtcdMembership.quorumStatus(client(three), pkiOfThree).text())
-          .startsWith("Store: 3 members, ")
+          .startsWith("Datastore: 3 members, ")
           .contains("m1", "n2", "n3")
           .endsWith("It survives the loss of 1.");
       // The first host leaves, and a permanently lost host is replaced.

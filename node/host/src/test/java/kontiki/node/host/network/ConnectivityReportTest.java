@@ -42,7 +42,7 @@ class ConnectivityReportTest {
     assertThat(report.text())
         .isEqualToNormalizingNewlines(
             """
-            NODE             ADDRESS          READY  REACHES  REACHED BY  SLOWEST WAY
+            NODE             ADDRESS          READY  REACHES  REACHED BY  MAX LATENCY
             alpha            10.0.0.1         yes    1 of 1   1 of 1      0.3 ms to beta
             beta             10.0.0.2         yes    1 of 1   1 of 1      1.3 ms to alpha
 

@@ -29,10 +29,10 @@ class EtcdQuorumStatusTest {
   @Test
   void reportsFailureTolerance() {
     assertThat(text(Set.of(1L), ONE))
-        .isEqualTo("Store: 1 member, n1 (10.0.0.1). It tolerates no member failure.");
+        .isEqualTo("Datastore: 1 member, n1 (10.0.0.1). It tolerates no member failure.");
     assertThat(text(Set.of(1L, 2L), ONE, member(2, true)))
         .isEqualTo(
-            "Store: 1 member, n1 (10.0.0.1). It tolerates no member failure. n2 (10.0.0.2) is a"
+            "Datastore: 1 member, n1 (10.0.0.1). It tolerates no member failure. n2 (10.0.0.2) is a"
                 + " learner (non-voting) until a third control plane joins.");
     assertThat(text(Set.of(1L, 2L, 3L), ONE, TWO, THREE)).endsWith("It survives the loss of 1.");
     assertThat(text(Set.of(1L, 2L), ONE, TWO, THREE))

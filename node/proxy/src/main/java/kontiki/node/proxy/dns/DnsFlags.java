@@ -25,21 +25,22 @@ public final class DnsFlags {
       names = "--cluster-dns",
       defaultValue = "",
       paramLabel = "ADDRESS",
-      description = "Address on which to serve cluster DNS; empty disables it.")
+      description = "Address on which to serve cluster DNS (default: none, disabled).")
   private String address = "";
 
   @Option(
       names = "--cluster-domain",
       defaultValue = "cluster.local",
       paramLabel = "NAME",
-      description = "The DNS domain of the cluster.")
+      description = "The DNS domain of the cluster (default: ${DEFAULT-VALUE}).")
   private String domain = "";
 
   @Option(
       names = "--upstream-dns",
       defaultValue = "/etc/resolv.conf",
       paramLabel = "FILE|ADDRESS[,ADDRESS]",
-      description = "Name servers for external names; if empty, such queries are refused.")
+      description =
+          "Name servers for external names; empty refuses them (default: ${DEFAULT-VALUE}).")
   private String upstream = "";
 
   /** Called by picocli. */

@@ -30,7 +30,7 @@ final class CreateConfigMapCommand implements Callable<Integer> {
   @Mixin private final MutationOptions write = new MutationOptions();
   @Mixin private final DataSourceOptions data = new DataSourceOptions();
 
-  @Parameters(paramLabel = "NAME")
+  @Parameters(paramLabel = "NAME", description = "The ConfigMap's name.")
   private String name = "";
 
   @Override

@@ -34,7 +34,11 @@ final class CreateDeploymentCommand implements Callable<Integer> {
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
   @Mixin private final MutationOptions write = new MutationOptions();
 
-  @Parameters(arity = "1..*", paramLabel = "NAME [-- COMMAND...]", hideParamSyntax = true)
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "NAME [-- COMMAND...]",
+      description = "The Deployment's name, and the command of its container.",
+      hideParamSyntax = true)
   private List<String> arguments = List.of();
 
   @Option(

@@ -21,7 +21,7 @@ final class CreateNamespaceCommand implements Callable<Integer> {
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
   @Mixin private final MutationOptions write = new MutationOptions();
 
-  @Parameters(paramLabel = "NAME")
+  @Parameters(paramLabel = "NAME", description = "The namespace's name.")
   private String name = "";
 
   @Override

@@ -40,7 +40,7 @@ final class CreateSecretCommand {
     @Mixin private final ClusterOptions cluster = new ClusterOptions();
     @Mixin private final MutationOptions write = new MutationOptions();
 
-    @Parameters(paramLabel = "NAME")
+    @Parameters(paramLabel = "NAME", description = "The Secret's name.")
     private String name = "";
 
     int create(@Nullable String type, Map<String, byte[]> data) throws IOException {
@@ -63,7 +63,7 @@ final class CreateSecretCommand {
   static final class Generic extends AbstractSubcommand {
     @Mixin private final DataSourceOptions data = new DataSourceOptions();
 
-    @Option(names = "--type", paramLabel = "TYPE", description = "Default: Opaque.")
+    @Option(names = "--type", paramLabel = "TYPE", description = "The type (default: Opaque).")
     private @Nullable String type;
 
     @Override
@@ -88,7 +88,10 @@ final class CreateSecretCommand {
     private static final String TYPE = "kubernetes.io/dockerconfigjson";
     private static final String KEY = ".dockerconfigjson";
 
-    @Option(names = "--docker-server", paramLabel = "HOST", description = "Default: Docker Hub.")
+    @Option(
+        names = "--docker-server",
+        paramLabel = "HOST",
+        description = "The registry (default: Docker Hub).")
     private String server = "https://index.docker.io/v1/";
 
     @Option(
@@ -103,7 +106,10 @@ final class CreateSecretCommand {
         description = "The registry password or token.")
     private String password = "";
 
-    @Option(names = "--docker-email", paramLabel = "ADDRESS", description = "Optional.")
+    @Option(
+        names = "--docker-email",
+        paramLabel = "ADDRESS",
+        description = "The email address, if any.")
     private String email = "";
 
     @Option(

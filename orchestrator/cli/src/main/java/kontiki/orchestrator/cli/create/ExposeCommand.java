@@ -40,7 +40,11 @@ public final class ExposeCommand implements Callable<Integer> {
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
   @Mixin private final MutationOptions write = new MutationOptions();
 
-  @Parameters(arity = "1..2", paramLabel = "TYPE NAME | TYPE/NAME", hideParamSyntax = true)
+  @Parameters(
+      arity = "1..2",
+      paramLabel = "TYPE NAME | TYPE/NAME",
+      description = "The object to expose.",
+      hideParamSyntax = true)
   private List<String> arguments = List.of();
 
   @Option(
@@ -64,7 +68,10 @@ public final class ExposeCommand implements Callable<Integer> {
       description = "ClusterIP (default), NodePort or LoadBalancer.")
   private @Nullable String type;
 
-  @Option(names = "--name", paramLabel = "NAME", description = "Default: the object's name.")
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "The Service's name (default: the object's).")
   private @Nullable String name;
 
   @Option(

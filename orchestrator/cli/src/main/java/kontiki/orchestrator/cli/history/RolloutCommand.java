@@ -56,7 +56,11 @@ public final class RolloutCommand {
     @Spec CommandSpec spec = CommandSpec.create();
     @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(arity = "1..*", paramLabel = "TYPE [NAME...] | TYPE/NAME", hideParamSyntax = true)
+    @Parameters(
+        arity = "1..*",
+        paramLabel = "TYPE [NAME...] | TYPE/NAME",
+        description = "The workloads.",
+        hideParamSyntax = true)
     private List<String> arguments = List.of();
 
     @Option(
@@ -201,7 +205,10 @@ public final class RolloutCommand {
   static final class Undo extends AbstractSubcommand {
     @Mixin private final MutationOptions write = new MutationOptions();
 
-    @Option(names = "--to-revision", paramLabel = "N", description = "Default: the previous one.")
+    @Option(
+        names = "--to-revision",
+        paramLabel = "N",
+        description = "The revision (default: the previous one).")
     private long number;
 
     @Override

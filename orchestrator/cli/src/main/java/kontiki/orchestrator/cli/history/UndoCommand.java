@@ -47,7 +47,7 @@ public final class UndoCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(arity = "1..2", paramLabel = "TYPE/NAME")
+  @Parameters(arity = "1..2", paramLabel = "TYPE/NAME", description = "The object to restore.")
   private List<String> arguments = List.of();
 
   @Option(

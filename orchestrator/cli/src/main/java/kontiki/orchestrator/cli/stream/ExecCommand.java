@@ -35,6 +35,7 @@ public final class ExecCommand implements Callable<Integer> {
   @Parameters(
       arity = "1..*",
       paramLabel = "(POD | TYPE/NAME) -- COMMAND...",
+      description = "A pod or a workload, and the command.",
       hideParamSyntax = true)
   private List<String> arguments = List.of();
 

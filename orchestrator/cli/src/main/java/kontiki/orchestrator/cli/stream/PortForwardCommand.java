@@ -42,7 +42,10 @@ public final class PortForwardCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(index = "0", paramLabel = "POD | TYPE/NAME")
+  @Parameters(
+      index = "0",
+      paramLabel = "POD | TYPE/NAME",
+      description = "A pod, a workload or a Service.")
   private String targetName = "";
 
   @Parameters(

@@ -46,7 +46,11 @@ public final class RunCommand implements Callable<Integer> {
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
   @Mixin private final MutationOptions write = new MutationOptions();
 
-  @Parameters(arity = "1..*", paramLabel = "NAME [-- ARGUMENT...]", hideParamSyntax = true)
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "NAME [-- ARGUMENT...]",
+      description = "The pod's name, and the arguments of its container.",
+      hideParamSyntax = true)
   private List<String> words = List.of();
 
   @Option(names = "--image", required = true, paramLabel = "IMAGE", description = "The image.")

@@ -19,7 +19,7 @@ public final class AutoscalerOptions {
   @Option(
       names = "--horizontal-pod-autoscaler-tolerance",
       defaultValue = "0.1",
-      paramLabel = "PART",
+      paramLabel = "FRACTION",
       description = "Relative deviation from the target that causes no scaling (default: 0.1).")
   double tolerance = 0.1;
 

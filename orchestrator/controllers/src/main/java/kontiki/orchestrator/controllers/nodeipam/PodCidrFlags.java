@@ -14,7 +14,7 @@ public final class PodCidrFlags {
   @Option(
       names = "--cluster-cidr",
       defaultValue = "10.244.0.0/16",
-      paramLabel = "RANGE",
+      paramLabel = "CIDR",
       description = {
         "CIDR for all pod IPs (default: 10.244.0.0/16). For dual-stack, an IPv4 and an IPv6",
         "CIDR separated by a comma."

@@ -22,7 +22,7 @@ public final class NodeEvictionOptions {
   @Option(
       names = "--unhealthy-zone-threshold",
       defaultValue = "0.55",
-      paramLabel = "PART",
+      paramLabel = "FRACTION",
       description = "Fraction of NotReady nodes that makes a zone unhealthy (default: 0.55).")
   double threshold = 0.55;
 
