@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import kontiki.node.kubelet.image.ImageArchive;
 
 /**
- * Makes an image of one layer: {@code Image NAME LAYER IMAGE}, two files of tar. The variable
- * COMMAND is a shell command for the image to run, without double quotes.
+ * Builds a single-layer image: {@code Image NAME LAYER.tar IMAGE.tar}. The environment variable
+ * COMMAND is the shell command that the image runs. It must not contain double quotes.
  */
 class Image {
   public static void main(String[] arguments) throws IOException {

@@ -1,4 +1,4 @@
-# A page that keeps its posts in a database and its pictures on a volume, as blogs do; its image is made by .ci/image.
+# A blog that stores its posts in a database and its pictures on a volume. .ci/image builds its image.
 apiVersion: v1
 kind: Service
 metadata: {name: db}
@@ -27,7 +27,7 @@ spec:
         image: kontiki/blog
         imagePullPolicy: IfNotPresent
         env: [{name: PATH, value: "/usr/lib/postgresql/15/bin:/bin:/usr/local/bin"}]
-        # A database that was not begun to its end is begun again. SIGINT ends the clients' sessions first.
+        # An interrupted initdb is repeated. SIGINT makes PostgreSQL close its client sessions.
         command:
         - sh
         - -ec

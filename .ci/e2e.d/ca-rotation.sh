@@ -1,8 +1,8 @@
-# Part of .ci/e2e, with ONLY=rotation: certificates that last a minute, and every authority replaced, while the
-# cluster is used. Nothing restarts, and no request fails.
+# Certificates are valid for one minute and every CA is rotated, while the cluster is in use. Nothing may restart, and
+# no request may fail.
 
-# load NAME COMMAND...: asks until told to stop; counts, and keeps what went wrong with its time.
-load() {
+# count_requests NAME COMMAND...: repeats the command until told to stop. Counts results, and logs failures.
+count_requests() {
   local name=$1 good=0 bad=0 out
   shift
   until [ -e "$work/load/stop" ] || [ ! -d "$work/load" ]; do
@@ -23,38 +23,38 @@ write_object() { "$kubectl" --request-timeout 20s patch configmap rotated -p "{\
 run_command() { says '^here$' timeout 20 "$kubectl" exec deployment/rotated -- echo here; }
 use_service() { says "You've hit" curl -s -m 10 "http://$ip/"; }
 
-in_use() { # what the load is about
+create_client_targets() { # creates the objects that the clients use
   "$kubectl" create deployment rotated --image=kontiki/kubia --replicas=2 && "$kubectl" expose deployment rotated --port=80 --target-port=8080 &&
     "$kubectl" create configmap rotated && within 120 pods_ready 2 app=rotated &&
     ip=$("$kubectl" get service rotated -o 'jsonpath={.spec.clusterIP}') && within 20 use_service && write_and_read
 }
-begin_use() {
+start_clients() {
   ip=$("$kubectl" get service rotated -o 'jsonpath={.spec.clusterIP}')
   mkdir "$work/load"
   users=()
-  load store write_and_read & users+=($!)
-  load api write_object & users+=($!)
-  load exec run_command & users+=($!)
-  load service use_service & users+=($!)
-  # Those that began before all of it must see its end.
+  count_requests store write_and_read & users+=($!)
+  count_requests api write_object & users+=($!)
+  count_requests exec run_command & users+=($!)
+  count_requests service use_service & users+=($!)
+  # These streams must stay open until the end.
   "$kubectl" exec deployment/rotated -- sh -c 'while sleep 1; do date +%s; done' >"$work/load/session" 2>&1 & streams=($!)
   "$kubectl" get configmap rotated -w -o 'jsonpath={.data.value}{"\n"}' >"$work/load/watch" 2>&1 & streams+=($!)
   "$kontiki" kv watch --data-dir "$data" rotated >"$work/load/store-watch" 2>&1 & streams+=($!)
 }
-streams_live() {
+streams_are_open() {
   local stream
   for stream in session watch store-watch; do
-    within 20 grows "$work/load/$stream" "$(wc -c <"$work/load/$stream")" || { echo "$stream has ended:"; tail -n 3 "$work/load/$stream"; return 1; }
+    within 20 grows "$work/load/$stream" "$(wc -c <"$work/load/$stream")" || { echo "$stream has closed:"; tail -n 3 "$work/load/$stream"; return 1; }
   done
 }
 grows() { [ "$(wc -c <"$1")" -gt "$2" ]; }
-end_use() {
+stop_clients() {
   touch "$work/load/stop"
   wait "${users[@]}"
   kill "${streams[@]}" 2>/dev/null
   wait "${streams[@]}" 2>/dev/null
 }
-figures() { # figures NAME...: every kind of request was made, and none has failed
+no_request_failed() { # no_request_failed NAME...: each client has made enough requests, and none has failed
   local name good bad code=0
   for name; do
     read -r good bad <"$work/load/$name.count"
@@ -65,35 +65,35 @@ figures() { # figures NAME...: every kind of request was made, and none has fail
 }
 
 serials() { for one in "$data"/pki/*/*.crt; do openssl x509 -in "$one" -noout -serial; done | sort -u; }
-renewed() { # renewed TIMES: each certificate has so many successors
+await_renewals() { # await_renewals COUNT: every certificate is renewed this many times
   local round before
   for round in $(seq "$1"); do
     before=$(serials)
-    within 90 all_others "$before" || { echo "round $round"; return 1; }
+    within 90 only_cas_unchanged "$before" || { echo "round $round"; return 1; }
   done
 }
-all_others() { # only the five authorities are still there
+only_cas_unchanged() { # only the five CA certificates are unchanged
   [ "$(comm -12 <(echo "$1") <(serials) | wc -l)" = 5 ]
 }
 
-rotation() {
+ca_rotation() {
   local set before ip users streams
-  check 'a cluster whose certificates will last a minute' "$kontiki" up --isolated --yes --nodes 2 --members 3 --data-dir "$data"
-  check 'a store, an API, pods and a service to use' in_use
-  before=$(parts)
-  begin_use
-  check 'from now on each certificate is good for a minute' says 'kv: renewed' "$kontiki" pki renew --dir "$data/pki" --all --life 1m
-  check 'all have been renewed three times' renewed 3
+  check 'kontiki up' "$kontiki" up --isolated --yes --nodes 2 --members 3 --data-dir "$data"
+  check 'create a Deployment, a Service, a ConfigMap and a key' create_client_targets
+  before=$(component_pids)
+  start_clients
+  check 'certificates are now valid for one minute' says 'kv: renewed' "$kontiki" pki renew --dir "$data/pki" --all --life 1m
+  check 'every certificate is renewed three times' await_renewals 3
   for set in store-peer store-client node apiserver-node apiserver; do
     check "rotate $set" says 'the old CA is no longer trusted' "$kontiki" pki rotate --dir "$data/pki" $set
   done
-  check 'all have been renewed again' renewed 1
-  check 'what began before all this goes on' streams_live
-  end_use
-  check 'no request has failed' figures store api exec service
-  figures store api exec service | sed 's/^/      /'
-  check 'nothing was restarted' diff <(echo "$before") <(parts)
-  check 'every certificate is as it must be' says 'certificates and keys are valid' "$kontiki" pki verify --dir "$data/pki"
-  check 'the cluster ends' "$kontiki" down --grace-period 0 --data-dir "$data"
+  check 'every certificate is renewed again' await_renewals 1
+  check 'exec and watch streams are still open' streams_are_open
+  stop_clients
+  check 'no request has failed' no_request_failed store api exec service
+  no_request_failed store api exec service | sed 's/^/      /'
+  check 'nothing was restarted' diff <(echo "$before") <(component_pids)
+  check 'pki verify passes' says 'certificates and keys are valid' "$kontiki" pki verify --dir "$data/pki"
+  check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
   rm -rf "$work/load"
 }

@@ -1,13 +1,12 @@
-# Part of .ci/e2e: volumes that people make, what nodes and pods use, and workloads that follow it.
+# Persistent volumes, resource metrics and autoscaling.
 
 storage() {
-  check 'a pod goes where its claim gets a volume, and finds its data again' claimed
-  check 'a claim of no class gets a disk of its node, and leaves nothing' provisioned
-  check 'kubectl top shows what nodes and pods use' top
-  check 'a deployment follows its load up and down' autoscaled
+  check 'a pod is scheduled to the node of its local PV, and keeps its data' local_volume_is_bound
+  check 'a PVC of the default class is provisioned, and its directory is deleted with it' volume_is_provisioned
+  check 'kubectl top shows the usage of nodes and pods' kubectl_top
 }
 
-claimed() { # the class waits for the pod; only one node has the disk
+local_volume_is_bound() { # the class is WaitForFirstConsumer, and only one node has the disk
   local disk=$work/disk
   mkdir -p "$disk" && chmod 0777 "$disk" &&
     sed -e 's/^    //' -e "s,DISK,$disk," <<'YAML' | "$kubectl" create -f - &&
@@ -65,7 +64,7 @@ YAML
     within 30 says 'Released' "$kubectl" get pv disk-1 && "$kubectl" delete pv disk-1 && "$kubectl" delete storageclass disks
 }
 
-writer() { # a claim, and a pod that adds a line to a file on it whenever it starts
+writer() { # creates a PVC, and a pod that appends a line to a file on it at every start
   sed 's/^    //' <<'YAML' | "$kubectl" create -f - && within 60 pods_ready 1 app=writer
     apiVersion: v1
     kind: PersistentVolumeClaim
@@ -90,7 +89,7 @@ YAML
 }
 starts_of_writer() { "$kubectl" exec writer -- grep -c kept /data/file; }
 
-provisioned() {
+volume_is_provisioned() {
   writer && within 10 says '^1$' starts_of_writer &&
     says 'scratch +Bound +pvc-.* +standard' "$kubectl" get pvc &&
     says . ls -d "$data"/nodes/*/kubelet/disks/pvc-* &&
@@ -98,7 +97,7 @@ provisioned() {
     within 30 fails . ls -d "$data"/nodes/*/kubelet/disks/pvc-* && within 30 says 'No resources' "$kubectl" get pv
 }
 
-top() {
+kubectl_top() {
   "$kubectl" run busy --image=kontiki/kubia --command -- sh -c 'while :; do :; done' && within 60 pods_ready 1 run=busy &&
     within 60 says '^kn1 +[0-9]+m' "$kubectl" top nodes &&
     within 60 says '^busy +[1-9][0-9]+m +[0-9]+Mi' "$kubectl" top pods
@@ -106,7 +105,7 @@ top() {
   "$kubectl" delete pod busy --grace-period=1 && within 30 no_pods && return $code
 }
 
-autoscaled() { # the first pod works while it has a file
+autoscaled() { # the first pod uses CPU while /busy exists
   local first
   "$kubectl" create deployment load --image=kontiki/kubia --replicas=0 -- sh -c 'trap exit TERM; while :; do [ -e /busy ] || sleep 1; done' &&
     "$kubectl" set resources deployment load --requests=cpu=50m --limits=cpu=100m &&
@@ -114,13 +113,13 @@ autoscaled() { # the first pod works while it has a file
     first=$("$kubectl" get pods -l app=load -o name) && "$kubectl" exec "$first" -- touch /busy &&
     "$kubectl" autoscale deployment load --min=1 --max=2 --cpu-percent=50 &&
     "$kubectl" patch hpa load -p '{"spec": {"behavior": {"scaleDown": {"stabilizationWindowSeconds": 0}}}}' &&
-    follows_to 2 && "$kubectl" exec "$first" -- rm /busy && follows_to 1 &&
+    await_replicas 2 && "$kubectl" exec "$first" -- rm /busy && await_replicas 1 &&
     within 30 says 'SuccessfulRescale.*New size: 1' "$kubectl" describe hpa load
   local code=$?
   "$kubectl" delete hpa/load deployment/load && within 60 no_pods && return $code
 }
-follows_to() {
+await_replicas() {
   local began=$SECONDS
   within 90 says "^$1\$" "$kubectl" get deployment load -o 'jsonpath={.spec.replicas}{"\n"}' &&
-    echo "$1 wanted after $((SECONDS - began)) s"
+    echo "scaled to $1 after $((SECONDS - began)) s"
 }

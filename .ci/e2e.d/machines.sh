@@ -1,53 +1,53 @@
-# Part of .ci/e2e: a cluster of two machines. Each is a set of namespaces here, with a network, processes, mounts,
-# control groups and a host name of its own, at a switch that no way leads out of.
+# Test machines, and a cluster of two of them. A machine is a set of namespaces with its own network, processes, mounts,
+# cgroups and hostname. Machines are connected to a switch that has no route out.
 
 machines() {
   local kontiki=$kontiki installed=
-  take_package
+  unpack_package
   new_switch
   new_machine alpha 10.201.0.1
   new_machine beta 10.201.0.2
-  in_machine alpha iptables -P FORWARD DROP # Docker starts before Kontiki here, and after it on the other machine
+  in_machine alpha iptables -P FORWARD DROP # as if Docker starts before Kontiki here, and after it on the other machine
   in_machine beta iptables -N DOCKER-USER
   in_machine alpha census | sort -u >"$work/alpha.before"
   in_machine beta census | sort -u >"$work/beta.before"
   printf '%s\r\n' 'apiVersion: kubeadm.k8s.io/v1beta3' 'kind: ClusterConfiguration' 'kubernetesVersion: v1.33.0' \
     'controllerManager: {extraArgs: {load-balancer-pool: 10.201.0.200-10.201.0.210, concurrent-syncs: "3"}}' \
     --- 'apiVersion: kubelet.config.k8s.io/v1beta1' 'kind: KubeletConfiguration' 'systemReserved: {cpu: 123m}' >"$work/alpha/cluster.yaml"
-  check 'init by a file of kubeadm: one machine is a control plane and a node' says 'kontiki join 10.201.0.1:6443 --token' \
+  check 'init with a kubeadm file starts a control plane and a node' says 'kontiki join 10.201.0.1:6443 --token' \
     in_machine alpha "$kontiki" init --yes --gateway --config /var/lib/cluster.yaml
   join=$(in_machine alpha "$kontiki" token create --print-join-command | sed 's/^[^ ]* //')
-  check 'a wrong key of the authority is refused' fails 'does not match --discovery-token-ca-cert-hash' \
+  check 'a wrong CA certificate hash is rejected' fails 'does not match --discovery-token-ca-cert-hash' \
     in_machine beta "$kontiki" ${join%sha256:*} sha256:"$(printf '0%.0s' {1..64})"
-  file_of_kubeadm beta 10.201.0.2 $join
-  check 'a file of kubeadm for join is good' says "valid for '.*kontiki join'" in_machine beta "$kontiki" config validate --config /var/lib/join.yaml
-  check 'join by it: the other machine is a node' says 'This host is node beta' in_machine beta "$kontiki" join --config /var/lib/join.yaml
-  check 'a second join by it changes nothing' says 'nothing was changed' in_machine beta "$kontiki" join --config /var/lib/join.yaml
+  write_join_config beta 10.201.0.2 $join
+  check 'config validate accepts a kubeadm join file' says "valid for '.*kontiki join'" in_machine beta "$kontiki" config validate --config /var/lib/join.yaml
+  check 'join with that file adds a node' says 'This host is node beta' in_machine beta "$kontiki" join --config /var/lib/join.yaml
+  check 'a second join with that file changes nothing' says 'nothing was changed' in_machine beta "$kontiki" join --config /var/lib/join.yaml
   check 'a second join changes nothing' says 'nothing was changed' in_machine beta "$kontiki" $join
   check 'a second init changes nothing' says 'nothing was changed' in_machine alpha "$kontiki" init
   in_machine beta iptables -P FORWARD DROP
   check 'both nodes are ready' both_ready
-  check "the kubelet that joined has the settings of init's file" says '877m$' kubectl_there get node beta -o 'jsonpath={.status.allocatable.cpu}'
+  check "the kubelet that joined uses the settings in init's file" says '877m$' kubectl_on_alpha get node beta -o 'jsonpath={.status.allocatable.cpu}'
   check "the controllers have the file's extraArgs" in_machine alpha pgrep -f -- '[-]-concurrent-syncs=3'
-  check 'a pod on each reaches the other, and the service of both' pods_meet
-  check 'a machine outside reaches the service at an address of its own, and by an Ingress' reached_from_outside
-  check 'logs and commands of the pod on the other machine' says 'Kubia server starting' kubectl_there logs on-beta
-  check 'a node reads no secrets but those of its pods' fails 'forbidden' \
+  check 'pods on both nodes reach each other and their Service' pods_and_service_reachable
+  check 'an external client reaches the Service through a LoadBalancer and an Ingress' reached_from_outside
+  check 'logs of the pod on the other machine' says 'Kubia server starting' kubectl_on_alpha logs on-beta
+  check 'a node cannot list Secrets' fails 'forbidden' \
     in_machine beta "$kubectl" --kubeconfig /var/lib/kontiki/kubeconfig/beta-kubelet.kubeconfig get secrets -A
   check 'status of the control plane' says 'apiserver +running' in_machine alpha "$kontiki" status
   check 'status of the other machine' says 'beta/kubelet +running' in_machine beta "$kontiki" status
-  check 'a machine that was stopped comes back' stopped_and_back
-  check 'a machine that lost its power comes back' lost_power
-  check 'reset asks first' fails 'nothing was changed' in_machine beta "$kontiki" reset
+  check 'a stopped machine rejoins' rejoins_after_stop
+  check 'a machine rejoins after a power loss' rejoins_after_power_loss
+  check 'reset asks for confirmation' fails 'nothing was changed' in_machine beta "$kontiki" reset
   for machine in beta alpha; do
     check "reset $machine" in_machine $machine "$kontiki" reset --yes
-    check "nothing is left on $machine" within 10 as_before $machine
+    check "nothing is left on $machine" within 10 machine_is_clean $machine
   done
-  end_machines
+  stop_machines
 }
 
-# What a line of 'token create' says, in a file as people have it from kubeadm: /var/lib/join.yaml on the machine.
-file_of_kubeadm() { # file_of_kubeadm MACHINE ADDRESS join SERVER --token TOKEN --discovery-token-ca-cert-hash HASH [--control-plane --certificate-key KEY]
+# Writes a join command as a kubeadm JoinConfiguration to /var/lib/join.yaml on the machine.
+write_join_config() { # write_join_config MACHINE ADDRESS join SERVER --token TOKEN --discovery-token-ca-cert-hash HASH [--control-plane --certificate-key KEY]
   cat >"$work/$1/join.yaml" <<YAML
 apiVersion: kubeadm.k8s.io/v1beta3
 kind: JoinConfiguration
@@ -78,9 +78,9 @@ controlPlane:
 YAML
 }
 
-# With PACKAGE=FILE, a .deb or .tar.gz of .ci/package, machines that are made from now on have it installed. The caller
-# has the variables.
-take_package() {
+# With PACKAGE=FILE, a .deb or .tar.gz from .ci/package, new machines have that package installed. The caller declares
+# the variables 'installed' and 'kontiki'.
+unpack_package() {
   [ -n "${PACKAGE:-}" ] || return 0
   installed=$work/package kontiki=/usr/bin/kontiki
   mkdir -p "$installed"
@@ -99,20 +99,20 @@ new_switch() {
 new_machine() { # new_machine NAME ADDRESS
   local group
   mkdir -p "$work/$1"
-  rm -f "$work/$1/begun" # of one that had this name
+  rm -f "$work/$1/begun" # left by an earlier machine of this name
   for group in /sys/fs/cgroup /sys/fs/cgroup/*/; do
     [ -e "$group/cgroup.procs" ] && mkdir -p "$group/e2e-$1"
   done
   (
-    enter_groups "$1"
-    exec unshare --mount --net --pid --uts --ipc --cgroup --fork --kill-child bash -c "$(declare -f machine_begins); machine_begins $1 $2 $work/$1 ${installed:-}"
+    enter_cgroups "$1"
+    exec unshare --mount --net --pid --uts --ipc --cgroup --fork --kill-child bash -c "$(declare -f machine_init); machine_init $1 $2 $work/$1 ${installed:-}"
   ) >"$work/$1.log" 2>&1 &
   echo $! >"$work/$1.parent"
   within 10 test -s "$work/$1/begun" || { cat "$work/$1.log"; return 1; }
   pgrep -P "$(cat "$work/$1.parent")" >"$work/$1.pid"
   connect_machine "$1" "$2"
 }
-enter_groups() { # moves the calling subshell into a machine's control groups
+enter_cgroups() { # moves the calling subshell into a machine's cgroups
   local group
   for group in $(groups_of "$1"); do
     [ ! -e "$group/cpuset.mems" ] || cat "$group/../cpuset.mems" >"$group/cpuset.mems"
@@ -127,8 +127,8 @@ connect_machine() { # connect_machine NAME ADDRESS
 }
 groups_of() { find /sys/fs/cgroup -maxdepth 2 -name "e2e-$1"; }
 
-# The first process of a machine: it sees its own, and collects who has ended.
-machine_begins() { # machine_begins NAME ADDRESS FOLDER [PACKAGE-FOLDER]
+# PID 1 of a machine: sets up its mounts, and then reaps child processes.
+machine_init() { # machine_init NAME ADDRESS FOLDER [PACKAGE-FOLDER]
   local kind options name
   set -e
   hostname "$1"
@@ -163,64 +163,64 @@ in_machine() { # in_machine NAME COMMAND...: also a function
     for group in /sys/fs/cgroup/cgroup.procs /sys/fs/cgroup/*/cgroup.procs; do echo \$\$ >\$group; done 2>/dev/null
     $words"
 }
-kubectl_there() { in_machine alpha "$kubectl" --kubeconfig /var/lib/kontiki/admin.kubeconfig "$@"; }
+kubectl_on_alpha() { in_machine alpha "$kubectl" --kubeconfig /var/lib/kontiki/admin.kubeconfig "$@"; }
 
 both_ready() {
-  says 'alpha +Ready +control-plane' kubectl_there get nodes && says 'beta +Ready' kubectl_there get nodes
+  says 'alpha +Ready +control-plane' kubectl_on_alpha get nodes && says 'beta +Ready' kubectl_on_alpha get nodes
 }
-pods_meet() {
+pods_and_service_reachable() {
   local node other address
   for node in alpha beta; do
-    kubectl_there run on-$node --image=kontiki/kubia --image-pull-policy=IfNotPresent --labels=app=both \
+    kubectl_on_alpha run on-$node --image=kontiki/kubia --image-pull-policy=IfNotPresent --labels=app=both \
       --overrides="{\"spec\":{\"nodeName\":\"$node\",\"containers\":[{\"name\":\"on-$node\",\"image\":\"kontiki/kubia\",\"imagePullPolicy\":\"Never\",\"ports\":[{\"containerPort\":8080,\"hostPort\":8088}]}]}}" || return 1
   done
-  kubectl_there expose pod on-alpha --name both --selector app=both --port 80 --target-port 8080 &&
-    kubectl_there wait --for=condition=Ready pod/on-alpha pod/on-beta --timeout=60s || return 1
+  kubectl_on_alpha expose pod on-alpha --name both --selector app=both --port 80 --target-port 8080 &&
+    kubectl_on_alpha wait --for=condition=Ready pod/on-alpha pod/on-beta --timeout=60s || return 1
   for node in alpha beta; do
     other=$([ $node = alpha ] && echo beta || echo alpha)
-    address=$(kubectl_there get pod on-$other -o 'jsonpath={.status.podIP}')
-    within 20 says "hit on-$other" kubectl_there exec on-$node -- timeout 3 wget -qO- "http://$address:8080/" &&
-      within 20 says "hit on-" kubectl_there exec on-$node -- timeout 3 wget -qO- http://both.default.svc.cluster.local/ &&
+    address=$(kubectl_on_alpha get pod on-$other -o 'jsonpath={.status.podIP}')
+    within 20 says "hit on-$other" kubectl_on_alpha exec on-$node -- timeout 3 wget -qO- "http://$address:8080/" &&
+      within 20 says "hit on-" kubectl_on_alpha exec on-$node -- timeout 3 wget -qO- http://both.default.svc.cluster.local/ &&
       within 20 says "hit on-$other" in_machine $node curl -s -m 3 "http://10.201.0.$([ $other = alpha ] && echo 1 || echo 2):8088/" || return 1
   done
 }
-reached_from_outside() { # the switch is a machine too
+reached_from_outside() { # the switch acts as the external client
   local url
   nsenter --net --target "$switch" ip addr add 10.201.0.250/24 dev br0 &&
-    kubectl_there patch service both -p '{"spec":{"type":"LoadBalancer"}}' &&
-    kubectl_there create ingress both --rule '/*=both:80' || return 1
+    kubectl_on_alpha patch service both -p '{"spec":{"type":"LoadBalancer"}}' &&
+    kubectl_on_alpha create ingress both --rule '/*=both:80' || return 1
   for url in http://10.201.0.200/ http://10.201.0.1/; do
     within 20 says 'hit on-' nsenter --net --target "$switch" curl -s -m 3 $url || return 1
   done
 }
-stopped_and_back() {
+rejoins_after_stop() {
   in_machine beta "$kontiki" down --keep-data && in_machine beta "$kontiki" up --yes &&
     within 60 says "hit on-beta" in_machine alpha curl -s -m 3 http://10.201.0.2:8088/
 }
-lost_power() {
-  end_machine beta >/dev/null
-  back_with_power beta 10.201.0.2 && within 60 says "hit on-beta" in_machine alpha curl -s -m 3 http://10.201.0.2:8088/
+rejoins_after_power_loss() {
+  stop_machine beta >/dev/null
+  power_on beta 10.201.0.2 && within 60 says "hit on-beta" in_machine alpha curl -s -m 3 http://10.201.0.2:8088/
 }
-back_with_power() { # back_with_power MACHINE ADDRESS: its files are all that is left
+power_on() { # power_on MACHINE ADDRESS: boots the machine again from its files
   rm "$work/$1/begun"
   within 10 fails . nsenter --net --target "$switch" ip link show "$1" && new_machine "$1" "$2" || return 1
-  # Its link has another number now. What its pods had on the disk is not to stay.
+  # Its link has a new index, so record a new baseline. The CNI files of its old pods are not part of it.
   in_machine "$1" census | grep -v '^cni ' | sort -u >"$work/$1.before"
   in_machine "$1" "$kontiki" up --yes
 }
-as_before() { diff "$work/$1.before" <(in_machine "$1" census | sort -u); }
+machine_is_clean() { diff "$work/$1.before" <(in_machine "$1" census | sort -u); }
 
-no_group() { find "$1" -depth -type d -exec rmdir {} + && [ ! -e "$1" ]; }
+remove_cgroup() { find "$1" -depth -type d -exec rmdir {} + && [ ! -e "$1" ]; }
 
-end_machine() { # what runs in it ends with its first process
+stop_machine() { # killing PID 1 kills every process of the machine
   [ ! -s "$work/$1.pid" ] || kill -9 "$(cat "$work/$1.pid")" 2>/dev/null
   wait "$(cat "$work/$1.parent" 2>/dev/null)" 2>/dev/null
-  groups_of "$1" | while read -r group; do within 5 no_group "$group"; done
+  groups_of "$1" | while read -r group; do within 5 remove_cgroup "$group"; done
 }
 
-end_machines() {
+stop_machines() {
   local parent
-  for parent in "$work"/*.parent; do end_machine "$(basename "$parent" .parent)"; done
+  for parent in "$work"/*.parent; do stop_machine "$(basename "$parent" .parent)"; done
   rm -rf "$work"/*.parent "$work"/*.pid
   kill "$switch" 2>/dev/null
   wait "$switch" 2>/dev/null

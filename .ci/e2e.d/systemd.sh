@@ -1,5 +1,5 @@
-# Part of .ci/e2e, with ONLY=systemd PACKAGE=FILE.deb: the package on two Debian 13 machines that boot systemd, at a switch
-# with no route out. Takes 15 minutes. ROOTFS=DIR names a root file system that debootstrap has made already.
+# The package on two Debian 13 machines that boot systemd, on a switch with no route out. Needs PACKAGE=FILE.deb.
+# ROOTFS=DIR reuses a root file system that debootstrap has already created.
 
 systemd() {
   local before
@@ -30,7 +30,7 @@ systemd() {
   boot worker 10.201.0.2
   check 'the worker waits five minutes for the API server, and no component restarts' waits_for_server
   boot plane 10.201.0.1
-  check 'then its pod runs again, and the restart count goes on' within 180 says '^3 true$' \
+  check 'its pod then runs again, and the restart count continues' within 180 says '^3 true$' \
     kube get pod on-worker -o 'jsonpath={.status.containerStatuses[0].restartCount} {.status.containerStatuses[0].ready}'
   check 'apt purge leaves nothing' purged
   check 'up on a worker succeeds with a warning while no API server responds' says 'warning: no API server has responded' \
@@ -38,7 +38,7 @@ systemd() {
   check 'reset stops and disables the unit' was_reset
   power_off plane
   power_off worker
-  end_machines
+  stop_machines
 }
 
 debian_13() {
@@ -66,7 +66,7 @@ boot() { # boot NAME ADDRESS: the address comes after systemd has started, as fr
     [ -e "$group/cgroup.procs" ] && mkdir -p "$group/e2e-$1"
   done
   (
-    enter_groups "$1"
+    enter_cgroups "$1"
     [ -e /sys/fs/cgroup/cgroup.controllers ] || export SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=0
     exec systemd-nspawn --quiet --boot --directory "$work/$1" --private-network --capability=all --register=no --keep-unit \
       --console=passive --resolv-conf=off --link-journal=no --system-call-filter='@keyring bpf'
@@ -79,7 +79,7 @@ boot() { # boot NAME ADDRESS: the address comes after systemd has started, as fr
 power_off() { # power_off NAME [reboot]: systemd-nspawn exits in both cases
   in_machine "$1" systemctl "${2:-poweroff}"
   within 120 fails '' kill -0 "$(cat "$work/$1.pid")"
-  end_machine "$1"
+  stop_machine "$1"
 }
 
 kube() { in_machine plane kontiki ctl --kubeconfig /var/lib/kontiki/admin.kubeconfig "$@"; }

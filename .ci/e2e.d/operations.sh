@@ -1,28 +1,28 @@
-# Sourced by .ci/e2e: what an operator gets wrong, what dies and what hangs.
+# Operator mistakes, invalid certificates, and components that crash or hang.
 
-# unharmed COMMAND...: fails as `fails` wants it, and leaves the machine as it was.
-unharmed() {
+# fails_cleanly PATTERN COMMAND...: like 'fails', and the host must be unchanged.
+fails_cleanly() {
   census | sort -u >"$work/here"
   fails "$@" || return 1
   diff "$work/here" <(census | sort -u)
 }
-occupied() { # occupied PORT: somebody else's listener is named, with its process
+port_in_use() { # port_in_use PORT: the error names the process that listens there
   local holder code
   python3 -c "import socket, time
 s = socket.socket(); s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
 s.bind(('127.0.0.1', $1)); s.listen(); time.sleep(60)" &
   holder=$!
   within 10 sh -c "ss -ltn 'sport = :$1' | grep -q LISTEN" &&
-    unharmed "port $1 is in use by python3 \(process $holder\)" "$kontiki" up --isolated --yes --data-dir "$data"
+    fails_cleanly "port $1 is in use by python3 \(process $holder\)" "$kontiki" up --isolated --yes --data-dir "$data"
   code=$?
   kill "$holder"
   wait "$holder" 2>/dev/null
   [ ! -e "$data" ] && return $code
 }
-no_room() {
+disk_too_small() {
   local code
   mkdir "$work/small" && mount -t tmpfs -o size=64m tmpfs "$work/small" &&
-    unharmed 'only [0-9]+ MB are free for .*--data-dir' "$kontiki" up --isolated --yes --data-dir "$work/small/data"
+    fails_cleanly 'only [0-9]+ MB are free for .*--data-dir' "$kontiki" up --isolated --yes --data-dir "$work/small/data"
   code=$?
   umount "$work/small"
   return $code
@@ -30,15 +30,15 @@ no_room() {
 broken_kubeconfig() {
   mkdir -p "$HOME/.kube"
   printf 'not: [yaml' >"$HOME/.kube/config"
-  unharmed 'is not a valid kubeconfig .*it was not changed' "$kontiki" up --isolated --yes --data-dir "$data" &&
+  fails_cleanly 'is not a valid kubeconfig .*it was not changed' "$kontiki" up --isolated --yes --data-dir "$data" &&
     [ "$(cat "$HOME/.kube/config")" = 'not: [yaml' ] && [ ! -e "$data" ]
   local code=$?
   rm -r "$HOME/.kube"
   return $code
 }
-missing_package() { # in a mount namespace in which a program is gone
+missing_package() { # hides a program in a mount namespace
   mkdir "$work/layer"
-  unharmed "error: packages are missing: run again with --yes, or 'apt-get install conntrack'" unshare -m sh -ec "
+  fails_cleanly "error: packages are missing: run again with --yes, or 'apt-get install conntrack'" unshare -m sh -ec "
     mount -t tmpfs tmpfs '$work/layer'
     mkdir '$work/layer/upper' '$work/layer/work'
     mount -t overlay -o 'lowerdir=/usr/sbin,upperdir=$work/layer/upper,workdir=$work/layer/work' overlay /usr/sbin
@@ -46,14 +46,14 @@ missing_package() { # in a mount namespace in which a program is gone
     '$kontiki' up --data-dir '$data' </dev/null"
 }
 bad_input() {
-  check 'who is not root is told so' unharmed 'not root' \
+  check 'a user who is not root gets an error' fails_cleanly 'not root' \
     setpriv --reuid=nobody --regid=nogroup --clear-groups "$kontiki" up --isolated --yes --data-dir "$work/nobody"
-  check 'a taken API server port is refused, with its holder' occupied 6443
-  check 'a taken store port is refused, with its holder' occupied 2379
-  check 'too small a disk is refused' no_room
-  check 'a folder of something else is refused' unharmed 'is not a Kontiki data directory' "$kontiki" up --isolated --yes --data-dir "$root/docs"
-  check 'missing packages are named, and not installed unasked' missing_package
-  check 'a broken kubeconfig is refused and kept' broken_kubeconfig
+  check 'an API server port in use is reported with its process' port_in_use 6443
+  check 'a datastore port in use is reported with its process' port_in_use 2379
+  check 'a disk that is too small is rejected' disk_too_small
+  check 'an unrelated directory is rejected as the data directory' fails_cleanly 'is not a Kontiki data directory' "$kontiki" up --isolated --yes --data-dir "$root/docs"
+  check 'missing packages are listed, and not installed without --yes' missing_package
+  check 'an invalid kubeconfig is reported and left unchanged' broken_kubeconfig
 }
 
 kubectl_as() { # kubectl_as CERTIFICATE KEY
@@ -63,7 +63,7 @@ kubectl_as() { # kubectl_as CERTIFICATE KEY
 kv_as() { # kv_as CERTIFICATE KEY
   "$kontiki" kv get a --endpoints https://127.0.0.1:2379 --cacert "$data/pki/store-client/ca.crt" --cert "$1" --key "$2"
 }
-expired_and_renewed() { # an admin certificate of yesterday: found, refused, issued again
+expired_and_renewed() { # an expired admin certificate is reported, rejected and renewed
   local set=$data/pki/apiserver
   printf 'extendedKeyUsage=clientAuth\nkeyUsage=digitalSignature\n' >"$work/extensions"
   openssl req -new -key "$set/admin.key" -subj /O=system:masters/CN=kubernetes-admin -out "$work/old.csr" &&
@@ -74,49 +74,49 @@ expired_and_renewed() { # an admin certificate of yesterday: found, refused, iss
     says 'expired certificates were renewed' "$kontiki" up --isolated --yes --data-dir "$data" &&
     says 'certificates and keys are valid' "$kontiki" pki verify --dir "$data/pki" &&
     says 'kn1 +Ready' kubectl_as "$set/admin.crt" "$set/admin.key" &&
-    says 'kn1 +Ready' "${kubectls[-1]}" get nodes # by the person's own kubeconfig, which has the new one inside
+    says 'kn1 +Ready' "${kubectls[-1]}" get nodes # the user's kubeconfig must embed the new certificate
 }
-# The alert that says why may be overtaken by the end of the connection: asked until it is heard.
+# The connection may close before the TLS alert arrives, so these checks retry.
 wrong_certificates() {
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=evil -days 1 \
     -keyout "$work/evil.key" -out "$work/evil.crt" 2>/dev/null
   local kubelet=$data/pki/apiserver-node/kn1-client
-  check 'the API server refuses another authority' within 20 fails 'unknown certificate authority' kubectl_as "$work/evil.crt" "$work/evil.key"
-  check 'the store refuses another authority' within 20 fails 'unknown_ca' kv_as "$work/evil.crt" "$work/evil.key"
-  check "the store refuses a kubelet's certificate" within 20 fails 'unknown_ca' kv_as "$kubelet.crt" "$kubelet.key"
-  check 'its log says whose it was' grep -q 'CN=system:node:kn1' "$data/log/store-m1.log"
-  check 'an expired certificate is found, refused and issued again' expired_and_renewed
+  check 'the API server rejects a certificate from another CA' within 20 fails 'unknown certificate authority' kubectl_as "$work/evil.crt" "$work/evil.key"
+  check 'the datastore rejects a certificate from another CA' within 20 fails 'unknown_ca' kv_as "$work/evil.crt" "$work/evil.key"
+  check "the datastore rejects a kubelet's certificate" within 20 fails 'unknown_ca' kv_as "$kubelet.crt" "$kubelet.key"
+  check 'the datastore logs the subject of that certificate' grep -q 'CN=system:node:kn1' "$data/log/store-m1.log"
+  check 'an expired certificate is reported, rejected and renewed' expired_and_renewed
 }
 another_cluster() {
-  check 'a second cluster is refused' unharmed "the cluster on this host is in $data" "$kontiki" up --isolated --yes --data-dir "$work/other"
-  check 'down elsewhere does not touch it' unharmed "the cluster on this host is in $data" "$kontiki" down --grace-period 0 --data-dir "$work/other"
-  check 'a chaos run beside it is refused' unharmed "the cluster on this host is in $data" \
+  check 'a second cluster is rejected' fails_cleanly "the cluster on this host is in $data" "$kontiki" up --isolated --yes --data-dir "$work/other"
+  check 'down with another data directory leaves the cluster alone' fails_cleanly "the cluster on this host is in $data" "$kontiki" down --grace-period 0 --data-dir "$work/other"
+  check 'a chaos run next to the cluster is rejected' fails_cleanly "the cluster on this host is in $data" \
     "$kontiki" chaos run --target cluster --dir "$work/refused"
-  check 'another size is refused' unharmed 'has --members' "$kontiki" up --isolated --yes --nodes 7 --data-dir "$data"
+  check 'a different node count is rejected' fails_cleanly 'has --members' "$kontiki" up --isolated --yes --nodes 7 --data-dir "$data"
 }
 
 pid_of() { "$kontiki" status --data-dir "$data" | awk -v name="$1" '$1 == name { print $3 }'; }
-parts() { "$kontiki" status --data-dir "$data" | awk '$1 == "COMPONENT" { next } /^$/ { exit } $1 != "supervisor" { print $1, $3 }'; }
+component_pids() { "$kontiki" status --data-dir "$data" | awk '$1 == "COMPONENT" { next } /^$/ { exit } $1 != "supervisor" { print $1, $3 }'; }
 pod_processes() { find /sys/fs/cgroup -path '*kontiki*' -name cgroup.procs -exec cat {} + | sort -un; }
-shared() { # what shares a process has one number, and members of the store have their own
+processes_are_shared() { # components that share a process have one PID; each datastore member has its own
   diff <(printf '%s\n' 3 1 1 1) <(
     for part in store- '(apiserver|controllers|scheduler)' kn1/'(kubelet|proxy)' kn2/'(kubelet|proxy)'; do
-      parts | grep -E "^$part" | awk '{ print $2 }' | sort -u | wc -l
+      component_pids | grep -E "^$part" | awk '{ print $2 }' | sort -u | wc -l
     done)
 }
-separate() { # a short cluster of one process a role: one of them dies alone; the next start finds all data
-  "$kontiki" up --isolated --yes --processes separate --data-dir "$data" && outlast_the_api_server && writer &&
+separate_processes() { # one process per component: one is killed alone, and a restart in shared mode keeps the data
+  "$kontiki" up --isolated --yes --processes separate --data-dir "$data" && api_server_restarts_alone && writer &&
     "$kontiki" down --keep-data --data-dir "$data" &&
     "$kontiki" up --isolated --yes --processes shared --data-dir "$data" &&
     within 60 says '^2$' starts_of_writer &&
     [ "$(pid_of store-m1)" = "$(pid_of scheduler)" ] && "$kontiki" down --grace-period 0 --data-dir "$data"
 }
-outlast_the_api_server() { # it is killed, and the controllers and the scheduler go on
+api_server_restarts_alone() { # the controllers and the scheduler keep running when the API server is killed
   local before
-  before=$(parts | grep -E '^(controllers|scheduler) ')
-  survives apiserver && diff <(echo "$before") <(parts | grep -E '^(controllers|scheduler) ')
+  before=$(component_pids | grep -E '^(controllers|scheduler) ')
+  survives apiserver && diff <(echo "$before") <(component_pids | grep -E '^(controllers|scheduler) ')
 }
-shim_killed() { # the engine forgets such a pod's sandbox, and its socket stays: that is for 'down' to find
+shim_killed() { # containerd forgets the sandbox and leaves its socket, which 'down' must remove
   local sandbox
   "$kubectl" run orphan --image=kontiki/kubia --overrides='{"spec":{"nodeName":"kn1","terminationGracePeriodSeconds":1}}' &&
     within 60 pods_ready 1 run=orphan || return 1
@@ -128,21 +128,26 @@ shim_killed() { # the engine forgets such a pod's sandbox, and its socket stays:
 }
 supervisor_killed() {
   local parts pods
-  parts=$(parts) pods=$(pod_processes)
+  parts=$(component_pids) pods=$(pod_processes)
   [ -n "$pods" ] || { echo 'no pod runs'; return 1; }
   kill -9 "$(pid_of supervisor)"
   within 10 fails "supervisor: not running: './kontiki up' restarts it" "$kontiki" status --data-dir "$data" &&
     "$kontiki" up --isolated --yes --data-dir "$data" && within 20 "$kontiki" status --data-dir "$data" &&
-    diff <(echo "$parts") <(parts) && diff <(echo "$pods") <(pod_processes) && survives kn1/proxy
+    diff <(echo "$parts") <(component_pids) && diff <(echo "$pods") <(pod_processes) && survives kn1/proxy
 }
 
-# A cluster of its own, components that die or stand still, and what its clients were promised.
-keeps_its_promises() {
+process_failures() {
+  check 'with --processes separate, each component is a process' separate_processes
+  check 'a cluster stays consistent while its components are killed' chaos_run_is_valid
+}
+
+# Runs 'kontiki chaos' on a new cluster whose components are killed and paused.
+chaos_run_is_valid() {
   local said code
   said=$("$kontiki" chaos run --target cluster --time 30 --calm 5 --faults kill,terminate,pause --seed 7 \
     --clients 4 --dir "$work/chaos" 2>&1)
   code=$?
   printf '%s\n' "$said" | tail -n 14
-  # On a slow machine there may be too little work for some verdict; no promise may be broken there either.
+  # On a slow host, a checker may have too few operations to decide. No checker may report a violation.
   [ $code = 0 ] || { grep -qE '^valid +convergence' <<<"$said" && ! grep -q INVALID <<<"$said"; }
 }

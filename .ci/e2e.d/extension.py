@@ -1,7 +1,7 @@
-"""The end-to-end test's own extension, served in a pod: an admission webhook and an API group.
+"""An admission webhook and an aggregated API group for the end-to-end tests. Runs in a pod.
 
-The certificates are in /certificates: tls.crt, tls.key, and proxy.crt, whose holder may say in
-headers who the user is.
+/certificates holds tls.crt, tls.key and proxy.crt, the CA of the front proxy that may name the user
+in request headers.
 """
 import http.server
 import json

@@ -1,70 +1,69 @@
-# Part of .ci/e2e: a cluster of three control planes and two workers, on machines as in .ci/e2e-machines. A control plane
-# dies under load, and requests go on; it is replaced, gets another release, and is taken out. At last a backup brings the
-# cluster back. With PACKAGE=FILE the machines run that package.
+# Three control planes and two workers. A control plane fails under load while requests continue. It is then replaced,
+# upgraded and removed. Finally, the cluster is restored from a backup. With PACKAGE=FILE the machines run that package.
 
-planes() {
+high_availability() {
   local machine number=0 key join kontiki=$kontiki installed=
-  take_package
+  unpack_package
   new_switch
   for machine in alpha beta gamma delta epsilon; do
     number=$((number + 1))
     new_machine $machine 10.201.0.$number
     in_machine $machine census | sort -u >"$work/$machine.before"
   done
-  check 'init lets further control planes in' says '--control-plane --certificate-key [0-9a-f]{64}$' \
+  check 'init prints the join command for control planes' says '--control-plane --certificate-key [0-9a-f]{64}$' \
     in_machine alpha "$kontiki" init --yes --upload-certs --apiserver-arg service-node-port-range=20000-32767
   key=$(in_machine alpha "$kontiki" init phase upload-certs | tail -n 1)
-  join=$(line_for_planes alpha "$key")
-  check 'another key opens nothing' fails 'does not decrypt the uploaded control-plane certificates' \
+  join=$(control_plane_join_args alpha "$key")
+  check 'a wrong certificate key is rejected' fails 'does not decrypt the uploaded control-plane certificates' \
     in_machine beta "$kontiki" ${join% *} "$(printf '0%.0s' {1..64})"
   check 'a second control plane joins' says 'node beta and a control plane' in_machine beta "$kontiki" $join
   check "it has the flags of the first one" in_machine beta pgrep -f -- '[-]-service-node-port-range=20000-32767'
-  check 'its death would cost nothing yet' says 'beta \(10.201.0.2\) is a learner \(non-voting\)' in_machine beta "$kontiki" status
-  file_of_kubeadm gamma 10.201.0.3 $join
-  check 'a third one joins, by a file of kubeadm' says 'node gamma and a control plane' in_machine gamma "$kontiki" join --config /var/lib/join.yaml
+  check 'its datastore member is a learner' says 'beta \(10.201.0.2\) is a learner \(non-voting\)' in_machine beta "$kontiki" status
+  write_join_config gamma 10.201.0.3 $join
+  check 'a third control plane joins with a kubeadm file' says 'node gamma and a control plane' in_machine gamma "$kontiki" join --config /var/lib/join.yaml
   check 'a second join changes nothing' says 'nothing was changed' in_machine gamma "$kontiki" $join
-  check 'the store survives the loss of one' within 30 survives_one alpha
-  check 'every control plane is a node' three_planes
-  check 'every control plane knows the others' within 40 knows_all
+  check 'the datastore tolerates the loss of one member' within 30 tolerates_one_failure alpha
+  check 'every control plane is a node' control_planes_are_nodes
+  check 'every control plane knows all API servers' within 40 api_servers_are_known
   check 'a worker joins' says 'This host is node delta' in_machine delta "$kontiki" ${join%% --control-plane*}
-  check 'another one, phase by phase' joined_in_phases epsilon ${join%% --control-plane*}
-  check 'a service with pods on two control planes' two_pods
-  check 'a StatefulSet with volumes on the workers' ledger_begins
-  check 'another with a pod on the machine that is to die' guest_begins
+  check 'another worker joins phase by phase' joined_in_phases epsilon ${join%% --control-plane*}
+  check 'a Service with pods on two control planes' two_pods
+  check 'a StatefulSet with volumes on the workers' start_ledger
+  check 'a StatefulSet with a pod on the machine that will fail' start_guest
   begin_load
-  check 'kubectl goes on where the API server of its machine dies' own_server_dies
-  check 'a machine dies: kubectl and the service go on' machine_dies
-  check 'its pod gets no twin while nobody knows that it has ended' guest_waits
-  check 'it comes back without its disk, and is replaced' replaced_plane
-  check 'now that pod has a successor' within 120 guest_followed
+  check 'kubectl keeps working when the local API server is killed' local_api_server_fails
+  check 'kubectl and the Service keep working when a machine fails' machine_fails
+  check 'the StatefulSet pod is not replaced while its state is unknown' guest_is_not_replaced
+  check 'the machine is replaced by one with an empty disk' replace_control_plane
+  check 'the StatefulSet pod is replaced now' within 120 guest_is_replaced
   end_load
-  check 'no more than a moment was lost' little_lost
-  another_release
+  check 'the outage was brief' outage_was_brief
+  prepare_next_release
   begin_load
-  check 'each goes on with another release, one after another' upgraded
+  check 'the machines are upgraded one at a time' upgrade_all
   end_load
-  check 'no request was lost by that' nothing_lost
+  check 'no request failed during the upgrade' no_downtime
   sed 's/^/      /' "$work/figures"
-  check 'secrets lie encrypted in the store, and get another key' other_key
-  check 'a lost one is taken out from another machine' lost_one
-  check 'one that lives takes itself out, and the other goes on' taken_out
-  check 'the pods on the workers have run through all of it' ledger_kept
-  check 'the whole cluster fits into a file' saved
-  check 'the last one ends the cluster' says 'The cluster is removed' in_machine alpha "$kontiki" reset --yes
-  check 'nothing is left on alpha' within 10 as_before alpha
-  check 'its disk is emptied, but for that file' emptied_plane
-  check 'the file makes the same cluster again' made_again
-  check 'its secret lies encrypted, and is read' secret_back
-  check 'who was revoked stays out' still_revoked
-  check 'the workers come back by themselves, with their pods' workers_back
+  check 'Secrets are encrypted at rest, and the key is rotated' rotate_encryption_key
+  check 'a lost control plane is removed from another machine' remove_lost_control_plane
+  check 'a running control plane removes itself, and the last one keeps running' remove_running_control_plane
+  check 'the pods on the workers were never restarted' ledger_kept
+  check 'backup create saves the cluster' create_backup
+  check 'reset on the last control plane removes the cluster' says 'The cluster is removed' in_machine alpha "$kontiki" reset --yes
+  check 'nothing is left on alpha' within 10 machine_is_clean alpha
+  check 'its disk is wiped, except for the backup' wipe_control_plane
+  check 'backup restore recreates the cluster' restore_backup
+  check 'the restored Secret is encrypted and readable' secret_is_restored
+  check 'a revoked certificate stays revoked' still_revoked
+  check 'the workers reconnect by themselves, with their pods' workers_reconnect
   for machine in epsilon delta alpha; do
     check "reset $machine" in_machine $machine "$kontiki" reset --yes
-    check "nothing is left on $machine" within 10 as_before $machine
+    check "nothing is left on $machine" within 10 machine_is_clean $machine
   done
-  end_machines
+  stop_machines
 }
 
-line_for_planes() { # line_for_planes MACHINE KEY: what others run, without the program's name
+control_plane_join_args() { # control_plane_join_args MACHINE KEY: the join command, without the program name
   in_machine "$1" "$kontiki" token create --print-join-command --certificate-key "$2" | sed 's/^[^ ]* //'
 }
 kubectl_on() { # kubectl_on MACHINE ARGUMENT...
@@ -72,12 +71,12 @@ kubectl_on() { # kubectl_on MACHINE ARGUMENT...
   shift
   in_machine "$machine" "$kubectl" --kubeconfig /var/lib/kontiki/admin.kubeconfig "$@"
 }
-survives_one() { says 'Datastore: 3 members.*survives the loss of 1\.$' in_machine "$1" "$kontiki" status; }
-three_planes() {
+tolerates_one_failure() { says 'Datastore: 3 members.*survives the loss of 1\.$' in_machine "$1" "$kontiki" status; }
+control_planes_are_nodes() {
   local machine
   for machine in alpha beta gamma; do says "$machine +Ready +control-plane" kubectl_on beta get nodes || return 1; done
 }
-knows_all() {
+api_servers_are_known() {
   local machine
   for machine in alpha beta gamma; do
     [ "$(grep -c '^10.201.0.[123]:6443$' "$work/$machine/kontiki/kubeconfig/servers")" = 3 ] || return 1
@@ -101,7 +100,7 @@ joined_in_phases() { # joined_in_phases MACHINE join ARGUMENT...
   "${phase[@]}" preflight "${@:3}" && [ ! -e "$own" ] && "${phase[@]}" certs "${@:3}" && [ ! -e "$own/log" ] &&
     says "This host is node $1" "${phase[@]}" kubelet-start
 }
-stateful_on() { # stateful_on NAME CLAIMS VOLUMES NODE...: a pod on each, which writes down whenever it starts
+stateful_on() { # stateful_on NAME CLAIMS VOLUMES NODE...: one pod on each node, which records every start
   kubectl_on beta label node "${@:4}" "$1=here" || return 1
   kubectl_on beta create -f - <<YAML && kubectl_on beta rollout status "statefulset/$1" --timeout=120s
 apiVersion: apps/v1
@@ -130,7 +129,7 @@ spec:
         volumeMounts: [{name: data, mountPath: /data}]
 YAML
 }
-ledger_begins() {
+start_ledger() {
   stateful_on ledger '{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 64Mi}}}}' '' delta epsilon
 }
 ledger_kept() {
@@ -140,22 +139,22 @@ ledger_kept() {
   done
 }
 guest_uid() { kubectl_on beta get pod guest-0 -o 'jsonpath={.metadata.uid}'; }
-guest_begins() { stateful_on guest '' '{name: data, emptyDir: {}}' alpha && guest_uid >"$work/guest"; }
-guest_waits() { # though it is deleted, and another node would take it
+start_guest() { stateful_on guest '' '{name: data, emptyDir: {}}' alpha && guest_uid >"$work/guest"; }
+guest_is_not_replaced() { # even though it is deleted and another node has room for it
   kubectl_on beta label node delta guest=here && kubectl_on beta delete pod guest-0 --wait=false &&
     within 240 says 'alpha +NotReady' kubectl_on beta get node alpha && says "^$(cat "$work/guest")$" guest_uid
 }
-guest_followed() { says 'guest-0 +1/1 +Running' kubectl_on beta get pod guest-0 && [ "$(guest_uid)" != "$(cat "$work/guest")" ]; }
+guest_is_replaced() { says 'guest-0 +1/1 +Running' kubectl_on beta get pod guest-0 && [ "$(guest_uid)" != "$(cat "$work/guest")" ]; }
 
-# Writes by kubectl and requests to the service, one after the other, with the begin and the end of each in milliseconds.
+# Sends kubectl writes and Service requests continuously, and records when each starts and ends, in milliseconds.
 begin_load() {
   touch "$work/loaded"
-  keep_asking kubectl kubectl_on beta create configmap --from-literal=a=b --request-timeout=10s &
+  request_loop kubectl kubectl_on beta create configmap --from-literal=a=b --request-timeout=10s &
   loads=$!
-  keep_asking service in_machine gamma curl -s -m 3 "http://$(cat "$work/service")/" &
+  request_loop service in_machine gamma curl -s -m 3 "http://$(cat "$work/service")/" &
   loads="$loads $!"
 }
-keep_asking() { # keep_asking KIND COMMAND...: kubectl gets a name more
+request_loop() { # request_loop KIND COMMAND...: for kubectl, appends a unique object name
   local kind=$1 begun result name=
   shift
   while [ -e "$work/loaded" ]; do
@@ -171,54 +170,54 @@ end_load() {
   rm -f "$work/loaded"
   wait $loads
 }
-# lost KIND: how many failed, of how many, how long nothing succeeded at worst, and how long the slowest one took, in ms
-lost() {
+# load_summary KIND: prints failed requests, all requests, the longest outage in ms and the slowest success in ms.
+load_summary() {
   awk '{ took = $3 - $2 }
     $1 == "ok" { if (since && $3 - since > worst) worst = $3 - since; since = 0; if (took > slow) slow = took }
     $1 != "ok" { failed++; if (!since) since = $2 }
     END { if (since && $3 - since > worst) worst = $3 - since; print failed + 0, NR, worst + 0, slow + 0 }' "$work/$1.load"
 }
-tell_lost() {
+print_load_summary() {
   local kind
   for kind in kubectl service store; do
-    [ ! -e "$work/$kind.load" ] || lost $kind | { read -r failed all worst slow
-      echo "$kind: $failed of $all failed, for $worst ms at most; the slowest good one took $slow ms"; }
+    [ ! -e "$work/$kind.load" ] || load_summary $kind | { read -r failed all worst slow
+      echo "$kind: $failed of $all failed, for $worst ms at most; the slowest success took $slow ms"; }
   done | tee -a "$work/figures"
   tail -n 5 "$work/kubectl.out"
 }
-goes_on() { # goes_on KIND: there are five good answers more than before
+requests_continue() { # requests_continue KIND: waits for five more successful requests
   local before=${2:-$(grep -c ok "$work/$1.load")}
-  within 40 test_more "$1" $((before + 5))
+  within 40 successes_reach "$1" $((before + 5))
 }
-test_more() { [ "$(grep -c ok "$work/$1.load")" -ge "$2" ]; }
-little_lost() { # of kubectl's, what was under way when a server died, and the second before others take over
+successes_reach() { [ "$(grep -c ok "$work/$1.load")" -ge "$2" ]; }
+outage_was_brief() { # kubectl may lose requests in flight, and those during the failover
   local failed all worst slow
-  tell_lost
-  read -r failed all worst slow <<<"$(lost kubectl)"
-  [ "$failed" -le 8 ] && [ "$worst" -le 6000 ] && [ "$(lost service | cut -d ' ' -f 1)" = 0 ]
+  print_load_summary
+  read -r failed all worst slow <<<"$(load_summary kubectl)"
+  [ "$failed" -le 8 ] && [ "$worst" -le 6000 ] && [ "$(load_summary service | cut -d ' ' -f 1)" = 0 ]
 }
-nothing_lost() { tell_lost; [ "$(lost kubectl | cut -d ' ' -f 1)" = 0 ] && [ "$(lost service | cut -d ' ' -f 1)" = 0 ]; }
+no_downtime() { print_load_summary; [ "$(load_summary kubectl | cut -d ' ' -f 1)" = 0 ] && [ "$(load_summary service | cut -d ' ' -f 1)" = 0 ]; }
 
-own_server_dies() {
+local_api_server_fails() {
   local process
   process=$(in_machine beta "$kontiki" status | awk '$1 == "apiserver" { print $3 }')
-  in_machine beta kill -9 "$process" && goes_on kubectl && goes_on service &&
+  in_machine beta kill -9 "$process" && requests_continue kubectl && requests_continue service &&
     within 60 says 'apiserver +running' in_machine beta "$kontiki" status
 }
-machine_dies() { end_machine alpha >/dev/null; goes_on kubectl && goes_on service; }
+machine_fails() { stop_machine alpha >/dev/null; requests_continue kubectl && requests_continue service; }
 new_alpha() {
   rm -rf "$work/alpha" "$work"/alpha.p*
   within 10 fails . nsenter --net --target "$switch" ip link show alpha && new_machine alpha 10.201.0.1 || return 1
   in_machine alpha census | sort -u >"$work/alpha.before"
 }
-replaced_plane() {
+replace_control_plane() {
   local key
   new_alpha || return 1
   key=$(in_machine beta "$kontiki" init phase upload-certs | tail -n 1) || { echo "$key"; return 1; }
-  says 'node alpha and a control plane' in_machine alpha "$kontiki" $(line_for_planes beta "$key") && within 30 survives_one beta
+  says 'node alpha and a control plane' in_machine alpha "$kontiki" $(control_plane_join_args beta "$key") && within 30 tolerates_one_failure beta
 }
-# The same program as another release. It starts slower, because AOT caches are of one class path.
-another_release() {
+# Makes a copy of this build with another version. It starts more slowly, because an AOT cache needs the same class path.
+prepare_next_release() {
   local file run=$root/node/host/target/run
   [ -z "${installed:-}" ] || run=$installed/usr/lib/kontiki/run
   mkdir -p "$work/next/run" "$work/next/named/kontiki/node/host"
@@ -229,7 +228,7 @@ another_release() {
     sed "s|^\"/|\"$work/next/named:/|" "$run/$file" >"$work/next/run/$file"
   done
 }
-upgraded() {
+upgrade_all() {
   local machine
   for machine in beta gamma alpha; do
     says 'control-plane .*apiserver' in_machine $machine "$work/next/kontiki" upgrade plan &&
@@ -240,7 +239,7 @@ upgraded() {
     says 'This host runs 99.0.0' in_machine $machine "$work/next/kontiki" upgrade node || return 1
   done
 }
-other_key() {
+rotate_encryption_key() {
   kubectl_on beta create secret generic hidden --from-literal=a=hunter2 &&
     says '^key1: ' in_machine alpha "$kontiki" secrets status &&
     says 'encrypted with key2' in_machine gamma "$kontiki" secrets rotate &&
@@ -248,19 +247,19 @@ other_key() {
     says '^hunter2$' kubectl_on alpha get secret hidden -o 'go-template={{.data.a | base64decode}}'
 }
 
-lost_one() {
+remove_lost_control_plane() {
   fails 'is still running: run' in_machine alpha "$kontiki" reset --lost beta || return 1
-  end_machine gamma >/dev/null
+  stop_machine gamma >/dev/null
   says 'Removed gamma from the cluster' in_machine alpha "$kontiki" reset --lost gamma &&
     says 'Datastore: 2 members.*It tolerates no member failure' in_machine alpha "$kontiki" status &&
     fails 'NotFound' kubectl_on alpha get node gamma
 }
-taken_out() {
-  says 'keeps running on its other control planes' in_machine beta "$kontiki" reset --yes && within 10 as_before beta &&
+remove_running_control_plane() {
+  says 'keeps running on its other control planes' in_machine beta "$kontiki" reset --yes && within 10 machine_is_clean beta &&
     says 'Datastore: 1 member' in_machine alpha "$kontiki" status && fails 'NotFound' kubectl_on alpha get node beta
 }
 
-saved() {
+create_backup() {
   echo 'correct horse battery staple' >"$work/alpha/phrase"
   in_machine alpha "$kontiki" pki issue apiserver eve --out "$work" && says eve as_eve &&
     in_machine alpha "$kontiki" pki revoke apiserver/eve || return 1
@@ -268,19 +267,19 @@ saved() {
     says 'is saved in' in_machine alpha "$kontiki" backup create /var/lib/saved --passphrase-file /var/lib/phrase &&
     ! grep -qa precious "$work/alpha/saved" &&
     fails 'there is a cluster in' in_machine alpha "$kontiki" backup restore /var/lib/saved --passphrase-file /var/lib/phrase &&
-    fails 'cannot be written to .*No space left on device; the partial file was removed' saved_into_little
+    fails 'cannot be written to .*No space left on device; the partial file was removed' backup_to_full_disk
 }
-saved_into_little() {
+backup_to_full_disk() {
   in_machine alpha bash -c "mkdir -p /run/small && mount -t tmpfs -o size=16k small /run/small &&
     '$kontiki' backup create /run/small/saved --passphrase-file /var/lib/phrase
     code=\$?; ls -A /run/small; umount /run/small; rmdir /run/small; exit \$code"
 }
-emptied_plane() {
+wipe_control_plane() {
   mv "$work"/alpha/{saved,phrase} "$work" || return 1
-  end_machine alpha >/dev/null
+  stop_machine alpha >/dev/null
   new_alpha && mv "$work"/{saved,phrase} "$work/alpha"
 }
-made_again() {
+restore_backup() {
   echo 'another phrase' >"$work/alpha/wrong"
   head -c -1000 "$work/alpha/saved" >"$work/alpha/cut"
   fails 'damaged or truncated' in_machine alpha "$kontiki" backup restore /var/lib/cut --passphrase-file /var/lib/phrase &&
@@ -289,7 +288,7 @@ made_again() {
     says '^b$' kubectl_on alpha get configmap precious -o 'jsonpath={.data.a}' &&
     says 'alpha +Ready' kubectl_on alpha get nodes
 }
-secret_back() {
+secret_is_restored() {
   says '^key2: ' in_machine alpha "$kontiki" secrets status &&
     says '^hunter2$' kubectl_on alpha get secret hidden -o 'go-template={{.data.a | base64decode}}'
 }
@@ -298,7 +297,7 @@ as_eve() {
     https://10.201.0.1:6443/api/v1/pods
 }
 still_revoked() { fails . as_eve && within 10 grep -rh 'CN=eve was revoked' "$work/alpha/kontiki/log"; }
-workers_back() { # the backup says that they are ready: only what they do now counts
+workers_reconnect() { # the backup lists them as Ready, so check that they run new pods
   local pod
   ledger_kept && kubectl_on alpha delete pod ledger-0 ledger-1 --timeout=180s || return 1
   for pod in ledger-0 ledger-1; do

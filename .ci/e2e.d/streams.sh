@@ -1,15 +1,15 @@
-# Sourced by .ci/e2e: what people do inside running pods, with the kubectl of the session.
+# exec, cp, attach, port-forward and the API server proxy.
 
-exec_says() { # what it wrote on either stream, and how it ended
+exec_output() { # stdout, stderr and the exit code
   local out code
   out=$("$kubectl" exec "$1" -- sh -c 'echo to-out; echo to-err >&2; exit 3' 2>"$work/errors")
   code=$?
   printf '%s\n' "$out" && cat "$work/errors"
   [ "$out" = to-out ] && grep -q '^to-err$' "$work/errors" && [ $code = 3 ]
 }
-# 32 MB in by standard input, and out again, unchanged. The shell writes something at the end: containerd
-# closes the input of a command whose output is closed, as cat's alone would be.
-exec_carries_much() {
+# Sends 32 MB through stdin and reads it back. The shell prints a checksum at the end, because containerd closes the
+# input of a command whose output is closed.
+exec_large_stream() {
   local sum
   head -c 32M /dev/urandom >"$work/much"
   sum=$(sha256sum <"$work/much")
@@ -17,7 +17,7 @@ exec_carries_much() {
     "$kubectl" exec "$1" -- cat /tmp/much | cmp - "$work/much" &&
     "$kubectl" exec "$1" -- rm /tmp/much
 }
-copies() { # a folder there and back
+copies() { # copies a directory to the pod and back
   mkdir -p "$work/tree/deep" && head -c 2M /dev/urandom >"$work/tree/deep/file" && echo hello >"$work/tree/hello" || return 1
   "$kubectl" cp "$work/tree" "$1:/tmp/tree" && "$kubectl" cp "$1:/tmp/tree" "$work/back" &&
     diff -r "$work/tree" "$work/back"
@@ -25,7 +25,7 @@ copies() { # a folder there and back
   rm -rf "$work/tree" "$work/back"
   "$kubectl" exec "$1" -- rm -r /tmp/tree && return $code
 }
-attaches() { # to a process that waits for a line, answers and ends
+attaches() { # the process reads a line, responds and exits
   "$kubectl" run listener --image=kontiki/kubia --image-pull-policy=IfNotPresent --restart=Never --stdin --attach=false \
     --command -- sh -c 'read line; echo "heard $line"; sleep 1' &&
     within 60 pods_ready 1 run=listener &&
@@ -41,8 +41,8 @@ all_hit() { # all_hit PORT POD: eight requests at once
   wait "${answers[@]}"
   [ "$(cat "$work"/hit? | grep -c "You've hit $2")" = 8 ] || { cat "$work"/hit?; return 1; }
 }
-# A port of a pod of its own, a command in it, and the end of both with the pod.
-forwards_until_the_pod_goes() {
+# A port-forward and an exec session both exit when their pod is deleted.
+forwards_until_pod_deletion() {
   local forward command port code
   "$kubectl" run forwarded --image=kontiki/kubia --image-pull-policy=IfNotPresent && within 60 pods_ready 1 run=forwarded || return 1
   "$kubectl" port-forward pod/forwarded :8080 >"$work/forward" 2>&1 &
@@ -60,17 +60,17 @@ forwards_until_the_pod_goes() {
   return $code
 }
 ended() { ! kill -0 "$1" 2>/dev/null; }
-proxied() { # the API server passes a request on to a pod, on whatever node
+proxied() { # the API server forwards a request to a pod on any node
   local pod
   for pod in $("$kubectl" get pods -l app=kubia -o 'jsonpath={.items[*].metadata.name}'); do
     says "You've hit $pod" "$kubectl" get --raw "/api/v1/namespaces/default/pods/$pod:8080/proxy/" || return 1
   done
 }
 inside_pods() { # inside_pods POD
-  check 'the API server is a proxy to each pod' proxied
-  check 'exec: output and exit code' exec_says "$1"
-  check 'exec: 32 MB in and out' exec_carries_much "$1"
-  check 'cp: a folder there and back' copies "$1"
-  check 'attach: the process hears and answers' attaches
-  check 'port-forward: eight requests at once; it and a command end with their pod' forwards_until_the_pod_goes
+  check 'the API server proxies requests to each pod' proxied
+  check 'exec: output and exit code' exec_output "$1"
+  check 'exec: 32 MB in and out' exec_large_stream "$1"
+  check 'cp: a directory to the pod and back' copies "$1"
+  check 'attach: the process reads input and responds' attaches
+  check 'port-forward: eight concurrent requests; it and exec exit when the pod is deleted' forwards_until_pod_deletion
 }

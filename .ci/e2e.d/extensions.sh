@@ -1,6 +1,6 @@
-# Sourced by .ci/e2e: an admission webhook and an aggregated API server, both in a pod behind a service.
+# An admission webhook and an aggregated API server, both in a pod behind a Service.
 
-# The server is .ci/extension.py; its Python is the machine's own, mounted into the sample image.
+# The server is extension.py. It runs on the host's Python, which is mounted into the sample image.
 extension_starts() {
   local trust=$work/proxy.crt name=extension.default.svc
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$name" -days 1 \
@@ -9,7 +9,7 @@ extension_starts() {
       -o 'jsonpath={.data.requestheader-client-ca-file}' >"$trust" &&
     "$kubectl" create secret generic extension --from-file=tls.crt="$work/extension.crt" \
       --from-file=tls.key="$work/extension.key" --from-file=proxy.crt="$trust" &&
-    "$kubectl" create configmap extension --from-file=server.py="$root/.ci/extension.py" &&
+    "$kubectl" create configmap extension --from-file=server.py="$root/.ci/e2e.d/extension.py" &&
     "$kubectl" create -f - <<'YAML' && "$kubectl" expose pod extension --port=443 --target-port=8443 && within 60 pods_ready 1 app=extension
 apiVersion: v1
 kind: Pod
@@ -65,7 +65,7 @@ YAML
     within 20 says '^of-kubernetes-admin' "$kubectl" get cups &&
     "$kubectl" delete apiservice v1.tea.example.com
 }
-certificate_on_request() { # asked for with kubectl, approved, and good for who asked
+csr_is_issued() { # a CSR is created and approved with kubectl, and the certificate authenticates its user
   openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /O=dev/CN=eve \
     -keyout "$work/eve.key" -out "$work/eve.csr" || return 1
   cat >"$work/eve.yaml" <<YAML
@@ -84,9 +84,9 @@ YAML
 }
 
 extensions() {
-  check 'a certificate is asked for, approved and issued' certificate_on_request
-  check 'a server of extensions starts in a pod' extension_starts
-  check 'an admission webhook in a pod refuses what it should' webhook_in_a_pod
+  check 'a CSR is approved and its certificate is issued' csr_is_issued
+  check 'the extension server starts in a pod' extension_starts
+  check 'an admission webhook in a pod rejects a matching request' webhook_in_a_pod
   check 'an API group is served by a pod' api_group_in_a_pod
   "$kubectl" delete pod/extension service/extension secret/extension configmap/extension >/dev/null
 }

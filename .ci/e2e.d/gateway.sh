@@ -1,23 +1,23 @@
-# Sourced by .ci/e2e: the ways in from outside, with the kubectl of the session.
+# LoadBalancer Services and Ingress.
 
 at_gateway() { # at_gateway HOST PATH [CURL FLAG...]
   local host=$1 path=$2
   shift 2
   curl -s -m 5 --resolve "$host:80:10.200.0.11" --resolve "$host:443:10.200.0.11" "$@" "$path"
 }
-# Requests one after the other while each pod is replaced: none may fail.
-none_is_lost() {
+# Sends requests continuously during a rolling restart. None may fail.
+rollout_loses_no_request() {
   local code lost=0 rollout
   "$kubectl" rollout restart deployment/way || return 1
   timeout 120 "$kubectl" rollout status deployment/way >"$work/rollout" &
   rollout=$!
   while kill -0 "$rollout" 2>/dev/null; do
     code=$(at_gateway way.example http://way.example/ -o /dev/null -w '%{http_code}')
-    [ "$code" = 200 ] || { lost=$((lost + 1)); echo "answered with $code"; }
+    [ "$code" = 200 ] || { lost=$((lost + 1)); echo "got HTTP status $code"; }
   done
   wait "$rollout" && [ $lost = 0 ]
 }
-with_tls() { # by the certificate of the host, over HTTP/2, and a renewed one without a restart
+with_tls() { # serves the host's certificate over HTTP/2, and picks up a renewed one without a restart
   local round
   for round in first second; do
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj "/CN=$round" \
@@ -27,7 +27,7 @@ with_tls() { # by the certificate of the host, over HTTP/2, and a renewed one wi
     within 20 says '^over HTTP/2$' at_gateway way.example https://way.example/ --cacert "$work/way.crt" -w 'over HTTP/%{http_version}\n' || return 1
   done
 }
-with_password() { # a Secret that comes late, and one that changes
+with_password() { # the Secret is created after the annotation, and then changed
   local password
   "$kubectl" annotate ingress way nginx.ingress.kubernetes.io/auth-{type=basic,secret=way-users} || return 1
   within 20 says 'route is blocked' at_gateway way.example http://way.example/ || return 1
@@ -39,18 +39,18 @@ with_password() { # a Secret that comes late, and one that changes
   done
   says 'authentication is required' at_gateway way.example http://way.example/ -u ann:first
 }
-ways_in() {
-  check 'a deployment to reach' says created "$kubectl" create deployment way --image=kontiki/kubia --replicas=3
+ingress_and_load_balancer() {
+  check 'create a backend Deployment' says created "$kubectl" create deployment way --image=kontiki/kubia --replicas=3
   check 'its pods are ready' within 120 pods_ready 3 app=way
   check 'expose as LoadBalancer' says exposed "$kubectl" expose deployment way --type=LoadBalancer --port=80 --target-port=8080
-  check 'it gets an address' within 20 says '^10\.200\.0\.1' "$kubectl" get service way -o 'jsonpath={.status.loadBalancer.ingress[0].ip}'
-  check 'at which all three pods answer' within 20 hits 3 "http://$("$kubectl" get service way -o 'jsonpath={.status.loadBalancer.ingress[0].ip}')/"
+  check 'the LoadBalancer gets an IP' within 20 says '^10\.200\.0\.1' "$kubectl" get service way -o 'jsonpath={.status.loadBalancer.ingress[0].ip}'
+  check 'all three pods respond at that IP' within 20 hits 3 "http://$("$kubectl" get service way -o 'jsonpath={.status.loadBalancer.ingress[0].ip}')/"
   check 'create an Ingress' says created "$kubectl" create ingress way --rule 'way.example/*=way:80,tls=way'
-  check 'its status says where it is reached' within 20 says '^10\.200\.0\.11$' "$kubectl" get ingress way -o 'jsonpath={.status.loadBalancer.ingress[0].ip}'
-  check 'the gateway sends requests to its pods' within 20 says "You've hit way-" at_gateway way.example http://way.example/
-  check 'and says what it has no route for' says "no route for host 'other.example'" at_gateway other.example http://other.example/
-  check 'no request is lost while the pods are replaced' none_is_lost
-  check 'TLS and HTTP/2, with a certificate that is renewed' with_tls
+  check 'the Ingress status shows its address' within 20 says '^10\.200\.0\.11$' "$kubectl" get ingress way -o 'jsonpath={.status.loadBalancer.ingress[0].ip}'
+  check 'the gateway routes requests to the pods' within 20 says "You've hit way-" at_gateway way.example http://way.example/
+  check 'the gateway reports a host without a route' says "no route for host 'other.example'" at_gateway other.example http://other.example/
+  check 'no request fails during a rolling restart' rollout_loses_no_request
+  check 'TLS and HTTP/2, with certificate renewal' with_tls
   check 'basic authentication from annotations' with_password
-  check 'delete the ways in' says deleted "$kubectl" delete ingress/way service/way deployment/way secret/way secret/way-users
+  check 'delete the Ingress and its backend' says deleted "$kubectl" delete ingress/way service/way deployment/way secret/way secret/way-users
 }

@@ -1,4 +1,4 @@
-# Sourced by .ci/e2e: the verbs of 'kontiki ctl' that need running pods, in a namespace of their own.
+# The 'kontiki ctl' commands that need running pods. They use a separate namespace.
 
 ctl_in() { "$kontiki" ctl -n ctl-verbs "$@"; }
 ctl_deploys() {
@@ -33,7 +33,7 @@ SCRIPT
   : >"$work/ctl-screen"
   says 'first 31 101.*-icanon.*exit code 5.*restored' ctl_on_terminal "sh $work/ctl-terminal $kontiki $work/ctl-screen"
 }
-ctl_on_terminal() { # its input stays open: script would pass the end of input on as Ctrl-D
+ctl_on_terminal() { # keeps stdin open, because script would send Ctrl-D at the end of input
   mkfifo "$work/ctl-keys"
   timeout 30 script -qfec "$1" "$work/ctl-screen" <>"$work/ctl-keys" | tr -d '\r\n'
   rm "$work/ctl-keys"

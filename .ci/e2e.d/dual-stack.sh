@@ -1,42 +1,42 @@
-# Part of .ci/e2e, with ONLY=dual_stack: pods and services that have an address of each family. What it checks of pods and
-# services counts for other families, too: 'families' names them in the order that the cluster has.
+# Dual-stack pods and Services. The checks also work for other clusters: the variable 'families' lists the cluster's
+# IP families, primary first.
 
 dual_stack() {
   local families='IPv4 IPv6'
-  check 'families that there are not are refused' fails 'use ipv4, ipv6 or dual, or ipv6,ipv4' "$kontiki" up --isolated --ip-family both --data-dir "$data"
-  check 'so is a proxy without IPv6' fails 'iptables does not support IPv6' \
+  check 'an unknown IP family is rejected' fails 'use ipv4, ipv6 or dual, or ipv6,ipv4' "$kontiki" up --isolated --ip-family both --data-dir "$data"
+  check 'a proxy mode without IPv6 support is rejected' fails 'iptables does not support IPv6' \
     "$kontiki" up --isolated --ip-family dual --proxy-mode iptables --data-dir "$data"
-  both_families dual
+  dual_stack_cluster dual
 }
-both_families() { # both_families WORD: what up is told
-  check 'a cluster of both families begins' "$kontiki" up --isolated --yes --nodes 2 --ip-family "$1" --data-dir "$data"
-  check 'a pod on each node' pods_of_both
-  check 'each has an address of each family, and so has its node' addresses_of_both '10\.200\.0\.1[12]' 'fd00:10:200::1[12]'
-  check 'both are reached at both, from the machine' each_pod_answers curl -s -m 3
-  check 'and from the other pod' each_pod_answers in_a_pod timeout 3 wget -qO-
-  check 'a service has both' says "^$(of_families '10\.96\.[0-9.]+' 'fd00:10:96::[0-9a-f:]+')\$" cluster_addresses
-  check 'and leads to both pods at both, from the machine' each_address_leads curl -s -m 3
-  check 'and from a pod' each_address_leads in_a_pod timeout 3 wget -qO-
-  check 'pods find both by its name, and its name by both' names_of_both
-  check 'its port answers at each address of a node' ports_of_nodes '10.200.0.12 fd00:10:200::12' curl -s -m 3
-  check 'as a LoadBalancer it has an address of each' within 30 balancer_of_both '10\.200\.[0-9.]+' 'fd00:10:200:[0-9a-f:]+' curl -s -m 3
-  check 'a network policy shuts pods off in both, and lets in whom it names' policy_of_both
-  check 'the families stay when the cluster starts again' families_stay
+dual_stack_cluster() { # dual_stack_cluster VALUE: the value of --ip-family
+  check 'a dual-stack cluster starts' "$kontiki" up --isolated --yes --nodes 2 --ip-family "$1" --data-dir "$data"
+  check 'a pod runs on each node' create_pods_and_service
+  check 'each pod and its node have an IP of each family' pods_have_ips '10\.200\.0\.1[12]' 'fd00:10:200::1[12]'
+  check 'every pod IP is reachable from the host' each_pod_responds curl -s -m 3
+  check 'every pod IP is reachable from a pod' each_pod_responds in_a_pod timeout 3 wget -qO-
+  check 'a Service has a cluster IP of each family' says "^$(per_family '10\.96\.[0-9.]+' 'fd00:10:96::[0-9a-f:]+')\$" cluster_ips
+  check 'each cluster IP reaches both pods from the host' each_cluster_ip_responds curl -s -m 3
+  check 'each cluster IP reaches both pods from a pod' each_cluster_ip_responds in_a_pod timeout 3 wget -qO-
+  check 'forward and reverse DNS work for each cluster IP' service_dns_works
+  check 'the NodePort responds at each node IP' node_port_responds '10.200.0.12 fd00:10:200::12' curl -s -m 3
+  check 'a LoadBalancer gets an IP of each family' within 30 load_balancer_responds '10\.200\.[0-9.]+' 'fd00:10:200:[0-9a-f:]+' curl -s -m 3
+  check 'a NetworkPolicy blocks both families, and allows the selected pods' policy_blocks_all_families
+  check 'the IP families are kept across a restart' families_survive_restart
   check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
-  check 'no route of IPv6 is left' fails 'no route' has_route
+  check 'no IPv6 route is left' fails 'no route' has_route
 }
 
-of_families() { # of_families IPV4 IPV6: what is meant for each family, in the cluster's order
+per_family() { # per_family IPV4 IPV6: prints the argument for each of the cluster's families, in order
   local family all=()
   for family in $families; do
     if [ "$family" = IPv4 ]; then all+=("$1"); else all+=("$2"); fi
   done
   echo "${all[*]}"
 }
-pod_addresses() { # how many two pods have
+pod_ip_count() { # the number of IPs of two pods
   echo $((2 * $(wc -w <<<"$families")))
 }
-pods_of_both() {
+create_pods_and_service() {
   local policy=RequireDualStack
   [[ $families = *' '* ]] || policy=SingleStack
   sed "s/^  //; s/POLICY/$policy/" <<'YAML' | "$kubectl" apply -f - || return 1
@@ -67,41 +67,41 @@ pods_of_both() {
 YAML
   within 120 pods_ready 2 app=kubia
 }
-addresses_of_both() { # addresses_of_both IPV4 IPV6: patterns of a node's addresses
+pods_have_ips() { # pods_have_ips IPV4 IPV6: the arguments are patterns for the node IPs
   local each='{range .items[*]}{.status.podIPs[*].ip}{" "}{.status.hostIPs[*].ip}{"\n"}{end}' found pods
   found=$("$kubectl" get pods -l app=kubia -o "jsonpath=$each")
-  pods=$(of_families '10\.244\.[0-9.]+' 'fd00:10:244:[0-9a-f:]+')
+  pods=$(per_family '10\.244\.[0-9.]+' 'fd00:10:244:[0-9a-f:]+')
   printf '%s\n' "$found"
-  [ "$(grep -cE "^$pods $(of_families "$1" "$2")\$" <<<"$found")" = 2 ] &&
+  [ "$(grep -cE "^$pods $(per_family "$1" "$2")\$" <<<"$found")" = 2 ] &&
     says "^${pods/ /,}\$" in_a_pod sh -c 'echo $ADDRESSES'
 }
 in_url() { case $1 in *:*) echo "[$1]" ;; *) echo "$1" ;; esac; }
-each_pod_answers() { # each_pod_answers COMMAND...: that gets a URL
+each_pod_responds() { # each_pod_responds COMMAND...: the command takes a URL
   local address addresses
   addresses=$("$kubectl" get pods -l app=kubia -o 'jsonpath={.items[*].status.podIPs[*].ip}')
-  [ "$(wc -w <<<"$addresses")" = "$(pod_addresses)" ] || { echo "$addresses"; return 1; }
+  [ "$(wc -w <<<"$addresses")" = "$(pod_ip_count)" ] || { echo "$addresses"; return 1; }
   for address in $addresses; do
     within 20 says "You've hit" "$@" "http://$(in_url "$address"):8080/" || { echo "at $address"; return 1; }
   done
 }
-cluster_addresses() { "$kubectl" get service kubia -o 'jsonpath={.spec.clusterIPs[*]}'; }
-each_address_leads() { # the same for the service: both pods answer
+cluster_ips() { "$kubectl" get service kubia -o 'jsonpath={.spec.clusterIPs[*]}'; }
+each_cluster_ip_responds() { # each_cluster_ip_responds COMMAND...: both pods respond at each cluster IP
   local address answers
-  for address in $(cluster_addresses); do
+  for address in $(cluster_ips); do
     answers=$(for _ in $(seq 20); do "$@" "http://$(in_url "$address")/" || echo failed; done | sort | uniq -c)
     printf '%s\n' "$address" "$answers"
     ! grep -q failed <<<"$answers" && [ "$(grep -c "You've hit" <<<"$answers")" = 2 ] || return 1
   done
 }
-names_of_both() {
+service_dns_works() {
   local address
-  for address in $(cluster_addresses); do
+  for address in $(cluster_ips); do
     says "$address" in_a_pod nslookup kubia.default.svc.cluster.local &&
       says 'name = kubia\.default\.svc\.cluster\.local' in_a_pod nslookup "$address" || return 1
   done
   says "You've hit" in_a_pod timeout 5 wget -qO- http://kubia/
 }
-ports_of_nodes() { # ports_of_nodes ADDRESSES COMMAND...: that gets a URL
+node_port_responds() { # node_port_responds ADDRESSES COMMAND...: the command takes a URL
   local address addresses=$1 port
   shift
   port=$("$kubectl" get service kubia -o 'jsonpath={.spec.ports[0].nodePort}')
@@ -109,39 +109,39 @@ ports_of_nodes() { # ports_of_nodes ADDRESSES COMMAND...: that gets a URL
     within 20 says "You've hit" "$@" "http://$(in_url "$address"):$port/" || { echo "at $address"; return 1; }
   done
 }
-balancer_of_both() { # balancer_of_both IPV4 IPV6 COMMAND...: patterns of its addresses, and what gets a URL
+load_balancer_responds() { # load_balancer_responds IPV4 IPV6 COMMAND...: patterns for its IPs, and a command that takes a URL
   local address addresses pattern
-  pattern=$(of_families "$1" "$2")
+  pattern=$(per_family "$1" "$2")
   shift 2
   "$kubectl" patch service kubia -p '{"spec": {"type": "LoadBalancer"}}' || return 1
   addresses=$("$kubectl" get service kubia -o 'jsonpath={.status.loadBalancer.ingress[*].ip}')
   grep -E "^$pattern\$" <<<"$addresses" || { echo "$addresses"; return 1; }
   for address in $addresses; do says "You've hit" "$@" "http://$(in_url "$address")/" || return 1; done
 }
-answers_count() { # answers_count COUNT: so many of the pods' addresses answer a pod of another label
+reachable_ips_are() { # reachable_ips_are COUNT: the number of pod IPs that a pod with another label can reach
   local address count=0
   for address in $("$kubectl" get pods -l app=kubia -o 'jsonpath={.items[*].status.podIPs[*].ip}'); do
     if "$kubectl" exec stranger -- timeout 2 wget -qO- "http://$(in_url "$address"):8080/"; then count=$((count + 1)); fi
   done
   [ $count = "$1" ]
 }
-policy_of_both() {
+policy_blocks_all_families() {
   "$kubectl" run stranger --image=kontiki/kubia --image-pull-policy=IfNotPresent &&
-    "$kubectl" wait --for=condition=Ready pod/stranger --timeout=60s && within 20 answers_count "$(pod_addresses)" &&
+    "$kubectl" wait --for=condition=Ready pod/stranger --timeout=60s && within 20 reachable_ips_are "$(pod_ip_count)" &&
     sed 's/^  //' <<'YAML' | "$kubectl" apply -f - || return 1
   apiVersion: networking.k8s.io/v1
   kind: NetworkPolicy
   metadata: {name: shut}
   spec: {podSelector: {matchLabels: {app: kubia}}, policyTypes: [Ingress]}
 YAML
-  within 30 answers_count 0 || return 1
+  within 30 reachable_ips_are 0 || return 1
   "$kubectl" patch networkpolicy shut --type=merge \
     -p '{"spec": {"ingress": [{"from": [{"podSelector": {"matchLabels": {"run": "stranger"}}}]}]}}' &&
-    within 30 answers_count "$(pod_addresses)" && "$kubectl" delete networkpolicy shut
+    within 30 reachable_ips_are "$(pod_ip_count)" && "$kubectl" delete networkpolicy shut
 }
-families_stay() {
+families_survive_restart() {
   fails 'another --ip-family' "$kontiki" up --isolated --ip-family ipv4 --data-dir "$data" &&
     "$kontiki" down --keep-data --data-dir "$data" && "$kontiki" up --isolated --yes --data-dir "$data" &&
-    within 90 pods_ready 2 app=kubia && each_pod_answers curl -s -m 3
+    within 90 pods_ready 2 app=kubia && each_pod_responds curl -s -m 3
 }
 has_route() { ip -6 route | grep fd00:10: || { echo 'no route'; return 1; }; }

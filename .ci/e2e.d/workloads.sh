@@ -1,27 +1,34 @@
-# Part of .ci/e2e: work that ends, sets whose pods have names, and pods that may not all go at once.
+# Jobs, StatefulSets, rollouts, preemption and disruption budgets.
 
 workloads() {
-  check 'a job runs to its end, one that fails says why' jobs
-  check 'a cron job is run by hand and by the clock' cron_jobs
-  check 'a stateful set: names, order, rollout and undo' stateful_set
-  check 'names of the cluster resolve in pods' names_resolve
-  check 'a Secret for the token of an account is filled' token_secret
-  check 'a rollout that goes wrong: seen in the tree and the history, taken back, also after a deletion' taken_back
-  check 'a pod that fits nowhere says why; an important one displaces another' displaced
-  check 'a container that is added to a running pod sees what runs in it' debugged
-  check 'simulated nodes take pods, and leave nothing' simulated
-  check 'a drained node waits for the disruption budget' drained
+  check 'a Job completes, and a failed one reports why' run_jobs
+  check 'a StatefulSet has stable names, and rolls out and back' stateful_set
+  check 'cluster DNS names resolve in pods' names_resolve
+  check 'a service account token Secret is populated' token_secret
+  check 'a bad rollout shows in ctl tree and ctl history, and ctl undo reverts it and a deletion' bad_rollout_is_undone
+  check 'ctl why explains an unschedulable pod, and a high-priority pod preempts another' preemption
+  check 'an ephemeral container sees the processes of its target' ephemeral_container
+  check 'simulated nodes accept pods, and are cleaned up' simulated
+  check 'a drain respects the PodDisruptionBudget' drain_respects_budget
 }
 
-managers() { # KIND [SELECTOR]
+# These checks mostly wait for the clock, so they are a part of their own.
+cron_and_hpa() {
+  check 'kontiki up' "$kontiki" up --isolated --yes --nodes 2 --data-dir "$data"
+  check 'a CronJob runs manually and on schedule' cron_jobs
+  check 'an HPA scales a Deployment up and down' autoscaled
+  check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
+}
+
+managers() { # managers KIND [SELECTOR]: prints the field managers
   "$kubectl" get "$1" -l "${2:-app=shop}" --show-managed-fields -o 'jsonpath={.items[*].metadata.managedFields[*].manager}'
 }
 
-stuck_pod() { # has a node, and does not start there
+stuck_pod() { # a pod that is scheduled but does not start
   "$kubectl" get pods -l app=shop --field-selector 'status.phase=Pending,spec.nodeName!=' -o 'jsonpath={.items[0].metadata.name}' | grep '^shop-'
 }
 
-taken_back() {
+bad_rollout_is_undone() {
   local made stuck ctl=("$kontiki" ctl)
   "$kubectl" create deployment shop --image=kontiki/kubia --replicas=2 && within 60 pods_ready 2 app=shop &&
     says '(^| )kube-controller-manager( |$)' managers deployment && says '(^| )kubelet( |$)' managers pod &&
@@ -40,7 +47,7 @@ taken_back() {
     "$kubectl" delete deployment shop && within 60 no_pods
 }
 
-displaced() { # each node has one port 7070
+preemption() { # host port 7070 allows one pod per node
   local port='"spec":{"terminationGracePeriodSeconds":1,"containers":[{"name":"c","image":"kontiki/kubia","imagePullPolicy":"IfNotPresent","ports":[{"containerPort":8080,"hostPort":7070}]}]'
   for pod in one two three; do
     "$kubectl" run $pod --image=kontiki/kubia --labels=app=plain --overrides="{$port}}" || return 1
@@ -55,7 +62,7 @@ displaced() { # each node has one port 7070
     "$kubectl" delete pod --all --grace-period=1 && "$kubectl" delete priorityclass important && within 30 no_pods
 }
 
-debugged() {
+ephemeral_container() {
   "$kubectl" run sick --image=kontiki/kubia && within 60 pods_ready 1 run=sick &&
     "$kubectl" debug sick --image=kontiki/kubia --container=doctor --target=sick -- sh -c 'tr "\0" " " </proc/1/cmdline; echo; echo examined' &&
     within 30 says examined "$kubectl" logs sick -c doctor &&
@@ -81,7 +88,7 @@ YAML
     "$kubectl" delete secret robot
 }
 
-jobs() {
+run_jobs() {
   "$kubectl" create job greet --image=kontiki/kubia -- sh -c 'echo hello from a job' &&
     "$kubectl" wait --for=condition=complete --timeout=60s job/greet &&
     says 'hello from a job' "$kubectl" logs job/greet &&
@@ -109,7 +116,7 @@ cron_jobs() {
     "$kubectl" create job by-hand --from=cronjob/tick &&
     "$kubectl" wait --for=condition=complete --timeout=60s job/by-hand &&
     within 90 says 'tick-[0-9]+ +Complete' "$kubectl" get jobs &&
-    "$kubectl" delete cronjob tick && within 60 no_pods # the jobs go with it
+    "$kubectl" delete cronjob tick && within 60 no_pods # deletes its Jobs too
 }
 
 stateful_set() {
@@ -158,7 +165,7 @@ names_resolve() {
     "$kubectl" delete pod/client deployment/web service/web --grace-period=1 && within 60 no_pods
 }
 
-drained() {
+drain_respects_budget() {
   "$kubectl" create deployment many --image=kontiki/kubia --replicas=4 &&
     timeout 60 "$kubectl" rollout status deployment/many &&
     "$kubectl" create poddisruptionbudget many --selector=app=many --min-available=3 &&

@@ -1,15 +1,15 @@
-# Part of .ci/e2e: `up` with outbound access, on a test machine that is set up like a developer's laptop. It has Docker's
-# FORWARD policy, an input policy of DROP, a name server on loopback as with systemd-resolved, and a disk for the data
-# directory. Its only outside is the test host (the switch), which runs a registry that mirrors Docker Hub.
+# 'up' with outbound access, on a test machine that is set up like a developer's laptop. It has Docker's FORWARD policy,
+# an INPUT policy of DROP, a name server on loopback as with systemd-resolved, and a disk for the data directory.
+# It can reach only the test host (the switch), which runs a registry that mirrors Docker Hub.
 
 outbound() {
   local machine=laptop mirror=http://registry.test:5000
-  check "images of nginx, PostgreSQL and Redis are made from Debian's packages" debian_images
+  check 'images of nginx, PostgreSQL and Redis are built from Debian packages' debian_images
   new_switch
   new_machine laptop 10.201.0.1
-  check 'a test host serves them, and a laptop drops forwarded packets' laptop_and_test_host
+  check 'a test host serves them, and the laptop drops forwarded packets' laptop_and_test_host
   on_laptop host_settings >"$work/laptop.before"
-  check 'a firewall that Kontiki leaves alone is named, with commands that work' own_firewall
+  check 'a firewall that Kontiki does not manage is reported, with commands that fix it' own_firewall
   check 'up with a mirror' on_laptop "$kontiki" up --yes --nodes 2 --registry-mirror $mirror
   check 'nginx, PostgreSQL and Redis are pulled through it' app_starts
   check 'the application stores data' app_writes
@@ -17,18 +17,18 @@ outbound() {
   check 'the test host reaches no node, pod or Service, and no other network through the laptop' nothing_comes_in
   check "a port that the user forwards is reachable" port_forwarded
   check 'outbound access survives a firewall reload' firewall_reloaded
-  check 'up --isolated closes the running cluster, and --isolated=false opens it' mode_changes
+  check 'up --isolated cuts outbound access, and --isolated=false restores it' mode_changes
   doctor_finds_problems
   check 'down --keep-data' on_laptop "$kontiki" down --keep-data
-  check 'it has restored every setting of the host' host_restored
+  check 'every host setting is restored' host_restored
   check "the README's quick start, word for word" says 'Welcome to nginx' readme_commands 1
   check 'nginx came from the mirror' grep -qE '"(GET|HEAD) /v2/library/nginx/manifests/latest.*containerd' "$work/registry.log"
   check 'the application has its data, its images and its restart counts' app_kept
   check "the README's last command" says 'The cluster is removed' readme_commands 2
-  check 'it leaves nothing either' host_restored
+  check 'every host setting is restored again' host_restored
   check 'the disk is empty' diff /dev/null <(ls -A "$work/laptop/disk")
   kill "$(cat "$work/registry.pid")"
-  end_machines
+  stop_machines
 }
 
 on_laptop() { in_machine laptop bash -c "$(declare -f census host_settings); export HOME=/var/lib/home; \"\$@\"" - "$@"; }
@@ -107,7 +107,7 @@ app_ready() {
     in_app rollout status $workload --timeout 180s || { in_app describe pods; return 1; }
   done
 }
-app_starts() { on_laptop "$kontiki" ctl apply -f "$root/.ci/app.yaml" && app_ready; }
+app_starts() { on_laptop "$kontiki" ctl apply -f "$root/.ci/e2e.d/app.yaml" && app_ready; }
 in_postgres() { in_app exec postgres-0 -- sh -c '/usr/lib/postgresql/*/bin/psql -h postgres -U postgres -At -c "$0"' "$1"; }
 in_redis() { in_app exec redis-0 -- redis-cli -h redis "$@"; }
 app_writes() {

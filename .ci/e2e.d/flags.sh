@@ -1,4 +1,4 @@
-# Part of .ci/e2e: flags of components, changed on the running cluster. An audit log, and a login by OIDC.
+# Component flags are changed on the running cluster, to enable an audit log and OIDC login.
 
 component_flags() {
   local issuer=https://127.0.0.1:8444 files=$work/oidc provider
@@ -7,17 +7,17 @@ component_flags() {
   (cd "$files" && exec openssl s_server -quiet -WWW -accept 127.0.0.1:8444 -cert tls.crt -key tls.key) </dev/null >/dev/null 2>&1 &
   provider=$!
   printf 'apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- {level: Metadata, users: [user@example.org]}\n' >"$files/audit.yaml"
-  # Pods of the part before may still be stopping, which changes the census.
-  check 'a flag that the API server lacks is refused' within 30 unharmed 'there is no flag --audit-path' \
+  # Pods of earlier checks may still be stopping, which changes the list of host resources.
+  check 'an unknown API server flag is rejected' within 30 fails_cleanly 'there is no flag --audit-path' \
     "$kontiki" up --isolated --data-dir "$data" --apiserver-arg audit-path=audit.log
   check 'the API server gets flags for an audit log and OIDC' says 'is running with the new settings' \
     "$kontiki" up --isolated --data-dir "$data" --apiserver-arg "audit-policy-file=$files/audit.yaml" \
     --apiserver-arg "audit-log-path=$files/audit.log" --apiserver-arg oidc-issuer-url=$issuer \
     --apiserver-arg oidc-client-id=kontiki --apiserver-arg oidc-username-claim=email --apiserver-arg "oidc-ca-file=$files/tls.crt"
   check 'a user logs in with an ID token' within 30 says 'Username +user@example.org' with_id_token kontiki auth whoami
-  check 'a token for another client is refused' fails 'logged in|Unauthorized|credentials' with_id_token other auth whoami
-  check 'the user has no rights yet' fails 'User "user@example.org" cannot list' with_id_token kontiki get secrets
-  check 'the audit log has that request' within 10 grep -qE '"resource":"secrets".*"code":403' "$files/audit.log"
+  check 'a token for another client is rejected' fails 'logged in|Unauthorized|credentials' with_id_token other auth whoami
+  check 'the user has no permissions yet' fails 'User "user@example.org" cannot list' with_id_token kontiki get secrets
+  check 'the audit log records that request' within 10 grep -qE '"resource":"secrets".*"code":403' "$files/audit.log"
   kill "$provider"
   wait "$provider" 2>/dev/null
 }

@@ -1,5 +1,5 @@
-# Sourced by .ci/e2e: loading images, registry settings and containerd drop-ins, on the running two-node
-# cluster in "$data". The registries listen on 10.200.0.1. Every setting is undone at the end.
+# Loading images, registry settings and containerd drop-ins, on the running two-node cluster in "$data".
+# The registries listen on 10.200.0.1. Every setting is undone at the end.
 
 images_plain=10.200.0.1:5000 images_private=10.200.0.1:5443 images_login='tester:pa"ss\w0rd'
 
@@ -56,7 +56,7 @@ images_private_ca() {
 # The plain registry is the proxy too: it serves requests with a full URL. No resolver knows the image's host.
 images_credentials_and_proxy() {
   local shown
-  shown=$(HTTP_PROXY="http://user:proxy-secret@$images_plain" HTTPS_PROXY="http://$images_plain" NO_PROXY= no_proxy= \
+  shown=$(HTTP_PROXY="http://user:proxy-secret@$images_plain" HTTPS_PROXY="http://$images_plain" NO_PROXY='' no_proxy='' \
     images_cli registry set --proxy --insecure-registry http://behind-proxy.invalid \
     --registry-credentials "$images_private=-" <<<"$images_login") &&
     images_pod by-proxy behind-proxy.invalid/library/mirrored:1 kn1 &&
@@ -142,7 +142,7 @@ images_and_registries() {
   mkdir -p "$images"
   images_start_registries
   check "an archive is loaded into both nodes, and runs without a pull" images_loads
-  check "bad archives are refused, and leave nothing behind" images_bad_archives
+  check 'bad archives are rejected, and leave nothing behind' images_bad_archives
   check "a containerd drop-in adds a runtime, and containers keep running" images_other_runtime
   check "a broken drop-in is reported, and changes nothing" images_broken_drop_in
   rm -rf "$data/node-settings/kn2/containerd.conf.d"

@@ -1,0 +1,73 @@
+# The assertions that all parts use.
+
+# check NAME COMMAND...: runs the command, and prints "ok" or the end of its output.
+check() {
+  local name=$1 started out
+  shift
+  started=$(date +%s%N)
+  if out=$("$@" 2>&1); then
+    passed=$((passed + 1))
+    printf 'ok    %s (%s ms)\n' "$name" $((($(date +%s%N) - started) / 1000000))
+    [ -z "${TRANSCRIPT:-}" ] || printf '$ %s\n%s\n' "$*" "$out" | sed 's/^/      /'
+  else
+    failed=$((failed + 1))
+    printf 'FAIL  %s\n%s\n' "$name" "$(printf '%s' "$out" | tail -n 15 | sed 's/^/      /')"
+    keep_logs "$name"
+  fi
+}
+
+keep_logs() { # keep_logs NAME: copies the logs of a failed check, before they are deleted with the cluster
+  local kept log
+  kept="$root/target/e2e/$(date +%F.%H%M%S) ${1//\//-}"
+  for log in data/log laptop/disk/log alpha/kontiki/log beta/kontiki/log gamma/kontiki/log delta/kontiki/log epsilon/kontiki/log; do
+    [ -d "$work/$log" ] || continue
+    mkdir -p "$kept"
+    (cd "$work" && cp -r --parents "$log" "$kept")
+    echo "      logs: $kept/$log"
+  done
+}
+
+# within SECONDS COMMAND...: retries the command until it succeeds. On timeout, prints its last output.
+within() {
+  local deadline=$((SECONDS + $1)) out
+  shift
+  until out=$("$@" 2>&1); do
+    [ $SECONDS -lt "$deadline" ] || { printf '%s\n' "$out"; return 1; }
+    sleep 0.2
+  done
+  [ -z "$out" ] || printf '%s\n' "$out"
+}
+
+# says PATTERN COMMAND...: the command succeeds and its output matches.
+says() {
+  local pattern=$1 out
+  shift
+  out=$("$@" 2>&1) || { printf '%s\n' "$out"; return 1; }
+  grep -qE -- "$pattern" <<<"$out" || { printf 'no "%s" in:\n%s\n' "$pattern" "$out"; return 1; }
+  [ -z "${TRANSCRIPT:-}" ] || printf '%s\n' "$out"
+}
+
+# fails PATTERN COMMAND...: the command fails and its output matches.
+fails() {
+  local pattern=$1 out
+  shift
+  if out=$("$@" 2>&1); then printf 'succeeded:\n%s\n' "$out"; return 1; fi
+  grep -qE -- "$pattern" <<<"$out" || { printf 'no "%s" in:\n%s\n' "$pattern" "$out"; return 1; }
+}
+
+# Lists what a cluster could leave behind: links, namespaces, mounts, cgroups, sockets, rules, routes and processes.
+census() {
+  ip -br link | awk '{ print "link", $1 }'
+  ip netns list 2>/dev/null | awk '{ print "netns", $1 }'
+  awk '{ print "mount", $5 }' /proc/self/mountinfo | grep -vE '^mount /proc' | sort
+  find /sys/fs/cgroup -type d -name '*kontiki*' 2>/dev/null | sed 's/^/cgroup /'
+  find /sys/fs/cgroup -type d -name '*kubepods*' 2>/dev/null | sed 's/^/cgroup /'
+  find /run/containerd/s -type s 2>/dev/null | sed 's/^/shim /'
+  nft list tables 2>/dev/null | sed 's/^/nft /'
+  ip route | sed 's/^/route /'
+  ip rule | sed 's/^/rule /'
+  pgrep -f "$data" | sed 's/^/process /'
+  find /var/lib/cni -type f 2>/dev/null | sed 's/^/cni /'
+}
+
+host_is_clean() { diff "$work/before" <(census | sort -u); }

@@ -1,0 +1,95 @@
+# Starts a two-node cluster, uses it with the oldest and the newest kubectl, kills its components, and removes it.
+
+cluster() {
+  local one classes component hanging
+  check 'kontiki up' "$kontiki" up --isolated --yes --nodes 2 --members 3 --gateway --data-dir "$data"
+  "$kontiki" status --data-dir "$data"
+  check 'the context kontiki is in the kubeconfig' says kontiki "${kubectls[0]}" config get-contexts
+  check 'every node is ready' within 30 says 'kn2 +Ready' "${kubectls[-1]}" get nodes
+  check 'kontiki ctl shows the nodes' says 'kn2 +Ready' "$kontiki" ctl get nodes
+  check 'a request without credentials is rejected' anonymous_is_refused
+  check 'the datastore holds the cluster state' says '^/registry/' "$kontiki" kv get --prefix --keys-only --limit=1 /registry --data-dir "$data"
+  another_cluster
+  wrong_certificates
+  for one in "${kubectls[@]}"; do session "$one"; done
+  kubectl=${kubectls[-1]}
+  check 'an image is pulled from a registry' from_registry
+  check 'a namespace enforces its quota and its Pod Security level' namespace_limits
+  check 'every port accepts only the documented certificates' "$root/.ci/ports" "$data"
+  # After the port check, because some conformance tests open ports on the nodes.
+  read -ra classes <<<"${CONFORMANCE:-ContainersTest SubPathTest ReplicasTest}"
+  check "node conformance tests: ${classes[*]}" "$root/.ci/conformance" --kubeconfig "$data/admin.kubeconfig" "${classes[@]}"
+  extensions
+  workloads
+  storage
+  ingress_and_load_balancer
+  ctl_verbs
+  images_and_registries
+  component_flags
+  hanging=$(pid_of kn2/proxy)
+  kill -STOP "$hanging"
+  check 'the control plane is one process, and so is each node' processes_are_shared
+  for component in store-m1 scheduler kn1/kubelet kn1/containerd; do
+    check "$component is restarted after a kill" survives "$component"
+  done
+  check 'kn2/proxy is restarted after it hangs' within 90 restarted kn2/proxy "$hanging"
+  check 'the cluster still accepts a Deployment' says created "$kubectl" create deployment after --image=kontiki/kubia
+  check 'the Deployment rolls out' says 'successfully rolled out' timeout 180 "$kubectl" rollout status deployment/after
+  check 'a pod restarts after its shim is killed' shim_killed
+  check 'a new supervisor adopts the processes of a killed one' supervisor_killed
+  check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
+  check 'the context is removed' fails 'no context|context' "$kubectl" config use-context kontiki
+}
+
+# Runs a pod from an image that exists only in a registry on the node's loopback interface. The original image is
+# still treated as imported, and is not pulled.
+from_registry() {
+  local node=kn1 image=127.0.0.1:5000/kubia:v1 registry code
+  local engine=(ctr -a "$data/nodes/$node/containerd.sock" -n k8s.io)
+  printf 'version: 0.1\nstorage:\n  filesystem:\n    rootdirectory: %s\nhttp:\n  addr: 127.0.0.1:5000\n' \
+    "$work/registry" >"$work/registry.yaml"
+  nsenter --net=/run/netns/$node docker-registry serve "$work/registry.yaml" >"$work/registry.log" 2>&1 &
+  registry=$!
+  within 20 nsenter --net=/run/netns/$node curl -sf http://127.0.0.1:5000/v2/ &&
+    "${engine[@]}" images tag --force docker.io/kontiki/kubia:latest "$image" &&
+    nsenter --net=/run/netns/$node "${engine[@]}" images push --plain-http "$image" &&
+    "${engine[@]}" images rm "$image" &&
+    "$kubectl" run registered --image="$image" --overrides='{"spec":{"nodeName":"kn1"}}' &&
+    within 120 pods_ready 1 run=registered &&
+    says 'Successfully pulled image' "$kubectl" describe pod registered &&
+    "$kubectl" run imported --image=kontiki/kubia --overrides='{"spec":{"nodeName":"kn1"}}' &&
+    within 60 pods_ready 1 run=imported &&
+    "$kubectl" delete pod registered imported --grace-period=1
+  code=$?
+  kill "$registry"
+  wait "$registry" 2>/dev/null
+  return $code
+}
+
+# A ResourceQuota and Pod Security admission restrict a namespace.
+namespace_limits() {
+  local in=(--namespace limited)
+  "$kubectl" create namespace limited && "$kubectl" "${in[@]}" create quota few --hard=configmaps=2 &&
+    within 30 says 'configmaps +1 +2' "$kubectl" "${in[@]}" describe quota few && # kube-root-ca.crt counts as one
+    "$kubectl" "${in[@]}" create configmap one &&
+    fails 'exceeded quota: few, requested: configmaps=1, used: configmaps=2, limited: configmaps=2' "$kubectl" "${in[@]}" create configmap two &&
+    "$kubectl" "${in[@]}" delete configmap one &&
+    within 30 "$kubectl" "${in[@]}" create configmap two &&
+    "$kubectl" label namespace limited pod-security.kubernetes.io/enforce=baseline &&
+    fails 'violates PodSecurity "baseline:latest": privileged' "$kubectl" "${in[@]}" run root --image=kontiki/kubia --privileged &&
+    "$kubectl" delete namespace limited
+}
+
+restarted() { # restarted COMPONENT OLD-PID: ignores the health of other components
+  { "$kontiki" status --data-dir "$data" || true; } | awk -v name="$1" -v old="$2" '$1 == name && $2 == "running" && $3 != old { found = 1 } END { exit !found }'
+}
+survives() { # survives COMPONENT: kills it, and waits until it runs again
+  local pid
+  pid=$("$kontiki" status --data-dir "$data" | awk -v name="$1" '$1 == name { print $3 }')
+  [ -n "$pid" ] || { echo "no such component: $1"; return 1; }
+  kill -9 "$pid"
+  within 120 restarted "$1" "$pid"
+}
+anonymous_is_refused() {
+  says '^40[13]$' curl -sS -m 5 -o /dev/null -w '%{http_code}' --cacert "$data/pki/apiserver/ca.crt" https://127.0.0.1:6443/api/v1/pods
+}

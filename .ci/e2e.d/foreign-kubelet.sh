@@ -1,0 +1,88 @@
+# The upstream kubelet joins with a bootstrap token, as docs/multi-node.md describes. Needs KUBELET=/path/to/kubelet.
+
+foreign_kubelet() {
+  check 'KUBELET is an upstream kubelet' says '^Kubernetes v' "${KUBELET:-false}" --version
+  [ -x "${KUBELET:-}" ] || return
+  new_switch
+  new_machine alpha 10.201.0.1
+  new_machine beta 10.201.0.2
+  printf '%s\n' 'apiVersion: kubeadm.k8s.io/v1beta4' 'kind: ClusterConfiguration' --- \
+    'apiVersion: kubelet.config.k8s.io/v1beta1' 'kind: KubeletConfiguration' 'systemReserved: {cpu: 123m}' >"$work/alpha/cluster.yaml"
+  check 'init starts a control plane' in_machine alpha "$kontiki" init --yes --config /var/lib/cluster.yaml
+  check 'containerd runs on another machine' foreign_containerd
+  check "a bootstrap token can read the kubelet's configuration" foreign_files
+  check 'the kubelet joins and becomes Ready' foreign_ready
+  check 'both kubelets use the settings given to init' says '877m [0-9]*877m$' kubectl_on_alpha get nodes -o 'jsonpath={.items[*].status.allocatable.cpu}'
+  check 'pods on both nodes reach each other and their Service' pods_and_service_reachable
+  check 'logs of a pod on the upstream kubelet' says 'Kubia server starting' kubectl_on_alpha logs on-beta
+  check 'exec in a pod on the upstream kubelet' says '^on-beta$' kubectl_on_alpha exec on-beta -- hostname
+  check 'a CA that the kubelet does not use is rotated' says 'no longer trusted' in_machine alpha "$kontiki" pki rotate node
+  check "the kubelet's CA is rotated step by step" foreign_rotation
+  stop_machines
+}
+
+run_on_foreign() { # run_on_foreign LOG COMMAND...: runs in the background until the machine stops
+  in_machine beta setsid -f sh -c 'echo $$ >"/run/$0.pid"; exec "$@"' "$@" </dev/null >>"$work/beta/kontiki/log/$1.log" 2>&1
+}
+foreign_containerd() { # uses the containerd configuration of the other machine
+  local image own=/var/lib/engine
+  mkdir -p "$work"/beta/{engine/cni,kubelet/conf.d,kontiki/log}
+  sed "s|/var/lib/kontiki/nodes/alpha|$own|; /tls_/d" "$work/alpha/kontiki/nodes/alpha/containerd.toml" >"$work/beta/engine/config.toml"
+  # The kubelet writes logs and kernel-wide sysctls. These mounts keep both inside the test machine.
+  in_machine beta sh -ec 'mount -t tmpfs logs /var/log
+    for setting in vm/overcommit_memory vm/panic_on_oom kernel/panic kernel/panic_on_oops kernel/keys/root_maxkeys kernel/keys/root_maxbytes; do
+      cat /proc/sys/$setting >/run/${setting##*/}
+      mount --bind /run/${setting##*/} /proc/sys/$setting
+    done
+    sysctl -qw net.ipv4.ip_forward=1 net.bridge.bridge-nf-call-iptables=1
+    touch /run/guarded' || return 1
+  run_on_foreign containerd containerd -c $own/config.toml
+  for image in pause kubia; do
+    within 60 in_machine beta ctr -a $own/containerd.sock -n k8s.io images import "$work/alpha/kontiki/images/$image.tar" || return 1
+  done
+}
+kubectl_bootstrap() { in_machine beta "$kubectl" --kubeconfig /var/lib/kubelet/bootstrap.conf "$@"; }
+foreign_files() {
+  local own=$work/beta/kubelet
+  cp "$work/alpha/kontiki/pki/apiserver/ca.crt" "$own" &&
+    kubectl_bootstrap config set-cluster kontiki --server https://10.201.0.1:6443 --certificate-authority /var/lib/kubelet/ca.crt &&
+    kubectl_bootstrap config set-credentials new --token "$(in_machine alpha "$kontiki" token create)" &&
+    kubectl_bootstrap config set-context new --cluster kontiki --user new && kubectl_bootstrap config use-context new &&
+    kubectl_bootstrap -n kube-system get configmap kubelet-config -o 'jsonpath={.data.kubelet}' >"$own/config.yaml" &&
+    kubectl_bootstrap -n kube-system get configmap kubelet-config -o 'jsonpath={.data.common}' >"$own/conf.d/common.conf" &&
+    kubectl_bootstrap -n kube-system get configmap kubeadm-config -o 'jsonpath={.data.kubelet-client-ca\.crt}' >"$own/client-ca.crt" || return 1
+  cat >"$own/conf.d/machine.conf" <<'YAML'
+apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+containerRuntimeEndpoint: unix:///var/lib/engine/containerd.sock
+volumePluginDir: /var/lib/kubelet/volume-plugins
+resolvConf: ""
+failSwapOn: false
+imageGCHighThresholdPercent: 100
+evictionHard: {nodefs.available: 1Gi, imagefs.available: 1Gi}
+YAML
+}
+foreign_start() {
+  local own=/var/lib/kubelet
+  in_machine beta test -e /run/guarded || return 1
+  run_on_foreign kubelet "$KUBELET" --config $own/config.yaml --config-dir $own/conf.d --node-ip 10.201.0.2 \
+    --bootstrap-kubeconfig $own/bootstrap.conf --kubeconfig $own/kubelet.conf
+}
+foreign_ready() {
+  foreign_start && within 90 kubectl_on_alpha get node beta || return 1
+  run_on_foreign proxy "$kontiki" proxy --kubeconfig /var/lib/kubelet/kubelet.conf --node-name beta --node-ip 10.201.0.2 \
+    --cluster-dns 10.96.0.10 --upstream-dns '' --cni-conf-dir /var/lib/engine/cni
+  kubectl_on_alpha wait --for=condition=Ready node/beta --timeout=180s
+}
+foreign_rotation() {
+  local rotate=(in_machine alpha "$kontiki" pki rotate apiserver-node) authority=$work/alpha/kontiki/pki/apiserver-node/ca.crt
+  fails 'beta: make sure their kubelets trust' "${rotate[@]}" && cp "$authority" "$work/beta/kubelet/client-ca.crt" &&
+    "${rotate[@]}" --step && fails 'beta: have their kubelets request' "${rotate[@]}" &&
+    in_machine beta sh -c 'kill -9 "$(cat /run/kubelet.pid)" && rm -r /var/lib/kubelet/pki' && foreign_start &&
+    within 60 approve_foreign_csr && within 60 test -L "$work/beta/kubelet/pki/kubelet-server-current.pem" &&
+    says 'no longer trusted' "${rotate[@]}" --step && cp "$authority" "$work/beta/kubelet/client-ca.crt" &&
+    within 60 says '^on-beta$' kubectl_on_alpha exec on-beta -- hostname
+}
+approve_foreign_csr() { # a CSR for a node that is already Ready is not approved automatically
+  kubectl_on_alpha certificate approve $(kubectl_on_alpha get csr | awk '/system:bootstrap:.*Pending/ { print $1 }')
+}
