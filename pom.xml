@@ -23,8 +23,9 @@
     <!-- The folder above every module; tests find the repository's root through it. -->
     <kontiki.root>${maven.multiModuleProjectDirectory}</kontiki.root>
     <test.heap>1g</test.heap>
-    <!-- Tests with this tag run only when asked for: by .ci/test all, or by name with -Dtest. -->
-    <tests.excluded>long</tests.excluded>
+    <!-- JUnit tags that do not run. "long" tests run with .ci/test all, or by name with -Dtest.
+         "cluster" tests need a running cluster: .ci/conformance and .ci/ports run them. -->
+    <tests.excluded>long,cluster</tests.excluded>
 
     <netty.version>4.2.18.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
@@ -259,7 +260,7 @@
           </properties>
         </configuration>
       </plugin>
-      <!-- The format of every source file is checked once, from the root. `.ci/format` mends it. -->
+      <!-- The format of every source file is checked once, from the root. `.ci/format` fixes it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -332,7 +333,7 @@
     <profile>
       <id>named-test</id>
       <activation><property><name>test</name></property></activation>
-      <properties><tests.excluded/></properties>
+      <properties><tests.excluded>cluster</tests.excluded></properties>
     </profile>
     <!-- javac alone: for a first build and for trying things out. What lands is checked. -->
     <profile>

@@ -9,10 +9,12 @@ import java.util.Map;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for proxying to pods and Services through the API server. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class ApiServerProxyTest {
   private static final List<String> BACKENDS = List.of("pods/web:8080", "services/web");

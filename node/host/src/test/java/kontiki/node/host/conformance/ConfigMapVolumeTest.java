@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for ConfigMap volumes. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class ConfigMapVolumeTest {
   private static final KeyedVolumeFixture VOLUME = KeyedVolumeFixture.CONFIG_MAP;

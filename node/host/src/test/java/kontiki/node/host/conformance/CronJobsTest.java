@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for CronJob scheduling and concurrency policies. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 @Tag("long")
 class CronJobsTest {

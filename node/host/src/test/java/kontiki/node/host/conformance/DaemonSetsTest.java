@@ -18,10 +18,12 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for DaemonSets. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class DaemonSetsTest {
   private static final String HASH = "controller-revision-hash";

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for Deployment rollouts. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class DeploymentsTest {
   private static final String REVISION = "deployment.kubernetes.io/revision";

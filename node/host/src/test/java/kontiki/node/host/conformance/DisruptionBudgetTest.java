@@ -14,10 +14,12 @@ import java.util.function.Predicate;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for PodDisruptionBudgets. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class DisruptionBudgetTest {
   @Test

@@ -3,10 +3,12 @@ package kontiki.node.host.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for downward API volumes. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class DownwardApiVolumeFixtureTest {
   private static final DownwardApiVolumeFixture VOLUME = DownwardApiVolumeFixture.DIRECT;

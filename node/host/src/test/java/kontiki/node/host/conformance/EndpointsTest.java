@@ -9,10 +9,12 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.List;
 import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for the Endpoints and EndpointSlices of Services without pods. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class EndpointsTest {
   private static final String SLICES = "kubernetes.io/service-name=web";

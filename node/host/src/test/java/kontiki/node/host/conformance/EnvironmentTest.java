@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for container environment variables. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class EnvironmentTest {
   private static final String FIELD = "[{name: IT, valueFrom: {fieldRef: {fieldPath: %s}}}]";

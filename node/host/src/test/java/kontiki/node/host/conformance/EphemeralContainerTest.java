@@ -6,10 +6,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.charset.StandardCharsets;
 import kontiki.orchestrator.client.PatchType;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for ephemeral containers. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class EphemeralContainerTest {
   @Test

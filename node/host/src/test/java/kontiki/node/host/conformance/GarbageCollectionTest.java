@@ -14,10 +14,12 @@ import java.util.Map;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Owners;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for the garbage collector. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class GarbageCollectionTest {
   private static final int PODS = 10;

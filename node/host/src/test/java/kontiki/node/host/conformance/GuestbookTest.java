@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Conformance test with a three-tier application whose tiers find each other through DNS. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class GuestbookTest {
   private static final String SCRIPTS =

@@ -7,10 +7,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import kontiki.orchestrator.client.Pods;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for init containers. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class InitContainerTest {
   @Test

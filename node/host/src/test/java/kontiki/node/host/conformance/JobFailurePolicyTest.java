@@ -8,10 +8,12 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import kontiki.orchestrator.client.Pods;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for how Jobs handle failed pods. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class JobFailurePolicyTest {
   private static final String INDEXED = "completionMode: Indexed, ";

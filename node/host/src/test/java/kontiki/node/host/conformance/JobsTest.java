@@ -14,10 +14,12 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for Job completion and pod ownership. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class JobsTest {
   static final String FOREVER = "exec sleep 3600";

@@ -16,11 +16,13 @@ import java.nio.file.Path;
 import java.util.List;
 import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Conformance tests for kubectl commands on running pods. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class KubectlTest {
   @Test

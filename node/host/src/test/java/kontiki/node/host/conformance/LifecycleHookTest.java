@@ -3,10 +3,12 @@ package kontiki.node.host.conformance;
 import io.fabric8.kubernetes.api.model.Pod;
 import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for postStart and preStop hooks, observed from another pod. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class LifecycleHookTest {
   private static final String LISTENER =

@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.Objects;
 import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for the objects that are created and deleted with a namespace. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class NamespacesTest {
   private static final String CA = "kube-root-ca.crt";

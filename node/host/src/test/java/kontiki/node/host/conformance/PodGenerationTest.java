@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for a pod's generation and observedGeneration. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class PodGenerationTest {
   @Test

@@ -11,10 +11,12 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Watch;
 import kontiki.orchestrator.client.WatchEvent;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for the pod lifecycle and pod updates. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class PodTest {
   private static final String POD =

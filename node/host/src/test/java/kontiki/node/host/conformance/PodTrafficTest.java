@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for pod-to-pod and node-to-pod traffic, between all pairs. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class PodTrafficTest {
   private static final int HOST_PORT = 54323;

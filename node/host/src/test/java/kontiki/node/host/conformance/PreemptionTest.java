@@ -10,10 +10,12 @@ import java.util.List;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Pods;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for scheduler preemption. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class PreemptionTest {
   /** PriorityClasses with values 1 to 4, private to this test. */

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for liveness and readiness probes. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class ProbeTest {
   private static final String WEB =

@@ -17,12 +17,14 @@ import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Owners;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Conformance tests for the replicas and pod ownership of ReplicaSets and ReplicationControllers.
  */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class ReplicasTest {
   @Test

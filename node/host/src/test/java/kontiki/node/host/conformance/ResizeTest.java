@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.client.Pods;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for in-place pod resize. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class ResizeTest {
   private static final String PREFIX = "Pod InPlace Resize Container ";

@@ -18,6 +18,7 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Conformance tests for ResourceQuotas. The pods are never scheduled, and only count against the
  * quota.
  */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class ResourceQuotaTest {
   @Test

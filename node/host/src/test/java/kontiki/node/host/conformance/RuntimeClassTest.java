@@ -9,10 +9,12 @@ import java.util.Map;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Pods;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for RuntimeClasses. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class RuntimeClassTest {
   @Test

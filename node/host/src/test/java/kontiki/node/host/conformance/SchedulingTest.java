@@ -8,10 +8,12 @@ import java.util.List;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for scheduling predicates. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class SchedulingTest {
   @Test

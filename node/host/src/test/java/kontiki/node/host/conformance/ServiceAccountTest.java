@@ -22,10 +22,12 @@ import java.util.Map;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Pods;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for service account tokens in pods. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class ServiceAccountTest {
   private static final String MOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";

@@ -14,10 +14,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for a Service's endpoints, both in the API and as clients see them. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class ServiceEndpointsTest {
   @Test

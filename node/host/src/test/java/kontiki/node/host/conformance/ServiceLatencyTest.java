@@ -14,10 +14,12 @@ import kontiki.orchestrator.client.ResourceList;
 import kontiki.orchestrator.client.Watch;
 import kontiki.orchestrator.client.WatchEvent;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance test for how quickly a new Service gets its endpoints. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class ServiceLatencyTest {
   private static final int SERVICES = 100;

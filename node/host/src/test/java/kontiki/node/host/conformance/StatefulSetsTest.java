@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for the order in which a StatefulSet creates, updates and deletes pods. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class StatefulSetsTest {
   private static final String REVISION = "controller-revision-hash";

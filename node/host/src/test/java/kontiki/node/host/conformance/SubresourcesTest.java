@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.nio.charset.StandardCharsets;
 import kontiki.orchestrator.client.Json;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -23,6 +24,7 @@ import tools.jackson.databind.JsonNode;
  * Conformance tests for the scale and status subresources of workloads, while controllers also
  * write them.
  */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class SubresourcesTest {
   private static final String RC =

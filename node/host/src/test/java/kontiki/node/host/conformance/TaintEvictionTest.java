@@ -16,6 +16,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  */
 @Isolated
 @Tag("long")
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class TaintEvictionTest {
   private static final String TAINT = "test.io/evict=yes:NoExecute";

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for the status and termination messages of containers that have exited. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class TerminationTest {
   private static final String MESSAGES =

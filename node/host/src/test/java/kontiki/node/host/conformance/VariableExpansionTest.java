@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for variable expansion in commands, environment variables and subpaths. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class VariableExpansionTest {
   private static final String BY_ANNOTATION =

@@ -13,10 +13,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import kontiki.orchestrator.client.Connection;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for exec and logs over WebSockets. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class WebSocketTest {
   private static final String POD =

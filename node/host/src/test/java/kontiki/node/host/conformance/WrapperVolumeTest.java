@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Conformance tests for pods with many volumes, or a volume with many sources. */
+@Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class WrapperVolumeTest {
   private static final int VOLUMES = 50;

@@ -23,6 +23,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * docs/security.md. It presents valid and invalid certificates of each set to every listening port.
  * {@code .ci/ports} provides the cluster.
  */
+@Tag("cluster")
 @EnabledIfSystemProperty(named = "ports.cluster", matches = ".+")
 class PortsTest {
   /** Every listener must honor a new CRL within this time. */
