@@ -21,6 +21,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.CrlStore;
+import kontiki.pki.ca.internal.files.PkiDirectoryLock;
 import kontiki.pki.ca.internal.files.PkiFiles;
 
 /**
@@ -45,15 +47,17 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
 
   /** Reads the files under the directory lock, so the result never reflects a partial change. */
   public static AuthorityFiles read(PkiDirectory directory, CertificateSet set) {
-    return directory.withLock(() -> {
-      Map<String, String> texts = new TreeMap<>();
-      for (Map.Entry<String, Path> file : files(directory, set).entrySet()) {
-        if (Files.exists(file.getValue())) {
-          texts.put(file.getKey(), PkiFiles.read(file.getValue()));
-        }
-      }
-      return new AuthorityFiles(set, texts);
-    });
+    return PkiDirectoryLock.withLock(
+        directory,
+        () -> {
+          Map<String, String> texts = new TreeMap<>();
+          for (Map.Entry<String, Path> file : files(directory, set).entrySet()) {
+            if (Files.exists(file.getValue())) {
+              texts.put(file.getKey(), PkiFiles.read(file.getValue()));
+            }
+          }
+          return new AuthorityFiles(set, texts);
+        });
   }
 
   private static Map<String, Path> files(PkiDirectory directory, CertificateSet set) {
@@ -122,17 +126,20 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
    */
   public static String agreed(PkiDirectory directory, CertificateSet set) {
     Path file = syncedDigestFile(directory, set);
-    return directory.withLock(() -> Files.exists(file) ? PkiFiles.read(file) : "");
+    return PkiDirectoryLock.withLock(
+        directory, () -> Files.exists(file) ? PkiFiles.read(file) : "");
   }
 
   /** Records that these files are now in sync with the other hosts. */
   public void agree(PkiDirectory directory) {
     if (!agreed(directory, set).equals(digest())) {
       var unused =
-          directory.withLock(() -> {
-            PkiFiles.writePublic(syncedDigestFile(directory, set), digest());
-            return set;
-          });
+          PkiDirectoryLock.withLock(
+              directory,
+              () -> {
+                PkiFiles.writePublic(syncedDigestFile(directory, set), digest());
+                return set;
+              });
     }
   }
 
@@ -148,24 +155,26 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
    */
   public void adopt(PkiDirectory directory, Instant now) {
     var unused =
-        directory.withLock(() -> {
-          CrlStore crlStore = new CrlStore(directory);
-          List<X509CRL> before = crlStore.crls(set);
-          writeTo(directory);
-          agree(directory);
-          List<X509Certificate> trusted = new CaStore(directory).bundle(set);
-          Set<BigInteger> lost =
-              serials(
-                  before.stream()
-                      .filter(
-                          crl -> trusted.stream().anyMatch(one -> Revocations.isSignedBy(crl, one)))
-                      .toList());
-          lost.removeAll(serials(crlStore.crls(set)));
-          if (!lost.isEmpty() && Files.exists(directory.authorityKey(set))) {
-            crlStore.revoke(set, lost, now);
-          }
-          return set;
-        });
+        PkiDirectoryLock.withLock(
+            directory,
+            () -> {
+              CrlStore crlStore = new CrlStore(directory);
+              List<X509CRL> before = crlStore.crls(set);
+              writeTo(directory);
+              agree(directory);
+              List<X509Certificate> trusted = new CaStore(directory).bundle(set);
+              Set<BigInteger> lost =
+                  serials(
+                      before.stream()
+                          .filter(crl ->
+                              trusted.stream().anyMatch(one -> Revocations.isSignedBy(crl, one)))
+                          .toList());
+              lost.removeAll(serials(crlStore.crls(set)));
+              if (!lost.isEmpty() && Files.exists(directory.authorityKey(set))) {
+                crlStore.revoke(set, lost, now);
+              }
+              return set;
+            });
   }
 
   private static Set<BigInteger> serials(List<X509CRL> crls) {
@@ -192,21 +201,23 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
     Map<String, Path> files = files(directory, set);
     Path caFile = directory.authority(set);
     var unused =
-        directory.withLock(() -> {
-          PkiFiles.createDirectories(caFile.resolveSibling("."));
-          Set<X509Certificate> merged = new LinkedHashSet<>(bundle);
-          if (Files.exists(caFile)) {
-            merged.addAll(new CaStore(directory).bundle(set));
-          }
-          PkiFiles.writePublic(
-              caFile, merged.stream().map(Pem::encode).collect(Collectors.joining()));
-          write(files, KEY);
-          write(files, CRL);
-          PkiFiles.writePublic(caFile, Objects.requireNonNull(texts.get(BUNDLE)));
-          write(files, NEXT_KEY);
-          write(files, NEXT);
-          return set;
-        });
+        PkiDirectoryLock.withLock(
+            directory,
+            () -> {
+              PkiFiles.createDirectories(caFile.resolveSibling("."));
+              Set<X509Certificate> merged = new LinkedHashSet<>(bundle);
+              if (Files.exists(caFile)) {
+                merged.addAll(new CaStore(directory).bundle(set));
+              }
+              PkiFiles.writePublic(
+                  caFile, merged.stream().map(Pem::encode).collect(Collectors.joining()));
+              write(files, KEY);
+              write(files, CRL);
+              PkiFiles.writePublic(caFile, Objects.requireNonNull(texts.get(BUNDLE)));
+              write(files, NEXT_KEY);
+              write(files, NEXT);
+              return set;
+            });
   }
 
   private void write(Map<String, Path> files, String name) throws IOException {

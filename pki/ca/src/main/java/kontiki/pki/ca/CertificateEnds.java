@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import kontiki.pki.ca.internal.files.CertificateNames;
 import kontiki.pki.ca.internal.files.IssuedCertificateStore;
 import kontiki.pki.ca.internal.inspect.ListedCertificate;
 import kontiki.pki.ca.internal.inspect.ListedCertificate.Kind;
@@ -73,7 +74,8 @@ public record CertificateEnds(List<End> all) {
     try {
       Instant until = Instant.ofEpochSecond(Long.parseLong(text.substring(equals + 1)));
       String name = IssuedCertificateStore.fileName(text.substring(slash + 1, equals));
-      return CertificateSet.named(text.substring(0, slash)).map(set -> new End(set, name, until));
+      return CertificateNames.parseSet(text.substring(0, slash))
+          .map(set -> new End(set, name, until));
     } catch (NumberFormatException | DateTimeException malformed) {
       return Optional.empty();
     }

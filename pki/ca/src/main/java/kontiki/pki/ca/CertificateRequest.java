@@ -1,40 +1,22 @@
 package kontiki.pki.ca;
 
-import java.io.IOException;
-import java.io.StringReader;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.security.GeneralSecurityException;
-import java.security.PublicKey;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import javax.security.auth.x500.X500Principal;
-import org.bouncycastle.asn1.ASN1OctetString;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.Extensions;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
-import org.bouncycastle.pkcs.PKCS10CertificationRequest;
-import org.bouncycastle.pkcs.PKCSException;
-import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
-import org.jspecify.annotations.Nullable;
+import kontiki.pki.ca.internal.x509.ParsedCsr;
 
 /** A certificate signing request, or CSR (PKCS #10, RFC 2986). Immutable. */
 public final class CertificateRequest {
-  private final PKCS10CertificationRequest request;
-  private final PublicKey key;
-  private final CertificateSubject parsedSubject;
+  /** The types of subject alternative name (SAN). */
+  public enum NameKind {
+    EMAIL,
+    DNS,
+    URI,
+    IP
+  }
 
-  private CertificateRequest(
-      PKCS10CertificationRequest request, PublicKey key, CertificateSubject parsedSubject) {
-    this.parsedSubject = parsedSubject;
-    this.request = request;
-    this.key = key;
+  private final ParsedCsr csr;
+
+  private CertificateRequest(ParsedCsr csr) {
+    this.csr = csr;
   }
 
   /**
@@ -45,108 +27,29 @@ public final class CertificateRequest {
    *     signed with its own key
    */
   public static CertificateRequest parse(String pem) {
-    try (PEMParser parser = new PEMParser(new StringReader(pem))) {
-      if (!(parser.readObject() instanceof PKCS10CertificationRequest request)) {
-        throw new PkiException("no PEM block of type CERTIFICATE REQUEST found");
-      }
-      PublicKey key = new JcaPKCS10CertificationRequest(request).getPublicKey();
-      if (!request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key))) {
-        throw new PkiException("the CSR is not signed with its own key");
-      }
-      CertificateRequest parsed =
-          new CertificateRequest(
-              request,
-              key,
-              CertificateSubject.of(new X500Principal(request.getSubject().getEncoded())));
-      // Fields are decoded lazily. Decode them now so that a malformed CSR fails here.
-      var unused = parsed.commonName();
-      for (NameKind kind : parsed.nameKinds()) {
-        var ignored = parsed.names(kind);
-      }
-      return parsed;
-    } catch (PkiException e) {
-      throw e;
-    } catch (IOException
-        | GeneralSecurityException
-        | OperatorCreationException
-        | PKCSException
-        | RuntimeException e) {
-      // Bouncy Castle throws many kinds of unchecked exceptions for malformed input.
-      throw new PkiException("cannot parse the CSR: " + e.getMessage(), e);
-    }
+    return new CertificateRequest(ParsedCsr.parse(pem));
   }
 
   /** Returns the subject's common name; empty if there is none. */
   public String commonName() {
-    return parsedSubject.user();
+    return csr.commonName();
   }
 
   public List<String> organizations() {
-    return parsedSubject.organizations();
-  }
-
-  CertificateSubject parsedSubject() {
-    return parsedSubject;
-  }
-
-  /** The types of subject alternative name (SAN). */
-  public enum NameKind {
-    EMAIL(GeneralName.rfc822Name),
-    DNS(GeneralName.dNSName),
-    URI(GeneralName.uniformResourceIdentifier),
-    IP(GeneralName.iPAddress);
-
-    private final int tag;
-
-    NameKind(int tag) {
-      this.tag = tag;
-    }
+    return csr.parsedSubject().organizations();
   }
 
   /** Returns the types of the requested SANs. Unknown types are skipped. */
   public List<NameKind> nameKinds() {
-    List<NameKind> kinds = new ArrayList<>();
-    Extension names = names();
-    if (names != null) {
-      for (GeneralName name : GeneralNames.getInstance(names.getParsedValue()).getNames()) {
-        Arrays.stream(NameKind.values()).filter(k -> k.tag == name.getTagNo()).forEach(kinds::add);
-      }
-    }
-    return kinds;
+    return csr.nameKinds();
   }
 
   /** Returns the requested SANs of one type, with IP addresses in their usual text form. */
   public List<String> names(NameKind kind) {
-    Extension names = names();
-    if (names == null) {
-      return List.of();
-    }
-    return Arrays.stream(GeneralNames.getInstance(names.getParsedValue()).getNames())
-        .filter(name -> name.getTagNo() == kind.tag)
-        .map(name -> kind == NameKind.IP ? address(name) : name.getName().toString())
-        .toList();
+    return csr.names(kind);
   }
 
-  private static String address(GeneralName name) {
-    try {
-      byte[] octets = ASN1OctetString.getInstance(name.getName()).getOctets();
-      return InetAddress.getByAddress(octets).getHostAddress();
-    } catch (UnknownHostException e) {
-      throw new PkiException("the CSR has an IP address of invalid length", e);
-    }
-  }
-
-  X500Name subject() {
-    return request.getSubject();
-  }
-
-  PublicKey key() {
-    return key;
-  }
-
-  /** Returns the requested SAN extension, or null. */
-  @Nullable Extension names() {
-    Extensions requested = request.getRequestedExtensions();
-    return requested == null ? null : requested.getExtension(Extension.subjectAlternativeName);
+  ParsedCsr csr() {
+    return csr;
   }
 }

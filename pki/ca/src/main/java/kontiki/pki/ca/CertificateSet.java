@@ -1,8 +1,5 @@
 package kontiki.pki.ca;
 
-import java.util.Arrays;
-import java.util.Optional;
-
 /**
  * The five certificate sets of a cluster. Each has its own CA, so that a key leaked from one kind
  * of connection gives no access to another.
@@ -27,11 +24,6 @@ public enum CertificateSet {
 
   CertificateSet(String directory) {
     this.directory = directory;
-  }
-
-  /** Returns the set with the given command-line name. */
-  static Optional<CertificateSet> named(String name) {
-    return Arrays.stream(values()).filter(set -> set.directory.equals(name)).findFirst();
   }
 
   /** Returns the set's directory under {@code pki/}, which is also its command-line name. */

@@ -1,14 +1,13 @@
 package kontiki.pki.ca;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
 /**
  * A certificate chain and its private key. Immutable.
@@ -20,35 +19,6 @@ public record Holding(List<X509Certificate> chain, PrivateKey key) {
   private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-
-  /**
-   * Loads a pair by its name in a PKI directory, such as {@code apiserver/admin}, or by a
-   * certificate file with the key next to it: {@code alice.crt} and {@code alice.key}.
-   *
-   * @throws PkiException if a file is missing, or the key does not match the certificate
-   */
-  static Holding of(String source, PkiDirectory directory) throws IOException {
-    Optional<Renewal.Leaf> leaf = Renewal.Leaf.parse(source);
-    Path certificate =
-        leaf.map(one -> directory.certificate(one.set(), one.name())).orElse(Path.of(source));
-    Path key =
-        leaf.map(one -> directory.key(one.set(), one.name()))
-            .orElse(Path.of(source.replaceFirst("(\\.[a-z]+)?$", ".key")));
-    return read(certificate, key);
-  }
-
-  static Holding read(Path certificate, Path key) throws IOException {
-    for (Path file : List.of(certificate, key)) {
-      if (!Files.exists(file)) {
-        throw new PkiException(file + ": no such file");
-      }
-    }
-    Holding pair = settled(certificate, key);
-    if (!pair.isWhole()) {
-      throw new PkiException(key + ": does not match " + certificate);
-    }
-    return pair;
-  }
 
   /** Reads both files once. During a renewal, the key may not match the certificate. */
   public static Holding present(Path certificate, Path key) throws IOException {

@@ -1,11 +1,10 @@
 package kontiki.pki.ca;
 
-import java.net.InetAddress;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
+import kontiki.pki.ca.internal.x509.SubjectAltNames;
 
 /** Hostname verification (RFC 6125) that depends only on the JDK. Stateless. */
 public final class HostNames {
@@ -28,11 +27,11 @@ public final class HostNames {
     if (names == null) {
       return false;
     }
-    String expected = canonical(host);
+    String expected = SubjectAltNames.canonical(host);
     String parentDomain = expected.substring(expected.indexOf('.') + 1);
     return names.stream()
         .anyMatch(name -> {
-          String value = canonical(String.valueOf(name.get(1)));
+          String value = SubjectAltNames.canonical(String.valueOf(name.get(1)));
           return switch ((Integer) name.get(0)) {
             case DNS_NAME ->
                 value.equals(expected)
@@ -41,22 +40,5 @@ public final class HostNames {
             default -> false;
           };
         });
-  }
-
-  /** Normalizes a host: an IPv6 address has many spellings, and DNS names are case-insensitive. */
-  static String canonical(String host) {
-    return isAddress(host)
-        ? InetAddress.ofLiteral(host).getHostAddress()
-        : host.toLowerCase(Locale.ROOT);
-  }
-
-  /** Returns whether the host is an IP literal. Never queries DNS. */
-  static boolean isAddress(String host) {
-    try {
-      InetAddress.ofLiteral(host);
-      return true;
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
   }
 }

@@ -7,7 +7,9 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.util.List;
+import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import kontiki.pki.ca.internal.x509.P256Keys;
+import kontiki.pki.ca.internal.x509.PemBlocks;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.Extensions;
@@ -56,7 +58,7 @@ public final class KeyRequest {
           builder
               .build(P256Keys.signer((ECPrivateKey) keys.getPrivate(), new SecureRandom()))
               .getEncoded();
-      return new KeyRequest(keys, Pem.encode("CERTIFICATE REQUEST", request));
+      return new KeyRequest(keys, PemBlocks.encode("CERTIFICATE REQUEST", request));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (OperatorCreationException e) {

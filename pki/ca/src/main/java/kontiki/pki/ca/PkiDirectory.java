@@ -2,11 +2,8 @@ package kontiki.pki.ca;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -20,15 +17,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.CertificateSetImporter;
+import kontiki.pki.ca.internal.files.CrlStore;
+import kontiki.pki.ca.internal.files.PkiDirectoryLock;
 import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.x509.CertificateAuthority;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,9 +50,6 @@ public final class PkiDirectory {
   public static final String HEALTH = "health";
 
   private static final Logger LOG = LoggerFactory.getLogger(PkiDirectory.class);
-
-  /** One lock per directory. The file lock excludes other processes, but not other threads. */
-  private static final Map<Path, ReentrantLock> LOCKS = new ConcurrentHashMap<>();
 
   private final Path root;
   private final CaStore caStore = new CaStore(this);
@@ -96,40 +93,13 @@ public final class PkiDirectory {
     List<LeafCertificateSpec> leaves =
         LeafCertificateSpec.of(plan).stream().filter(leaf -> sets.contains(leaf.set())).toList();
     PkiDirectory directory = new PkiDirectory(root);
-    directory.withLock(() -> {
-      directory.issue(sets, leaves, clock.instant());
-      return directory;
-    });
+    PkiDirectoryLock.withLock(
+        directory,
+        () -> {
+          directory.issue(sets, leaves, clock.instant());
+          return directory;
+        });
     return directory;
-  }
-
-  /** An action that runs under the directory lock and returns a result. */
-  interface LockedAction<T> {
-    T run() throws IOException;
-  }
-
-  /** Runs an action under the directory lock, which is reentrant. */
-  <T> T withLock(LockedAction<T> action) {
-    ReentrantLock threadLock =
-        LOCKS.computeIfAbsent(root.toAbsolutePath().normalize(), _ -> new ReentrantLock());
-    threadLock.lock();
-    try {
-      if (threadLock.getHoldCount() > 1) {
-        return action.run();
-      }
-      PkiFiles.createDirectories(root);
-      try (FileChannel channel =
-              FileChannel.open(
-                  root.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-          FileLock lock = channel.lock()) {
-        assert lock.isValid();
-        return action.run();
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
-    } finally {
-      threadLock.unlock();
-    }
   }
 
   public Path root() {
@@ -139,12 +109,14 @@ public final class PkiDirectory {
   /** Installs a set's CA bundle without its key, as a host does when it joins a cluster. */
   public void trust(CertificateSet set, String bundle) {
     List<X509Certificate> caStore = Pem.certificates(bundle, "the CA bundle");
-    withLock(() -> {
-      PkiFiles.createDirectories(root.resolve(set.directory()));
-      PkiFiles.writePublic(
-          authority(set), caStore.stream().map(Pem::encode).collect(Collectors.joining()));
-      return set;
-    });
+    PkiDirectoryLock.withLock(
+        this,
+        () -> {
+          PkiFiles.createDirectories(root.resolve(set.directory()));
+          PkiFiles.writePublic(
+              authority(set), caStore.stream().map(Pem::encode).collect(Collectors.joining()));
+          return set;
+        });
   }
 
   /**
@@ -157,19 +129,21 @@ public final class PkiDirectory {
       throw new PkiException(
           "the certificate for " + name + " is for another key: request a new one");
     }
-    withLock(() -> {
-      PkiFiles.createDirectories(root.resolve(set.directory()));
-      Path combinedFile = root.resolve(set.directory()).resolve(name + ".pem");
-      PkiFiles.writePrivate(combinedFile, certificate + keyRequest.key());
-      for (Path link : List.of(certificate(set, name), key(set, name))) {
-        if (!Files.isSymbolicLink(link)) {
-          Files.deleteIfExists(link);
-          Files.createSymbolicLink(link, combinedFile.getFileName());
-        }
-      }
-      LOG.info("installed certificate set={} name={}", set.directory(), name);
-      return leaf;
-    });
+    PkiDirectoryLock.withLock(
+        this,
+        () -> {
+          PkiFiles.createDirectories(root.resolve(set.directory()));
+          Path combinedFile = root.resolve(set.directory()).resolve(name + ".pem");
+          PkiFiles.writePrivate(combinedFile, certificate + keyRequest.key());
+          for (Path link : List.of(certificate(set, name), key(set, name))) {
+            if (!Files.isSymbolicLink(link)) {
+              Files.deleteIfExists(link);
+              Files.createSymbolicLink(link, combinedFile.getFileName());
+            }
+          }
+          LOG.info("installed certificate set={} name={}", set.directory(), name);
+          return leaf;
+        });
   }
 
   /** Returns the path of the set's CA bundle. */

@@ -10,7 +10,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
+import kontiki.pki.ca.internal.cli.PkiCliFormats;
+import kontiki.pki.ca.internal.cli.PkiDirOption;
 import kontiki.pki.ca.internal.inspect.CertificateJsonPrinter;
+import kontiki.pki.ca.internal.inspect.CertificateTablePrinter;
 import kontiki.pki.ca.internal.inspect.ListedCertificate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,7 +44,7 @@ final class PkiListCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @ParentCommand private PkiCommand parent = new PkiCommand();
-  @Mixin private PkiCommand.DirOption dirOption = new PkiCommand.DirOption();
+  @Mixin private PkiDirOption dirOption = new PkiDirOption();
 
   @Option(
       names = "--warn",

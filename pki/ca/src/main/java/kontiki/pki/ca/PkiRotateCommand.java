@@ -7,9 +7,14 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import kontiki.pki.ca.CaRotation.Phase;
+import kontiki.pki.ca.internal.cli.PkiCliFormats;
+import kontiki.pki.ca.internal.cli.PkiDirOption;
+import kontiki.pki.ca.internal.files.CaRotation;
+import kontiki.pki.ca.internal.files.CaRotation.Phase;
 import kontiki.pki.ca.internal.files.CaStore;
 import kontiki.pki.ca.internal.files.IssuedCertificateStore;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
+import kontiki.pki.ca.internal.x509.SubjectIdentity;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,7 +44,7 @@ import picocli.CommandLine.Spec;
 final class PkiRotateCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @ParentCommand private PkiCommand parent = new PkiCommand();
-  @Mixin private PkiCommand.DirOption dirOption = new PkiCommand.DirOption();
+  @Mixin private PkiDirOption dirOption = new PkiDirOption();
 
   @Parameters(
       paramLabel = "SET",

@@ -16,9 +16,14 @@ import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.CrlStore;
+import kontiki.pki.ca.internal.files.PkiDirectoryLock;
 import kontiki.pki.ca.internal.files.PkiFiles;
 import kontiki.pki.ca.internal.inspect.PkiVerifier;
+import kontiki.pki.ca.internal.x509.CertificateAuthority;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
+import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
 /**
  * Reissues the certificates of a directory with new keys and the same names and usages. No cluster
@@ -27,15 +32,6 @@ import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 public final class Renewal {
   /** Identifies a leaf certificate by its set and file name. */
   public record Leaf(CertificateSet set, String name) {
-    /** Parses the output of {@link #toString}; empty if the text does not start with a set name. */
-    static Optional<Leaf> parse(String text) {
-      int slash = text.indexOf('/');
-      return slash < 0
-          ? Optional.empty()
-          : CertificateSet.named(text.substring(0, slash))
-              .map(set -> new Leaf(set, text.substring(slash + 1)));
-    }
-
     @Override
     public String toString() {
       return set.directory() + "/" + name;
@@ -88,7 +84,7 @@ public final class Renewal {
       return !hasKey(leaf, certificate)
           || new CrlStore(directory).revocationTime(leaf.set, certificate).isPresent()
           || isOutdated(leaf.set, certificate)
-          || (!clock.instant().isBefore(renewalTime(certificate))
+          || (!clock.instant().isBefore(CertificateChecks.renewalTime(certificate))
               && certificate.getNotAfter().before(caExpiry(leaf.set)));
     } catch (IOException e) {
       throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
@@ -131,7 +127,7 @@ public final class Renewal {
     try {
       for (Leaf leaf : all()) {
         X509Certificate certificate = certificate(directory.certificate(leaf.set, leaf.name));
-        Duration untilDue = Duration.between(now, renewalTime(certificate));
+        Duration untilDue = Duration.between(now, CertificateChecks.renewalTime(certificate));
         if (!untilDue.isPositive()) {
           untilDue =
               Duration.between(now, certificate.getNotAfter().toInstant()).abs().dividedBy(10);
@@ -142,13 +138,6 @@ public final class Renewal {
       throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
     }
     return now.plus(delay.compareTo(MIN_RETRY_INTERVAL) < 0 ? MIN_RETRY_INTERVAL : delay);
-  }
-
-  /** Returns the time at which two thirds of the validity period have passed. */
-  static Instant renewalTime(X509Certificate certificate) {
-    Instant notBefore = certificate.getNotBefore().toInstant();
-    Duration validity = Duration.between(notBefore, certificate.getNotAfter().toInstant());
-    return notBefore.plus(validity.multipliedBy(2).dividedBy(3));
   }
 
   private boolean hasKey(Leaf leaf, X509Certificate certificate) throws IOException {
@@ -183,17 +172,20 @@ public final class Renewal {
   public Instant renew(Leaf leaf, Optional<Duration> validity) {
     // Generate the key before taking the lock, so that other changes do not wait for it.
     KeyPair keys = LeafCertificateSpec.newKeys(leaf.set, leaf.name);
-    return directory.withLock(() -> {
-      Path file = directory.certificate(leaf.set, leaf.name);
-      if (!all().contains(leaf)) {
-        throw new PkiException(file + ": no such certificate: see `kontiki pki list`");
-      }
-      LeafCertificateSpec plan = specOf(leaf, certificate(file), file);
-      Instant now = clock.instant();
-      CertificateAuthority ca = new CaStore(directory).load(leaf.set, now);
-      Duration chosen = validity.isPresent() ? validity.get() : directory.originalValidity(plan);
-      return directory.issue(plan, keys, ca, chosen, now).getNotAfter().toInstant();
-    });
+    return PkiDirectoryLock.withLock(
+        directory,
+        () -> {
+          Path file = directory.certificate(leaf.set, leaf.name);
+          if (!all().contains(leaf)) {
+            throw new PkiException(file + ": no such certificate: see `kontiki pki list`");
+          }
+          LeafCertificateSpec plan = specOf(leaf, certificate(file), file);
+          Instant now = clock.instant();
+          CertificateAuthority ca = new CaStore(directory).load(leaf.set, now);
+          Duration chosen =
+              validity.isPresent() ? validity.get() : directory.originalValidity(plan);
+          return directory.issue(plan, keys, ca, chosen, now).getNotAfter().toInstant();
+        });
   }
 
   /** Derives the spec from the existing certificate. */

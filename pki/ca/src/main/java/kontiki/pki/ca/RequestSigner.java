@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import kontiki.pki.ca.internal.x509.KeyUsages;
 
 /**
@@ -46,7 +47,7 @@ public final class RequestSigner {
               .findFirst()
               .orElseThrow(() -> new PkiException(key + ": does not match " + certificate));
       CertificateAuthority ca = new CertificateAuthority(signer, caKey);
-      return Pem.encode(ca.issue(request, KeyUsages.of(usages), validity, now));
+      return Pem.encode(ca.issue(request.csr(), KeyUsages.of(usages), validity, now));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -16,6 +16,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import kontiki.pki.ca.internal.x509.PemBlocks;
 
 /**
  * Reads the CRLs (RFC 5280) of a CA bundle from the file next to it: {@code ca.crl} for {@code
@@ -72,9 +73,9 @@ public final class Revocations {
     List<byte[]> all =
         crls.length > 0 && crls[0] == DER_SEQUENCE
             ? List.of(crls)
-            : Pem.blocks(new String(crls, StandardCharsets.ISO_8859_1), origin).stream()
+            : PemBlocks.blocks(new String(crls, StandardCharsets.ISO_8859_1), origin).stream()
                 .filter(block -> block.label().equals("X509 CRL"))
-                .map(Pem.Block::der)
+                .map(PemBlocks.Block::der)
                 .toList();
     if (all.isEmpty()) {
       throw new PkiException(origin + ": no revocation list found");

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 
 /**

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.PkiDirectoryLock;
 import kontiki.pki.ca.internal.files.PkiFiles;
 
 /**
@@ -45,19 +46,21 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
    */
   public static SetCopy ofLeaves(PkiDirectory directory, CertificateSet set) {
     Path setDirectory = directory.root().resolve(set.directory());
-    return directory.withLock(() -> {
-      Map<String, String> texts = new TreeMap<>();
-      try (Stream<Path> files =
-          Files.isDirectory(setDirectory) ? Files.walk(setDirectory) : Stream.empty()) {
-        for (Path file : files.toList()) {
-          String name = setDirectory.relativize(file).toString();
-          if (LEAF.matcher(name).matches()) {
-            texts.put(name, PkiFiles.read(file));
+    return PkiDirectoryLock.withLock(
+        directory,
+        () -> {
+          Map<String, String> texts = new TreeMap<>();
+          try (Stream<Path> files =
+              Files.isDirectory(setDirectory) ? Files.walk(setDirectory) : Stream.empty()) {
+            for (Path file : files.toList()) {
+              String name = setDirectory.relativize(file).toString();
+              if (LEAF.matcher(name).matches()) {
+                texts.put(name, PkiFiles.read(file));
+              }
+            }
           }
-        }
-      }
-      return new SetCopy(set, texts);
-    });
+          return new SetCopy(set, texts);
+        });
   }
 
   /** Returns whether the CA is external, so that its key is deliberately absent. */
@@ -76,20 +79,22 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
   public void writeTo(PkiDirectory directory) {
     AuthorityFiles caFiles = new AuthorityFiles(set, texts);
     var unused =
-        directory.withLock(() -> {
-          if (caFiles.isPresent()) {
-            caFiles.writeTo(directory);
-          }
-          if (isSignedElsewhere()) {
-            new CaStore(directory).markExternal(set);
-          }
-          for (Map.Entry<String, String> one : texts.entrySet()) {
-            if (LEAF.matcher(one.getKey()).matches()) {
-              write(directory.authority(set).resolveSibling(one.getKey()), one.getValue());
-            }
-          }
-          return set;
-        });
+        PkiDirectoryLock.withLock(
+            directory,
+            () -> {
+              if (caFiles.isPresent()) {
+                caFiles.writeTo(directory);
+              }
+              if (isSignedElsewhere()) {
+                new CaStore(directory).markExternal(set);
+              }
+              for (Map.Entry<String, String> one : texts.entrySet()) {
+                if (LEAF.matcher(one.getKey()).matches()) {
+                  write(directory.authority(set).resolveSibling(one.getKey()), one.getValue());
+                }
+              }
+              return set;
+            });
   }
 
   private static void write(Path file, String text) throws IOException {

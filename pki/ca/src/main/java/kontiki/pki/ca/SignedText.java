@@ -15,6 +15,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
+import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
 /**
  * Signs text with a certificate's key, and verifies such signatures. A signature includes its

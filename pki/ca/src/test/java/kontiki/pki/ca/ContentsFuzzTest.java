@@ -10,8 +10,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import kontiki.pki.ca.internal.files.KeyPairLoader;
 import kontiki.pki.ca.internal.files.Pkcs12Codec;
+import kontiki.pki.ca.internal.inspect.InspectionReport;
+import kontiki.pki.ca.internal.inspect.PkiFileContents;
 import kontiki.pki.ca.internal.inspect.TrustedCaSets;
+import kontiki.pki.ca.internal.x509.PemBlocks;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +43,7 @@ class ContentsFuzzTest {
       add(good, Files.readString(file));
     }
     add(good, KeyRequest.of("n1", "nodes", List.of("n1", "10.0.0.1")).pem());
-    Holding holding = Holding.of("node/n1", pki);
+    Holding holding = KeyPairLoader.load("node/n1", pki);
     byte[] store = Pkcs12Codec.write(holding, List.of(), "x".toCharArray());
     Random random = new Random(SEED);
     int described = 0;
@@ -64,6 +68,6 @@ class ContentsFuzzTest {
   /** Adds the PEM text and its DER content. */
   private static void add(List<byte[]> all, String pem) {
     all.add(pem.getBytes(StandardCharsets.ISO_8859_1));
-    all.add(Pem.blocks(pem, "own").getFirst().der());
+    all.add(PemBlocks.blocks(pem, "own").getFirst().der());
   }
 }

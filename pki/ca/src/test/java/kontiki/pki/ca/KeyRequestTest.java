@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import kontiki.pki.ca.CertificateRequest.NameKind;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

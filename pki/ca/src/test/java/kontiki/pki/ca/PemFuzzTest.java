@@ -7,6 +7,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
+import kontiki.pki.ca.internal.x509.CertificateAuthority;
+import kontiki.pki.ca.internal.x509.CertificateSubject;
+import kontiki.pki.ca.internal.x509.PemBlocks;
 import org.junit.jupiter.api.Test;
 
 /** Tenants write TLS Secrets and CSRs, so damaged PEM must fail only with a PkiException. */
@@ -24,7 +27,7 @@ class PemFuzzTest {
 
   private static void damage(String pem, Consumer<String> read) {
     Random random = new Random(1);
-    Pem.Block block = Pem.blocks(pem, "it").getFirst();
+    PemBlocks.Block block = PemBlocks.blocks(pem, "it").getFirst();
     int refused = 0;
     for (int i = 0; i < 600; i++) {
       byte[] der = block.der().clone();
@@ -32,7 +35,7 @@ class PemFuzzTest {
       String cut =
           pem.substring(0, random.nextInt(40)) + pem.substring(random.nextInt(pem.length()));
       try {
-        read.accept(i % 3 == 0 ? cut : Pem.encode(block.label(), der));
+        read.accept(i % 3 == 0 ? cut : PemBlocks.encode(block.label(), der));
       } catch (PkiException expected) {
         refused++;
       }

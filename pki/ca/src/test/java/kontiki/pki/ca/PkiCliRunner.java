@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Assumptions;
 import picocli.CommandLine;
 
 /** Runs {@code kontiki pki} on one directory as a user would, and runs openssl. */
-record PkiCliRunner(Path root) {
+public record PkiCliRunner(Path root) {
   /** The exit code and output of a command. */
-  record Outcome(int code, String out) {}
+  public record Outcome(int code, String out) {}
 
   /** Creates a directory with the certificates of a small cluster. */
-  static PkiCliRunner init(Path root) {
+  public static PkiCliRunner init(Path root) {
     PkiCliRunner cli = new PkiCliRunner(root);
     Outcome made = cli.run("init", "--members", "m1=10.0.0.1", "--nodes", "n1=10.0.0.11");
     if (made.code != 0) {
@@ -26,11 +26,11 @@ record PkiCliRunner(Path root) {
     return cli;
   }
 
-  PkiDirectory directory() {
+  public PkiDirectory directory() {
     return PkiDirectory.open(root);
   }
 
-  Outcome run(Object... arguments) {
+  public Outcome run(Object... arguments) {
     StringWriter out = new StringWriter();
     CommandLine line = new CommandLine(new PkiCommand());
     line.setOut(new PrintWriter(out));
@@ -47,7 +47,7 @@ record PkiCliRunner(Path root) {
     return new Outcome(line.execute(words.toArray(String[]::new)), out.toString());
   }
 
-  static Outcome openssl(Object... arguments) throws IOException, InterruptedException {
+  public static Outcome openssl(Object... arguments) throws IOException, InterruptedException {
     Assumptions.assumeTrue(
         Files.isExecutable(Path.of("/usr/bin/openssl")), "openssl is not installed here");
     List<String> command = new ArrayList<>(List.of("/usr/bin/openssl"));

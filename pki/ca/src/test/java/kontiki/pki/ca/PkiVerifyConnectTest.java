@@ -22,6 +22,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import kontiki.pki.ca.PkiCliRunner.Outcome;
 import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.KeyPairLoader;
 import kontiki.pki.ca.internal.inspect.TlsServerProbe;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,7 +105,7 @@ class PkiVerifyConnectTest {
 
   private Server server(CertificateSet set, String name)
       throws IOException, GeneralSecurityException {
-    Holding holding = Holding.of(set.directory() + "/" + name, cli.directory());
+    Holding holding = KeyPairLoader.load(set.directory() + "/" + name, cli.directory());
     return server(set, holding.chain().getFirst(), holding);
   }
 
@@ -112,7 +113,7 @@ class PkiVerifyConnectTest {
   private Server serverWithModifiedCertificate(List<String> names, Instant at)
       throws IOException, GeneralSecurityException {
     CertificateSet set = CertificateSet.API_SERVER;
-    Holding holding = Holding.of("apiserver/apiserver", cli.directory());
+    Holding holding = KeyPairLoader.load("apiserver/apiserver", cli.directory());
     LeafCertificateSpec plan =
         new LeafCertificateSpec(
             set, "apiserver", "kube-apiserver", List.of(), LeafCertificateSpec.Use.SERVER, names);

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import kontiki.pki.ca.internal.files.Pkcs12Codec;
+import kontiki.pki.ca.internal.inspect.PkiFileContents;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

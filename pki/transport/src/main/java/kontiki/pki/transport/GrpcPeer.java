@@ -5,10 +5,7 @@ import io.grpc.Context;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import kontiki.pki.ca.CertificateSubject;
-import kontiki.pki.ca.PkiException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import kontiki.pki.transport.internal.tls.PeerCertificateCheck;
 
 /**
  * The caller of a gRPC method. Read {@link #CONTEXT} inside a call, or {@link #ATTRIBUTE} from
@@ -22,27 +19,12 @@ public record GrpcPeer(InetSocketAddress address, List<X509Certificate> certific
 
   public static final Attributes.Key<GrpcPeer> ATTRIBUTE = Attributes.Key.create("kontiki-peer");
 
-  private static final Logger LOG = LoggerFactory.getLogger(GrpcPeer.class);
-
   public GrpcPeer {
     certificates = List.copyOf(certificates);
   }
 
   /** Returns the common name of the caller's certificate; empty if there is none. */
   public String commonName() {
-    return certificates.isEmpty() ? "" : commonName(certificates.getFirst());
-  }
-
-  /**
-   * Returns an empty string if there is no common name or the subject is ambiguous, so that the
-   * caller is not authenticated as a user.
-   */
-  static String commonName(X509Certificate certificate) {
-    try {
-      return CertificateSubject.of(certificate).user();
-    } catch (PkiException ambiguous) {
-      LOG.warn("a client certificate names no user: {}", ambiguous.getMessage());
-      return "";
-    }
+    return certificates.isEmpty() ? "" : PeerCertificateCheck.commonName(certificates.getFirst());
   }
 }

@@ -29,6 +29,7 @@ import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
 import kontiki.pki.transport.internal.tls.IdentityKeyManager;
 import kontiki.pki.transport.internal.tls.IdentityTrustManager;
+import kontiki.pki.transport.internal.tls.PeerCertificateCheck;
 import kontiki.pki.transport.internal.tls.ServerNameTrustManager;
 import kontiki.pki.transport.internal.tls.TlsMaterial;
 import kontiki.pki.transport.internal.tls.TrustAllManager;

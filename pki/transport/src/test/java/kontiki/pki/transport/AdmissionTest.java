@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.transport.internal.tls.PeerCertificateCheck;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -4,7 +4,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import kontiki.pki.ca.CertificateSubject;
+import kontiki.pki.ca.internal.x509.CertificateSubject;
 
 /**
  * The authenticated user of a request.

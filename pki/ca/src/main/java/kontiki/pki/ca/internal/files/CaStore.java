@@ -10,11 +10,11 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import kontiki.pki.ca.CertificateAuthority;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

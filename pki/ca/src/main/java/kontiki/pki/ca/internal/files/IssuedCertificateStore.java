@@ -11,7 +11,7 @@ import java.util.List;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.ca.SubjectIdentity;
+import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
 /**
  * Keeps a copy of each certificate issued to a user or external program, never its key, in {@code

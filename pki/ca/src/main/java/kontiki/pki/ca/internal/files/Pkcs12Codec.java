@@ -12,9 +12,9 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import kontiki.pki.ca.CertificateChecks;
 import kontiki.pki.ca.Holding;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
 import org.bouncycastle.asn1.pkcs.Pfx;
 
 /**

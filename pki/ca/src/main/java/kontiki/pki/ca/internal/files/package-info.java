@@ -1,4 +1,6 @@
-/** CA storage, atomic writes, PKCS #12 and kubeconfig files. Not public API. */
+/**
+ * Reads and changes the files of a PKI directory, PKCS #12 and kubeconfig files. Not public API.
+ */
 @NullMarked
 package kontiki.pki.ca.internal.files;
 

@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.CrlStore;
 import kontiki.pki.ca.Pem;
-import kontiki.pki.ca.PkiCliFormats;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.Revocations;
-import kontiki.pki.ca.SubjectIdentity;
+import kontiki.pki.ca.internal.cli.PkiCliFormats;
 import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.CrlStore;
 import kontiki.pki.ca.internal.files.IssuedCertificateStore;
 import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
 /**
  * One certificate in the listing of a PKI directory. Immutable.

@@ -17,14 +17,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import kontiki.pki.ca.CertificateChecks;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.CrlStore;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
+import kontiki.pki.ca.internal.files.CrlStore;
 import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 import org.jspecify.annotations.Nullable;
 

@@ -20,10 +20,10 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
-import kontiki.pki.ca.CertificateChecks;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.HostNames;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import kontiki.pki.ca.CertificateChecks;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.CrlStore;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
 import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.CrlStore;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
 
 /**
  * The CAs and CRLs of each set in a PKI directory, for checking certificates against. Immutable.

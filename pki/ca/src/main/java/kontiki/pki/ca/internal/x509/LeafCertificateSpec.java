@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import kontiki.pki.ca.CertificateAuthority;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;

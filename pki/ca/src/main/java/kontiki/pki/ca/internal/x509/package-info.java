@@ -1,4 +1,4 @@
-/** Leaf certificate specs, key usages and P-256 keys. Not public API. */
+/** Parses, checks and signs certificates, CSRs and keys. Not public API. */
 @NullMarked
 package kontiki.pki.ca.internal.x509;
 

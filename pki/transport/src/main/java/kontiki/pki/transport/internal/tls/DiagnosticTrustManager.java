@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
-import kontiki.pki.transport.PeerCertificateCheck;
 
 /**
  * Wraps a trust manager so that its errors name the certificate and say what is wrong with it. A

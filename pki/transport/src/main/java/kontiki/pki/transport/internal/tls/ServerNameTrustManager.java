@@ -4,7 +4,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.X509ExtendedTrustManager;
-import kontiki.pki.transport.PeerCertificateCheck;
 
 /** Trusts a server only if its certificate is valid for a fixed name. Immutable and thread-safe. */
 public final class ServerNameTrustManager extends ClientSideTrustManager {

@@ -7,8 +7,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
-import kontiki.pki.transport.PeerCertificateCheck.RevokedException;
 import kontiki.pki.transport.internal.tls.DiagnosticTrustManager.UnknownAuthorityException;
+import kontiki.pki.transport.internal.tls.PeerCertificateCheck.RevokedException;
 
 /**
  * Passes the reason for rejecting a client to BoringSSL, so that the client gets the alert {@code

@@ -16,7 +16,6 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import kontiki.pki.ca.PkiException;
-import kontiki.pki.transport.PeerCertificateCheck;
 import org.jspecify.annotations.Nullable;
 
 /**

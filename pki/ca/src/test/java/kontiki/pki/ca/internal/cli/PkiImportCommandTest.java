@@ -1,11 +1,14 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.PkiCliRunner;
 import kontiki.pki.ca.PkiCliRunner.Outcome;
+import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.files;
 
 import java.io.IOException;
 import java.math.BigInteger;
@@ -11,8 +11,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import kontiki.pki.ca.internal.files.CaStore;
-import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.Revocations;
+import kontiki.pki.ca.internal.x509.CertificateAuthority;
+import kontiki.pki.ca.internal.x509.PemBlocks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +37,7 @@ public final class CrlStore {
    *
    * @throws PkiException if the set's CRLs cannot be parsed
    */
-  Optional<Instant> revocationTime(CertificateSet set, X509Certificate certificate)
+  public Optional<Instant> revocationTime(CertificateSet set, X509Certificate certificate)
       throws IOException {
     return Revocations.revoked(crls(set), certificate);
   }
@@ -50,8 +54,8 @@ public final class CrlStore {
    *
    * @throws PkiException if the CA cannot sign on this host, or the current CRL cannot be parsed
    */
-  void revoke(CertificateSet set, Collection<BigInteger> serials, Instant now) {
-    var unused = directory.withLock(() -> write(set, serials, now));
+  public void revoke(CertificateSet set, Collection<BigInteger> serials, Instant now) {
+    var unused = PkiDirectoryLock.withLock(directory, () -> write(set, serials, now));
   }
 
   private X509CRL write(CertificateSet set, Collection<BigInteger> serials, Instant now)
@@ -85,7 +89,7 @@ public final class CrlStore {
     StringBuilder text = new StringBuilder();
     try {
       for (X509CRL crl : crls) {
-        text.append(Pem.encode("X509 CRL", crl.getEncoded()));
+        text.append(PemBlocks.encode("X509 CRL", crl.getEncoded()));
       }
       return text.toString();
     } catch (GeneralSecurityException e) {

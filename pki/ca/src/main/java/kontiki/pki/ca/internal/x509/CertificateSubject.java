@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.x509;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
+import kontiki.pki.ca.PkiException;
 
 /**
  * The subject of a certificate or CSR. This is the only subject parser, so that the component that
@@ -44,7 +45,7 @@ public record CertificateSubject(
     return of(certificate.getSubjectX500Principal());
   }
 
-  static CertificateSubject of(X500Principal subject) {
+  public static CertificateSubject of(X500Principal subject) {
     List<String> commonNames = new ArrayList<>();
     List<String> organizations = new ArrayList<>();
     boolean others = false;

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -6,6 +6,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.internal.inspect.InspectionReport;
 import kontiki.pki.ca.internal.inspect.PkiVerifier;
 import kontiki.pki.ca.internal.inspect.TlsServerProbe;
 import kontiki.pki.ca.internal.inspect.TrustedCaSets;
@@ -29,11 +32,11 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExamples:%n",
     footer = {"  kontiki pki verify --dir pki", "  kontiki pki verify --connect 127.0.0.1:6443"})
-final class PkiVerifyCommand implements Callable<Integer> {
+public final class PkiVerifyCommand implements Callable<Integer> {
   private static final int EXIT_PROBLEMS = 1;
 
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private PkiCommand.DirOption dirOption = new PkiCommand.DirOption();
+  @Mixin private PkiDirOption dirOption = new PkiDirOption();
 
   @Option(
       names = "--connect",

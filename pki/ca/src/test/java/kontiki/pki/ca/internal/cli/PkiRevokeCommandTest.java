@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +12,12 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiCliRunner;
 import kontiki.pki.ca.PkiCliRunner.Outcome;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.Revocations;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.x509;
 
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -13,6 +13,7 @@ import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPrivateCrtKey;
 import java.security.spec.RSAPublicKeySpec;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,12 +23,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiException;
 
 /** Side-effect-free checks of certificates, chains and keys. Stateless and thread-safe. */
 public final class CertificateChecks {
   public static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
-  static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+  public static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
   private static final int KEY_CERT_SIGN = 5;
 
@@ -46,7 +48,7 @@ public final class CertificateChecks {
   }
 
   /** Returns why a leaf certificate no longer matches its spec; empty if it matches. */
-  static Optional<String> mismatchReason(
+  public static Optional<String> mismatchReason(
       X509Certificate certificate,
       PrivateKey key,
       LeafCertificateSpec leaf,
@@ -64,7 +66,7 @@ public final class CertificateChecks {
    * Returns why a leaf certificate does not match its spec, ignoring the issuer and extra subject
    * attributes.
    */
-  static Optional<String> mismatchReason(
+  public static Optional<String> mismatchReason(
       X509Certificate certificate, PrivateKey key, LeafCertificateSpec leaf, Instant now) {
     if (certificate.getNotAfter().toInstant().isBefore(now)) {
       return Optional.of("expired");
@@ -110,7 +112,7 @@ public final class CertificateChecks {
   }
 
   /** Returns why a certificate cannot be used as a CA; empty if it can. */
-  static Optional<String> caError(X509Certificate certificate, Instant now) {
+  public static Optional<String> caError(X509Certificate certificate, Instant now) {
     return isCa(certificate)
         ? validityError(certificate, now)
         : Optional.of("is not allowed to sign certificates");
@@ -174,7 +176,7 @@ public final class CertificateChecks {
    * Derives the public key of an RSA private key. For an EC key, it is available only from the
    * certificate.
    */
-  static PublicKey publicKeyOf(PrivateKey key, String origin) {
+  public static PublicKey publicKeyOf(PrivateKey key, String origin) {
     if (key instanceof RSAPrivateCrtKey rsa) {
       try {
         return KeyFactory.getInstance("RSA")
@@ -189,6 +191,15 @@ public final class CertificateChecks {
   }
 
   private static Set<String> canonical(List<String> sans) {
-    return sans.stream().map(HostNames::canonical).collect(Collectors.toCollection(HashSet::new));
+    return sans.stream()
+        .map(SubjectAltNames::canonical)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /** Returns the time at which two thirds of the validity period have passed. */
+  public static Instant renewalTime(X509Certificate certificate) {
+    Instant notBefore = certificate.getNotBefore().toInstant();
+    Duration validity = Duration.between(notBefore, certificate.getNotAfter().toInstant());
+    return notBefore.plus(validity.multipliedBy(2).dividedBy(3));
   }
 }

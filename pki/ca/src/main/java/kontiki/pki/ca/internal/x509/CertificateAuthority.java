@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.x509;
 
 import java.io.IOException;
 import java.math.BigInteger;
@@ -19,9 +19,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
-import kontiki.pki.ca.internal.x509.KeyUsages;
-import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
-import kontiki.pki.ca.internal.x509.P256Keys;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiException;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -53,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  * certificates. Immutable and thread-safe.
  */
 public final class CertificateAuthority {
-  static final Duration CA_VALIDITY = Duration.ofDays(3650);
-  static final Duration LEAF_VALIDITY = Duration.ofDays(365);
+  public static final Duration CA_VALIDITY = Duration.ofDays(3650);
+  public static final Duration LEAF_VALIDITY = Duration.ofDays(365);
 
   /**
    * How far certificates are backdated for hosts whose clocks are behind. Backdating is capped at a
@@ -108,7 +107,7 @@ public final class CertificateAuthority {
     return issue(leaf, subjectKey, LEAF_VALIDITY, now);
   }
 
-  X509Certificate issue(
+  public X509Certificate issue(
       LeafCertificateSpec leaf, PublicKey subjectKey, Duration validity, Instant now) {
     try {
       X500Name name = subject(leaf.commonName(), leaf.groups());
@@ -125,8 +124,8 @@ public final class CertificateAuthority {
   }
 
   /** Signs a CSR with its requested subject and SANs, but with the given usages. */
-  X509Certificate issue(
-      CertificateRequest request, KeyUsages usages, Duration validity, Instant now) {
+  public X509Certificate issue(
+      ParsedCsr request, KeyUsages usages, Duration validity, Instant now) {
     try {
       X509v3CertificateBuilder builder =
           leafBuilder(request.subject(), request.key(), validity, now);
@@ -179,7 +178,7 @@ public final class CertificateAuthority {
   /** Encodes the private key as PEM. */
   public static String encode(KeyPair keys) {
     return keys.getPrivate() instanceof ECPrivateKey key
-        ? Pem.encodeEcPair((ECPublicKey) keys.getPublic(), key)
+        ? KeyCodec.encodeEcPair((ECPublicKey) keys.getPublic(), key)
         : Pem.encode(keys.getPrivate());
   }
 
@@ -216,7 +215,8 @@ public final class CertificateAuthority {
    *
    * @param signers the CAs that may have signed the certificate
    */
-  static Duration originalValidity(X509Certificate leaf, Collection<X509Certificate> signers) {
+  public static Duration originalValidity(
+      X509Certificate leaf, Collection<X509Certificate> signers) {
     if (signers.stream().anyMatch(signer -> signer.getNotAfter().equals(leaf.getNotAfter()))) {
       return LEAF_VALIDITY;
     }
@@ -239,7 +239,7 @@ public final class CertificateAuthority {
     return new BigInteger(127, RANDOM).setBit(127);
   }
 
-  static X500Name subject(String commonName, List<String> groups) {
+  public static X500Name subject(String commonName, List<String> groups) {
     X500NameBuilder builder = new X500NameBuilder(BCStyle.INSTANCE);
     groups.forEach(group -> builder.addRDN(BCStyle.O, group));
     return builder.addRDN(BCStyle.CN, commonName).build();
@@ -256,13 +256,13 @@ public final class CertificateAuthority {
     return new ExtendedKeyUsage(purposes.toArray(KeyPurposeId[]::new));
   }
 
-  static GeneralNames subjectAltNames(List<String> sans) {
+  public static GeneralNames subjectAltNames(List<String> sans) {
     return new GeneralNames(
         sans.stream().map(CertificateAuthority::name).toArray(GeneralName[]::new));
   }
 
   private static GeneralName name(String san) {
-    return HostNames.isAddress(san)
+    return SubjectAltNames.isAddress(san)
         ? new GeneralName(GeneralName.iPAddress, InetAddress.ofLiteral(san).getHostAddress())
         : new GeneralName(GeneralName.dNSName, san);
   }
@@ -273,7 +273,7 @@ public final class CertificateAuthority {
    *
    * @param currentCrl the current CRL, signed by this CA; null if there is none
    */
-  X509CRL revoke(@Nullable X509CRL currentCrl, Collection<BigInteger> serials, Instant now) {
+  public X509CRL revoke(@Nullable X509CRL currentCrl, Collection<BigInteger> serials, Instant now) {
     boolean[] usage = certificate.getKeyUsage();
     if (usage != null && !usage[CRL_SIGN]) {
       throw new PkiException(

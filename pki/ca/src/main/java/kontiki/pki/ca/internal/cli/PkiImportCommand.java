@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -9,6 +9,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Holding;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.Renewal;
+import kontiki.pki.ca.internal.files.CertificateNames;
+import kontiki.pki.ca.internal.files.CertificateSetImporter;
+import kontiki.pki.ca.internal.files.KeyPairLoader;
 import kontiki.pki.ca.internal.files.PkiFiles;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,9 +44,9 @@ import picocli.CommandLine.Spec;
       "  kontiki pki import store-peer --authority corp.crt",
       "  kontiki pki import store-peer/m1 --certificate m1.crt --key m1.key"
     })
-final class PkiImportCommand implements Callable<Integer> {
+public final class PkiImportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private PkiCommand.DirOption dirOption = new PkiCommand.DirOption();
+  @Mixin private PkiDirOption dirOption = new PkiDirOption();
 
   @Parameters(paramLabel = "SET[/NAME]", description = "A certificate set, or a certificate in it.")
   private String target = "";
@@ -59,8 +67,8 @@ final class PkiImportCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Instant now = InstantSource.system().instant();
     PrintWriter out = spec.commandLine().getOut();
-    Optional<CertificateSet> set = CertificateSet.named(target);
-    Optional<Renewal.Leaf> leaf = Renewal.Leaf.parse(target);
+    Optional<CertificateSet> set = CertificateNames.parseSet(target);
+    Optional<Renewal.Leaf> leaf = CertificateNames.parseLeaf(target);
     if (set.isPresent() && caFile != null && certificate == null) {
       X509Certificate ca = Pem.certificates(PkiFiles.read(caFile), caFile.toString()).getFirst();
       PrivateKey caKey = key == null ? null : Pem.privateKey(PkiFiles.read(key), key.toString());
@@ -72,7 +80,7 @@ final class PkiImportCommand implements Callable<Integer> {
               + ca.getSubjectX500Principal().getName()
               + (key == null ? "; it is external, so this host cannot sign certificates" : ""));
     } else if (leaf.isPresent() && certificate != null && key != null && caFile == null) {
-      Holding certAndKey = Holding.read(certificate, key);
+      Holding certAndKey = KeyPairLoader.read(certificate, key);
       new CertificateSetImporter(PkiDirectory.open(dirOption.path()), leaf.get().set())
           .importCertificate(leaf.get().name(), certAndKey.chain(), certAndKey.key(), now);
       Instant notAfter = certAndKey.chain().getFirst().getNotAfter().toInstant();

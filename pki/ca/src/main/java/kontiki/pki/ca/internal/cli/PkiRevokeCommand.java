@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -13,9 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.Renewal;
+import kontiki.pki.ca.internal.files.CertificateNames;
+import kontiki.pki.ca.internal.files.CrlStore;
 import kontiki.pki.ca.internal.files.IssuedCertificateStore;
 import kontiki.pki.ca.internal.files.PkiFiles;
 import kontiki.pki.ca.internal.inspect.TrustedCaSets;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
+import kontiki.pki.ca.internal.x509.SubjectIdentity;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,12 +52,12 @@ import picocli.CommandLine.Spec;
       "  # by the serial number that 'kontiki pki inspect' or a log shows",
       "  kontiki pki revoke apiserver --serial 8f2c41d09b7e6a35"
     })
-final class PkiRevokeCommand implements Callable<Integer> {
+public final class PkiRevokeCommand implements Callable<Integer> {
   /** The time within which running components reload a renewed certificate. */
   private static final Duration RELOAD_DELAY = Duration.ofSeconds(2);
 
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private PkiCommand.DirOption dirOption = new PkiCommand.DirOption();
+  @Mixin private PkiDirOption dirOption = new PkiDirOption();
 
   @Parameters(
       paramLabel = "SET/NAME|FILE|SET",
@@ -96,7 +105,7 @@ final class PkiRevokeCommand implements Callable<Integer> {
   }
 
   private Target targetBySerial() {
-    Optional<CertificateSet> set = CertificateSet.named(arguments.getFirst());
+    Optional<CertificateSet> set = CertificateNames.parseSet(arguments.getFirst());
     if (arguments.size() != 1 || set.isEmpty() || !serial.matches("[0-9a-fA-F]{1,40}")) {
       throw new ParameterException(
           spec.commandLine(),
@@ -117,7 +126,7 @@ final class PkiRevokeCommand implements Callable<Integer> {
       List<Renewal.Leaf> clusterLeaves)
       throws IOException {
     int before = targets.size();
-    Optional<Renewal.Leaf> leaf = Renewal.Leaf.parse(argument);
+    Optional<Renewal.Leaf> leaf = CertificateNames.parseLeaf(argument);
     if (leaf.isPresent()) {
       CertificateSet set = leaf.get().set();
       String name = leaf.get().name();

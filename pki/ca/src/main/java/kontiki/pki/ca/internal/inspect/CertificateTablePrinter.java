@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.inspect;
 
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -7,17 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import javax.security.auth.x500.X500Principal;
-import kontiki.pki.ca.internal.inspect.ListedCertificate;
+import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.internal.cli.PkiCliFormats;
 import kontiki.pki.ca.internal.inspect.ListedCertificate.Kind;
+import kontiki.pki.ca.internal.x509.CertificateSubject;
 
 /**
  * Formats certificates as a table with the columns of {@code kubeadm certs check-expiration}.
  * Stateless.
  */
-final class CertificateTablePrinter {
+public final class CertificateTablePrinter {
   private CertificateTablePrinter() {}
 
-  static List<String> format(
+  public static List<String> format(
       List<ListedCertificate> certificates,
       SortedMap<String, CertificateEnds> others,
       Instant now) {

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -9,11 +9,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Holding;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.internal.files.KeyPairLoader;
 import kontiki.pki.ca.internal.files.KubeconfigCertificates;
 import kontiki.pki.ca.internal.files.Pkcs12Codec;
 import kontiki.pki.ca.internal.files.Pkcs12PassphraseOption;
 import kontiki.pki.ca.internal.files.PkiFiles;
 import kontiki.pki.ca.internal.inspect.TrustedCaSets;
+import kontiki.pki.ca.internal.x509.SubjectIdentity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -39,9 +46,9 @@ import picocli.CommandLine.Spec;
       "  kontiki pki export alice.crt --kubeconfig alice.kubeconfig --server https://10.0.0.5:6443",
       "  kontiki pki export store-client/kv --pkcs12 kv.p12 --passphrase-file secret"
     })
-final class PkiExportCommand implements Callable<Integer> {
+public final class PkiExportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private PkiCommand.DirOption dirOption = new PkiCommand.DirOption();
+  @Mixin private PkiDirOption dirOption = new PkiDirOption();
   @Mixin private Pkcs12PassphraseOption passphrase = new Pkcs12PassphraseOption();
 
   @Parameters(
@@ -70,7 +77,7 @@ final class PkiExportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PkiDirectory directory = PkiDirectory.open(dirOption.path());
-    Holding certAndKey = Holding.of(source, directory);
+    Holding certAndKey = KeyPairLoader.load(source, directory);
     TrustedCaSets sets = TrustedCaSets.of(directory);
     X509Certificate leaf = certAndKey.chain().getFirst();
     CertificateSet set =

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.files;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,8 +10,14 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import kontiki.pki.ca.internal.files.CaStore;
-import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.Renewal;
+import kontiki.pki.ca.Revocations;
+import kontiki.pki.ca.internal.x509.CertificateAuthority;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
 
 /**
  * Rotates the CA of a set while it is in use, in three phases: trust both CAs, reissue all
@@ -19,9 +25,9 @@ import kontiki.pki.ca.internal.files.PkiFiles;
  * SET/next} holds the new CA until the end) and every step is idempotent, so an interrupted
  * rotation resumes when run again. Not thread-safe.
  */
-final class CaRotation {
+public final class CaRotation {
   /** A phase of the rotation. All users of the CA must reload the files before the next phase. */
-  enum Phase {
+  public enum Phase {
     TRUST("both the old and the new CA are trusted"),
     ISSUE("all certificates were reissued by the new CA"),
     DROP("the old CA is no longer trusted");
@@ -33,7 +39,7 @@ final class CaRotation {
     }
 
     /** Returns the message to print when the phase is complete. */
-    String completionMessage() {
+    public String completionMessage() {
       return completionMessage;
     }
   }
@@ -50,7 +56,7 @@ final class CaRotation {
   private final Path stagedCertificate;
   private final Path stagedKey;
 
-  CaRotation(PkiDirectory directory, CertificateSet set, InstantSource clock) {
+  public CaRotation(PkiDirectory directory, CertificateSet set, InstantSource clock) {
     this.directory = directory;
     this.caStore = new CaStore(directory);
     this.set = set;
@@ -61,7 +67,7 @@ final class CaRotation {
   }
 
   /** Returns the phase to run or resume next. */
-  Phase phase() throws IOException {
+  public Phase phase() throws IOException {
     if (!Files.exists(stagedCertificate) || !caStore.bundle(set).contains(newCa())) {
       return Phase.TRUST;
     }
@@ -79,7 +85,7 @@ final class CaRotation {
    *
    * @throws PkiException if the set's CA cannot sign on this host
    */
-  void run(Phase phase) throws IOException {
+  public void run(Phase phase) throws IOException {
     for (Step step : steps(phase)) {
       step.apply();
     }
@@ -99,10 +105,12 @@ final class CaRotation {
 
   private Step locked(Step step) {
     return () ->
-        directory.withLock(() -> {
-          step.apply();
-          return step;
-        });
+        PkiDirectoryLock.withLock(
+            directory,
+            () -> {
+              step.apply();
+              return step;
+            });
   }
 
   private X509Certificate newCa() throws IOException {

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.inspect;
 
 import java.io.ByteArrayInputStream;
 import java.security.PrivateKey;
@@ -11,16 +11,23 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.Revocations;
+import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.internal.files.Pkcs12Codec;
+import kontiki.pki.ca.internal.x509.KeyCodec;
+import kontiki.pki.ca.internal.x509.ParsedCsr;
+import kontiki.pki.ca.internal.x509.PemBlocks;
 
 /**
  * The certificates, CSRs, CRLs and keys in a PEM, DER, PKCS #7 or PKCS #12 file. Immutable.
  *
  * @param certificates in file order
  */
-record PkiFileContents(
+public record PkiFileContents(
     List<X509Certificate> certificates,
-    List<CertificateRequest> requests,
+    List<ParsedCsr> requests,
     List<X509CRL> crls,
     List<PrivateKey> keys,
     List<PublicKey> publicKeys,
@@ -28,7 +35,7 @@ record PkiFileContents(
 
   private static final class Builder {
     private final List<X509Certificate> certificates = new ArrayList<>();
-    private final List<CertificateRequest> requests = new ArrayList<>();
+    private final List<ParsedCsr> requests = new ArrayList<>();
     private final List<X509CRL> crls = new ArrayList<>();
     private final List<PrivateKey> keys = new ArrayList<>();
     private final List<PublicKey> publicKeys = new ArrayList<>();
@@ -52,11 +59,11 @@ record PkiFileContents(
    * @param origin the source of the bytes, for error messages
    * @throws PkiException if the file has no supported object, or a malformed one
    */
-  static PkiFileContents read(byte[] bytes, Supplier<char[]> passphrase, String origin) {
+  public static PkiFileContents read(byte[] bytes, Supplier<char[]> passphrase, String origin) {
     Builder builder = new Builder();
     String text = TextFiles.decodeLeniently(bytes);
     if (text.contains("-----BEGIN ")) {
-      for (Pem.Block block : Pem.blocks(text, origin)) {
+      for (PemBlocks.Block block : PemBlocks.blocks(text, origin)) {
         addBlock(builder, block, origin);
       }
     } else {
@@ -69,14 +76,14 @@ record PkiFileContents(
     return contents;
   }
 
-  private static void addBlock(Builder builder, Pem.Block block, String origin) {
-    String pem = Pem.encode(block.label(), block.der());
+  private static void addBlock(Builder builder, PemBlocks.Block block, String origin) {
+    String pem = PemBlocks.encode(block.label(), block.der());
     switch (block.label()) {
       case "CERTIFICATE", "X509 CERTIFICATE", "PKCS7", "CMS" ->
           builder.certificates.addAll(certificates(block.der(), origin));
       case "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST" ->
           builder.requests.add(
-              CertificateRequest.parse(Pem.encode("CERTIFICATE REQUEST", block.der())));
+              ParsedCsr.parse(PemBlocks.encode("CERTIFICATE REQUEST", block.der())));
       case "X509 CRL" -> builder.crls.addAll(Revocations.parse(block.der(), origin));
       case "PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY" ->
           builder.keys.add(Pem.privateKey(pem, origin));
@@ -105,9 +112,8 @@ record PkiFileContents(
             () -> builder.certificates.addAll(certificates(der, origin)),
             () -> builder.crls.addAll(Revocations.parse(der, origin)),
             () ->
-                builder.requests.add(
-                    CertificateRequest.parse(Pem.encode("CERTIFICATE REQUEST", der))),
-            () -> builder.keys.add(Pem.pkcs8(der, origin)));
+                builder.requests.add(ParsedCsr.parse(PemBlocks.encode("CERTIFICATE REQUEST", der))),
+            () -> builder.keys.add(KeyCodec.pkcs8(der, origin)));
     for (Runnable reader : readers) {
       if (tryRead(reader)) {
         return;

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.files;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,8 +9,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import kontiki.pki.ca.internal.files.CaStore;
-import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * Imports an operator's CA, with or without its key, and externally signed certificates into a set.
  * Invalid input is rejected and changes nothing. Thread-safe.
  */
-final class CertificateSetImporter {
+public final class CertificateSetImporter {
   private final PkiDirectory directory;
   private final CaStore caStore;
   private final CertificateSet set;
 
-  CertificateSetImporter(PkiDirectory directory, CertificateSet set) {
+  public CertificateSetImporter(PkiDirectory directory, CertificateSet set) {
     this.directory = directory;
     this.caStore = new CaStore(directory);
     this.set = set;
@@ -35,24 +38,26 @@ final class CertificateSetImporter {
    * @param key null for an external CA
    * @throws PkiException if it cannot be the set's CA; the message says why
    */
-  void importCa(X509Certificate ca, @Nullable PrivateKey key, Instant now) {
+  public void importCa(X509Certificate ca, @Nullable PrivateKey key, Instant now) {
     String subject = ca.getSubjectX500Principal().getName();
     CertificateChecks.caError(ca, now)
         .ifPresent(reason -> reject(subject + " cannot be used as a CA: it " + reason));
     if (key != null && !Pem.matches(ca, key)) {
       reject("the key does not match " + subject);
     }
-    directory.withLock(() -> {
-      requireNoConflict(ca, key);
-      PkiFiles.createDirectories(directory.root().resolve(set.directory()));
-      if (key == null) {
-        caStore.markExternal(set);
-      } else {
-        PkiFiles.writePrivate(directory.authorityKey(set), Pem.encode(key));
-      }
-      PkiFiles.writePublic(directory.authority(set), Pem.encode(ca));
-      return set;
-    });
+    PkiDirectoryLock.withLock(
+        directory,
+        () -> {
+          requireNoConflict(ca, key);
+          PkiFiles.createDirectories(directory.root().resolve(set.directory()));
+          if (key == null) {
+            caStore.markExternal(set);
+          } else {
+            PkiFiles.writePrivate(directory.authorityKey(set), Pem.encode(key));
+          }
+          PkiFiles.writePublic(directory.authority(set), Pem.encode(ca));
+          return set;
+        });
   }
 
   private void requireNoConflict(X509Certificate ca, @Nullable PrivateKey key) throws IOException {
@@ -89,24 +94,27 @@ final class CertificateSetImporter {
    * @param chain the leaf certificate first, then any intermediate CAs
    * @throws PkiException if they are not valid for this name; the message says why
    */
-  void importCertificate(String name, List<X509Certificate> chain, PrivateKey key, Instant now) {
+  public void importCertificate(
+      String name, List<X509Certificate> chain, PrivateKey key, Instant now) {
     LeafCertificateSpec leaf =
         LeafCertificateSpec.forName(set, name)
             .orElseThrow(() ->
                 new PkiException(set.directory() + "/" + name + ": no such name in this set"));
-    directory.withLock(() -> {
-      if (!Files.exists(directory.authority(set))) {
-        reject("the set has no CA yet: import it first with --authority");
-      }
-      validationError(leaf, chain, key, now)
-          .ifPresent(
-              reason -> reject("the certificate cannot be used for " + name + ": " + reason));
-      StringBuilder text = new StringBuilder();
-      chain.forEach(one -> text.append(Pem.encode(one)));
-      PkiFiles.writePrivate(directory.key(set, name), Pem.encode(key));
-      PkiFiles.writePublic(directory.certificate(set, name), text.toString());
-      return set;
-    });
+    PkiDirectoryLock.withLock(
+        directory,
+        () -> {
+          if (!Files.exists(directory.authority(set))) {
+            reject("the set has no CA yet: import it first with --authority");
+          }
+          validationError(leaf, chain, key, now)
+              .ifPresent(
+                  reason -> reject("the certificate cannot be used for " + name + ": " + reason));
+          StringBuilder text = new StringBuilder();
+          chain.forEach(one -> text.append(Pem.encode(one)));
+          PkiFiles.writePrivate(directory.key(set, name), Pem.encode(key));
+          PkiFiles.writePublic(directory.certificate(set, name), text.toString());
+          return set;
+        });
   }
 
   private Optional<String> validationError(
@@ -129,7 +137,7 @@ final class CertificateSetImporter {
    *
    * @throws PkiException listing the missing or invalid certificates
    */
-  void requireComplete(List<LeafCertificateSpec> leaves, Instant now) throws IOException {
+  public void requireComplete(List<LeafCertificateSpec> leaves, Instant now) throws IOException {
     List<String> missing = new ArrayList<>();
     for (LeafCertificateSpec leaf : leaves) {
       if (leaf.set() == set) {

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.inspect;
 
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -11,13 +11,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import kontiki.pki.ca.CertificateRequest.NameKind;
-import kontiki.pki.ca.internal.inspect.TrustedCaSets;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.Revocations;
+import kontiki.pki.ca.internal.cli.PkiCliFormats;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
+import kontiki.pki.ca.internal.x509.ParsedCsr;
+import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
 /**
  * Builds the text that describes the certificates, CSRs, CRLs and keys in a file. Single-use; not
  * thread-safe.
  */
-final class InspectionReport {
+public final class InspectionReport {
   private static final int MAX_REVOKED_ENTRIES = 20;
 
   private final TrustedCaSets sets;
@@ -30,7 +35,7 @@ final class InspectionReport {
   }
 
   /** Returns the report for a whole file. */
-  static List<String> of(PkiFileContents contents, TrustedCaSets sets, Instant now) {
+  public static List<String> of(PkiFileContents contents, TrustedCaSets sets, Instant now) {
     InspectionReport report = new InspectionReport(sets, now);
     report.addChain(contents.certificates());
     contents.requests().forEach(report::add);
@@ -46,7 +51,7 @@ final class InspectionReport {
   }
 
   /** Returns the report for a chain presented by a server. */
-  static List<String> ofChain(List<X509Certificate> chain, TrustedCaSets sets, Instant now) {
+  public static List<String> ofChain(List<X509Certificate> chain, TrustedCaSets sets, Instant now) {
     InspectionReport report = new InspectionReport(sets, now);
     report.addChain(chain);
     return List.copyOf(report.lines);
@@ -68,7 +73,7 @@ final class InspectionReport {
     }
   }
 
-  private void add(CertificateRequest request) {
+  private void add(ParsedCsr request) {
     lines.add("a certificate signing request");
     lines.add(CertificateDescriber.formatField("subject", SubjectIdentity.of(request).toString()));
     for (NameKind kind : Set.copyOf(request.nameKinds()).stream().sorted().toList()) {

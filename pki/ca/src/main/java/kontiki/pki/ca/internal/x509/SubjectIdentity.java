@@ -1,8 +1,8 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.x509;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
-import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
+import kontiki.pki.ca.PkiException;
 
 /**
  * The user and groups of a certificate, as the cluster's servers read them.
@@ -23,7 +23,7 @@ public record SubjectIdentity(String name, List<String> groups, boolean hasExtra
   }
 
   /** Reads a CSR's subject. */
-  static SubjectIdentity of(CertificateRequest request) {
+  public static SubjectIdentity of(ParsedCsr request) {
     return of(request.parsedSubject());
   }
 

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,11 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiCliRunner;
 import kontiki.pki.ca.PkiCliRunner.Outcome;
+import kontiki.pki.ca.internal.inspect.CertificateDescriber;
 import kontiki.pki.ca.internal.inspect.TrustedCaSets;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.cli;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -9,6 +9,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.internal.files.CertificateNames;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -26,10 +28,10 @@ public final class PkiCliFormats {
   }
 
   /** Parses the name of a certificate set. */
-  static final class SetConverter implements ITypeConverter<CertificateSet> {
+  public static final class SetConverter implements ITypeConverter<CertificateSet> {
     @Override
     public CertificateSet convert(String text) {
-      return CertificateSet.named(text)
+      return CertificateNames.parseSet(text)
           .orElseThrow(() ->
               new TypeConversionException(
                   "'"
@@ -56,7 +58,7 @@ public final class PkiCliFormats {
   }
 
   /** Parses durations such as 90m, 12h, 30d, 2w and 1y. */
-  static final class DurationConverter implements ITypeConverter<Duration> {
+  public static final class DurationConverter implements ITypeConverter<Duration> {
     private static final Pattern FORMAT = Pattern.compile("(\\d{1,6})([mhdwy])");
 
     @Override

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.inspect;
 
 import java.security.Key;
 import java.security.cert.X509Certificate;
@@ -9,17 +9,20 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import kontiki.pki.ca.internal.inspect.TrustedCaSets;
+import kontiki.pki.ca.KeyPin;
+import kontiki.pki.ca.internal.cli.PkiCliFormats;
+import kontiki.pki.ca.internal.x509.CertificateChecks;
+import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
 /** Describes a certificate and its problems for display. Immutable. */
-final class CertificateDescriber {
+public final class CertificateDescriber {
   private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
   private static final int MIN_RSA_BITS = 2048;
 
   private final TrustedCaSets sets;
   private final Instant now;
 
-  CertificateDescriber(TrustedCaSets sets, Instant now) {
+  public CertificateDescriber(TrustedCaSets sets, Instant now) {
     this.sets = sets;
     this.now = now;
   }
@@ -70,13 +73,13 @@ final class CertificateDescriber {
   }
 
   /** Returns warnings for the operator, one sentence each; empty if there are none. */
-  List<String> warnings(X509Certificate certificate) {
+  public List<String> warnings(X509Certificate certificate) {
     List<String> warnings = new ArrayList<>();
     Instant until = certificate.getNotAfter().toInstant();
     CertificateChecks.validityError(certificate, now)
         .ifPresent(reason -> warnings.add("it " + reason));
     // Do not warn about a short-lived certificate until it is due for renewal.
-    boolean isDue = !now.isBefore(Renewal.renewalTime(certificate));
+    boolean isDue = !now.isBefore(CertificateChecks.renewalTime(certificate));
     if (isDue && until.isAfter(now) && until.isBefore(now.plus(EXPIRY_WARNING_PERIOD))) {
       warnings.add(
           "it expires soon: in "

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,9 +10,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
-import kontiki.pki.ca.CaRotation.Phase;
-import kontiki.pki.ca.CaRotation.Step;
-import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.PkiCliRunner;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.Revocations;
+import kontiki.pki.ca.internal.files.CaRotation.Phase;
+import kontiki.pki.ca.internal.files.CaRotation.Step;
 import kontiki.pki.ca.internal.inspect.PkiVerifier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

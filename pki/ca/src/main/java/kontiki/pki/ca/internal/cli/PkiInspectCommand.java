@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -12,8 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.internal.files.KubeconfigCertificates;
 import kontiki.pki.ca.internal.files.Pkcs12PassphraseOption;
+import kontiki.pki.ca.internal.inspect.InspectionReport;
+import kontiki.pki.ca.internal.inspect.PkiFileContents;
 import kontiki.pki.ca.internal.inspect.TrustedCaSets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,11 +42,11 @@ import picocli.CommandLine.Spec;
       "  kontiki pki inspect ~/.kube/config",
       "  kontiki pki inspect --passphrase-file secret alice.p12"
     })
-final class PkiInspectCommand implements Callable<Integer> {
+public final class PkiInspectCommand implements Callable<Integer> {
   private static final long MAX_FILE_BYTES = 16L << 20;
 
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private PkiCommand.DirOption dirOption = new PkiCommand.DirOption();
+  @Mixin private PkiDirOption dirOption = new PkiDirOption();
   @Mixin private Pkcs12PassphraseOption passphrase = new Pkcs12PassphraseOption();
 
   @Parameters(paramLabel = "FILE", arity = "1..*", description = "Files to inspect.")

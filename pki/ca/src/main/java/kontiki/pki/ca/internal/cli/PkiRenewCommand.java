@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.cli;
 
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -7,6 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.Renewal;
+import kontiki.pki.ca.internal.files.CertificateNames;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,9 +38,9 @@ import picocli.CommandLine.Spec;
       "  # renew all; from now on each is valid for 30 days and renewed after 20",
       "  kontiki pki renew --dir pki --all --life 30d"
     })
-final class PkiRenewCommand implements Callable<Integer> {
+public final class PkiRenewCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private PkiCommand.DirOption dirOption = new PkiCommand.DirOption();
+  @Mixin private PkiDirOption dirOption = new PkiDirOption();
 
   @Option(names = "--all", description = "Renew all certificates, even if they are not due.")
   private boolean all;
@@ -79,7 +82,7 @@ final class PkiRenewCommand implements Callable<Integer> {
   }
 
   private Renewal.Leaf parseLeaf(String text) {
-    return Renewal.Leaf.parse(text)
+    return CertificateNames.parseLeaf(text)
         .orElseThrow(() ->
             new ParameterException(
                 spec.commandLine(),

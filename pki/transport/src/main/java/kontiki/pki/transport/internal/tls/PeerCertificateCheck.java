@@ -1,4 +1,4 @@
-package kontiki.pki.transport;
+package kontiki.pki.transport.internal.tls;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
@@ -7,8 +7,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import kontiki.pki.ca.HostNames;
+import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
-import kontiki.pki.transport.internal.tls.DiagnosticTrustManager;
+import kontiki.pki.ca.internal.x509.CertificateSubject;
+import kontiki.pki.transport.Admission;
+import kontiki.pki.transport.GrpcPeer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An {@link Admission} with its CRLs loaded. A CRL applies to the certificates of its issuer, and
@@ -16,7 +21,9 @@ import kontiki.pki.transport.internal.tls.DiagnosticTrustManager;
  */
 public record PeerCertificateCheck(
     List<X509CRL> crls, List<String> commonNames, List<String> hostnames) {
-  static final PeerCertificateCheck ALLOW_ALL =
+  private static final Logger LOG = LoggerFactory.getLogger(GrpcPeer.class);
+
+  public static final PeerCertificateCheck ALLOW_ALL =
       new PeerCertificateCheck(List.of(), List.of(), List.of());
 
   /** Thrown for a certificate that its CA has revoked. */
@@ -38,7 +45,7 @@ public record PeerCertificateCheck(
       }
     }
     X509Certificate leaf = chain[0];
-    if (!commonNames.isEmpty() && !commonNames.contains(GrpcPeer.commonName(leaf))) {
+    if (!commonNames.isEmpty() && !commonNames.contains(commonName(leaf))) {
       throw new CertificateException(
           DiagnosticTrustManager.describe(leaf)
               + " is not allowed: its common name is not one of "
@@ -50,6 +57,19 @@ public record PeerCertificateCheck(
           DiagnosticTrustManager.describe(leaf)
               + " is not allowed: it is not valid for any of "
               + hostnames);
+    }
+  }
+
+  /**
+   * Returns an empty string if there is no common name or the subject is ambiguous, so that the
+   * caller is not authenticated as a user.
+   */
+  public static String commonName(X509Certificate certificate) {
+    try {
+      return CertificateSubject.of(certificate).user();
+    } catch (PkiException ambiguous) {
+      LOG.warn("a client certificate names no user: {}", ambiguous.getMessage());
+      return "";
     }
   }
 }

@@ -1,4 +1,4 @@
-package kontiki.pki.ca;
+package kontiki.pki.ca.internal.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -11,10 +11,17 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.internal.files.CaStore;
 import kontiki.pki.ca.internal.files.IssuedCertificateStore;
+import kontiki.pki.ca.internal.files.PkiDirectoryLock;
 import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
+import kontiki.pki.ca.internal.x509.ParsedCsr;
+import kontiki.pki.ca.internal.x509.SubjectIdentity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,9 +49,9 @@ import picocli.CommandLine.Spec;
       "  # a node-to-node server, from a CSR so that its key never leaves its host",
       "  kontiki pki issue node cache --san c.example.com,10.0.0.9 --request cache.csr"
     })
-final class PkiIssueCommand implements Callable<Integer> {
+public final class PkiIssueCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private PkiCommand.DirOption dirOption = new PkiCommand.DirOption();
+  @Mixin private PkiDirOption dirOption = new PkiDirOption();
 
   @Parameters(
       index = "0",
@@ -117,7 +124,7 @@ final class PkiIssueCommand implements Callable<Integer> {
       issued = issue(directory, leaf, keys.getPublic(), now);
       PkiFiles.writePrivate(keyFile, CertificateAuthority.encode(keys));
     } else {
-      issued = issue(directory, leaf, CertificateRequest.parse(PkiFiles.read(csrFile)).key(), now);
+      issued = issue(directory, leaf, ParsedCsr.parse(PkiFiles.read(csrFile)).key(), now);
     }
     PkiFiles.writePublic(certificateFile, Pem.encode(issued));
     PrintWriter stdout = spec.commandLine().getOut();
@@ -139,13 +146,15 @@ final class PkiIssueCommand implements Callable<Integer> {
 
   private X509Certificate issue(
       PkiDirectory directory, LeafCertificateSpec leaf, PublicKey key, Instant now) {
-    return directory.withLock(() -> {
-      CertificateAuthority ca = new CaStore(directory).load(set, now);
-      X509Certificate issued = ca.issue(leaf, key, validity, now);
-      // Save the copy before handing out the certificate, so that it can always be revoked.
-      new IssuedCertificateStore(directory).save(set, issued, now);
-      return issued;
-    });
+    return PkiDirectoryLock.withLock(
+        directory,
+        () -> {
+          CertificateAuthority ca = new CaStore(directory).load(set, now);
+          X509Certificate issued = ca.issue(leaf, key, validity, now);
+          // Save the copy before handing out the certificate, so that it can always be revoked.
+          new IssuedCertificateStore(directory).save(set, issued, now);
+          return issued;
+        });
   }
 
   private LeafCertificateSpec leafSpec() {

@@ -1,0 +1,53 @@
+package kontiki.pki.ca.internal.x509;
+
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import kontiki.pki.ca.PkiException;
+
+/** Reads and writes PEM blocks (RFC 7468) of any type. Depends only on the JDK. */
+public final class PemBlocks {
+  private static final int LINE_LENGTH = 64;
+
+  private PemBlocks() {}
+
+  /** A PEM block: the label from its BEGIN line, and its decoded content. */
+  public record Block(String label, byte[] der) {}
+
+  public static String encode(String label, byte[] der) {
+    String body = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(der);
+    return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+  }
+
+  /**
+   * Returns all PEM blocks, skipping any text between them.
+   *
+   * @throws PkiException if a block is truncated or is not base64
+   */
+  public static List<Block> blocks(String text, String origin) {
+    List<Block> blocks = new ArrayList<>();
+    int from = 0;
+    while (true) {
+      int begin = text.indexOf("-----BEGIN ", from);
+      if (begin < 0) {
+        return blocks;
+      }
+      int labelEnd = text.indexOf("-----", begin + 11);
+      String label = labelEnd < 0 ? "" : text.substring(begin + 11, labelEnd);
+      int end =
+          labelEnd < 0 || label.length() > LINE_LENGTH
+              ? -1
+              : text.indexOf("-----END " + label + "-----", labelEnd + 5);
+      if (end < 0) {
+        throw new PkiException(origin + ": ends in the middle of a PEM block");
+      }
+      try {
+        byte[] der = Base64.getMimeDecoder().decode(text.substring(labelEnd + 5, end));
+        blocks.add(new Block(label, der));
+      } catch (IllegalArgumentException e) {
+        throw new PkiException(origin + ": a PEM block is not base64", e);
+      }
+      from = end + 9;
+    }
+  }
+}
