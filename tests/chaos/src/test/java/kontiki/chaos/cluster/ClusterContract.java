@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.URI;
@@ -15,10 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.RangeRequest;
+import kontiki.pki.transport.GrpcChannels;
+import kontiki.pki.transport.TlsIdentity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -154,13 +156,25 @@ public abstract class ClusterContract {
   }
 
   @Test
-  void tlsHandshakeFailsWithoutClusterCertificates() throws IOException {
+  void memberRejectsClientWithoutCertificate() throws IOException {
     try (StoreCluster cluster = ready(1)) {
       ManagedChannel channel = cluster.connect("m1");
-      String authority = channel.authority();
+      URI url = URI.create("https://" + channel.authority());
       channel.shutdownNow();
-      assertThatThrownBy(() -> URI.create("https://" + authority + "/version").toURL().openStream())
-          .isInstanceOf(SSLException.class);
+      Path files = directory.resolve("pki/store-client");
+      Path ca = files.resolve("ca.crt");
+      // Both clients trust the member, so only the member can reject the second one.
+      TlsIdentity known = TlsIdentity.load(files.resolve("kv.crt"), files.resolve("kv.key"), ca);
+      int seconds = Math.toIntExact(READY_TIMEOUT.toSeconds());
+      put(GrpcChannels.open(List.of(url), known), "accepted", seconds);
+
+      ManagedChannel anonymous = GrpcChannels.open(List.of(url), TlsIdentity.trusting(ca));
+      assertThatThrownBy(() -> put(anonymous, "rejected", seconds))
+          .isInstanceOfSatisfying(
+              StatusRuntimeException.class,
+              failure ->
+                  assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE));
+      assertThat(get(cluster, "m1")).isEqualTo("accepted");
     }
   }
 
@@ -173,7 +187,11 @@ public abstract class ClusterContract {
   }
 
   private static void put(StoreCluster cluster, String member, String value, int seconds) {
-    ManagedChannel channel = cluster.connect(member);
+    put(cluster.connect(member), value, seconds);
+  }
+
+  /** Writes the value and closes the channel. */
+  private static void put(ManagedChannel channel, String value, int seconds) {
     try {
       KVGrpc.newBlockingStub(channel)
           .withDeadlineAfter(seconds, TimeUnit.SECONDS)
