@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.raft.proposal.ProposerLimits;
-import kontiki.pki.transport.ServiceNotice;
+import kontiki.pki.transport.SystemdNotifier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -187,9 +187,9 @@ public final class EtcdCommand implements Callable<Integer> {
         LOG.warn("waiting for quorum: a majority of members must be up and reach each other");
       }
     }
-    String notifySocket = System.getenv(ServiceNotice.VARIABLE);
+    String notifySocket = System.getenv(SystemdNotifier.VARIABLE);
     if (ready && notifySocket != null) {
-      ServiceNotice.ready(Path.of(notifySocket));
+      SystemdNotifier.notifyReady(Path.of(notifySocket));
     }
     failed.await();
     // The disk can no longer be trusted, so halt without a graceful shutdown.

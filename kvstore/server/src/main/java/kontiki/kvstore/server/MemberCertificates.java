@@ -10,7 +10,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.stream.Stream;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.SelfMade;
+import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ final class MemberCertificates {
               .map(url -> EndpointUrl.parse("--listen-client-urls", url).host())
               .distinct()
               .toList();
-      SelfMade.make(
+      SelfSignedCertificates.ensure(
           CertificateSet.STORE_CLIENT, files.chain(), files.key(), hosts, clock.instant());
     }
     return load("client", files, clock);
@@ -40,7 +40,7 @@ final class MemberCertificates {
   static TlsIdentity forPeers(EtcdConfig.Certificates files, InstantSource clock)
       throws IOException {
     if (files.isSelfSigned()) {
-      SelfMade.make(
+      SelfSignedCertificates.ensure(
           CertificateSet.STORE_PEER, files.chain(), files.key(), List.of(), clock.instant());
     }
     return load("peer", files, clock);

@@ -19,7 +19,7 @@ import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.wire.SniCertificateSelector;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiException;
-import kontiki.pki.ca.SelfMade;
+import kontiki.pki.ca.SelfSignedCertificates;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +33,7 @@ final class CertificateCache {
 
   /** A valid version of a Secret, with one TLS context for each client certificate setting. */
   private record ValidKeyPair(
-      SelfMade.Pair pair, Map<ClientCertificatePolicy, SslContext> contexts) {}
+      SelfSignedCertificates.Pair pair, Map<ClientCertificatePolicy, SslContext> contexts) {}
 
   private record Entry(
       String version, Optional<ValidKeyPair> lastValid, Optional<String> problem) {}
@@ -49,8 +49,9 @@ final class CertificateCache {
    * @param secrets looks up a Secret by {@code namespace/name}
    */
   CertificateCache(Instant now, Function<String, Optional<Secret>> secrets) {
-    SelfMade.Pair pair =
-        SelfMade.pair(CertificateSet.API_SERVER, List.of("no-certificate-for-this-host"), now);
+    SelfSignedCertificates.Pair pair =
+        SelfSignedCertificates.generate(
+            CertificateSet.API_SERVER, List.of("no-certificate-for-this-host"), now);
     this.fallback =
         SniCertificateSelector.context(pair.certificates(), pair.key(), "fallback certificate");
     this.secrets = secrets;
@@ -163,7 +164,8 @@ final class CertificateCache {
                 "Secret " + name + " does not exist, or its type is not kubernetes.io/tls"));
     ValidKeyPair valid =
         new ValidKeyPair(
-            new SelfMade.Pair(text(secret, "tls.crt"), text(secret, "tls.key")), new HashMap<>());
+            new SelfSignedCertificates.Pair(text(secret, "tls.crt"), text(secret, "tls.key")),
+            new HashMap<>());
     context(valid, new ListenerGroup.TlsSettings(name));
     return valid;
   }

@@ -16,7 +16,7 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.SelfMade;
+import kontiki.pki.ca.SelfSignedCertificates;
 import org.junit.jupiter.api.Test;
 
 class CaConfigMapPollerTest {
@@ -27,7 +27,8 @@ class CaConfigMapPollerTest {
   private final AtomicInteger changes = new AtomicInteger();
   private final CaConfigMapPoller cas = new CaConfigMapPoller(api, clock, changes::incrementAndGet);
   private final String pem =
-      SelfMade.pair(CertificateSet.API_SERVER, List.of("a.test"), clock.instant()).certificates();
+      SelfSignedCertificates.generate(CertificateSet.API_SERVER, List.of("a.test"), clock.instant())
+          .certificates();
 
   private void create(String name, String text) {
     maps.create(

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import kontiki.node.gateway.route.BackendTls;
 import kontiki.node.gateway.route.BackendTls.Trust;
 import kontiki.node.gateway.route.RouteBackend;
-import kontiki.pki.ca.SelfMade;
+import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 class PodTlsTest {
   private static final String HOST = "web.example";
 
-  private final SelfMade.Pair pair = TestGateway.pair(HOST);
+  private final SelfSignedCertificates.Pair pair = TestGateway.pair(HOST);
   private final ConcurrentHashMap<Integer, Boolean> connections = new ConcurrentHashMap<>();
   private TestGateway gateway;
   private TlsServer pod;

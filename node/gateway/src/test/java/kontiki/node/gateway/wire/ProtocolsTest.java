@@ -42,7 +42,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import kontiki.pki.ca.SelfMade;
+import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.transport.Duplex;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.Headers;
@@ -69,7 +69,7 @@ class ProtocolsTest {
 
   @Test
   void servesHttp2OverTls() throws Exception {
-    SelfMade.Pair pair = TestGateway.pair("localhost");
+    SelfSignedCertificates.Pair pair = TestGateway.pair("localhost");
     gateway.serveCertificate("localhost", pair);
     SSLContext trust = TlsIdentity.ofPem(null, null, pair.certificates()).sslContext();
     try (TestBackendServer pod =
@@ -103,7 +103,7 @@ class ProtocolsTest {
 
   @Test
   void selectsCertificateBySni() throws Exception {
-    SelfMade.Pair first = TestGateway.pair("a.example");
+    SelfSignedCertificates.Pair first = TestGateway.pair("a.example");
     gateway.serveCertificate("a.example", first);
     X509Certificate shown = presentedCertificate("a.example");
     assertThat(names(shown)).contains("a.example");

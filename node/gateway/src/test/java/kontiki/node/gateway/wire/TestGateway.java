@@ -24,7 +24,7 @@ import kontiki.node.gateway.route.RoutePolicy;
 import kontiki.node.gateway.route.RouteTable;
 import kontiki.node.gateway.route.Router;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.SelfMade;
+import kontiki.pki.ca.SelfSignedCertificates;
 
 /** A gateway on loopback whose routes and certificates a test can change at any time. */
 final class TestGateway implements AutoCloseable {
@@ -52,16 +52,16 @@ final class TestGateway implements AutoCloseable {
             registry);
   }
 
-  static SelfMade.Pair pair(String host) {
-    return SelfMade.pair(CertificateSet.API_SERVER, List.of(host), Instant.now());
+  static SelfSignedCertificates.Pair pair(String host) {
+    return SelfSignedCertificates.generate(CertificateSet.API_SERVER, List.of(host), Instant.now());
   }
 
-  static SslContext context(SelfMade.Pair pair) {
+  static SslContext context(SelfSignedCertificates.Pair pair) {
     return SniCertificateSelector.context(pair.certificates(), pair.key(), "test");
   }
 
   /** Starts serving a certificate for a host. */
-  void serveCertificate(String host, SelfMade.Pair pair) {
+  void serveCertificate(String host, SelfSignedCertificates.Pair pair) {
     certificates =
         new SniCertificateSelector(
             Map.of(HostPattern.of(host, HostPattern.Kind.ONE_LABEL), context(pair)),

@@ -30,7 +30,7 @@ import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.SelfMade;
+import kontiki.pki.ca.SelfSignedCertificates;
 
 /** Prepares a node's containerd: its configuration and the images needed at startup. */
 public final class ContainerdSetup {
@@ -50,7 +50,7 @@ public final class ContainerdSetup {
    */
   public static void ensureStreamingCertificate(DataDirLayout layout, String node)
       throws IOException {
-    SelfMade.makeLasting(
+    SelfSignedCertificates.ensureLongLived(
         CertificateSet.API_SERVER_NODE,
         layout.runtimeCertificate(node),
         layout.runtimeKey(node),

@@ -25,7 +25,7 @@ import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettings.Kind;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Pem;
-import kontiki.pki.ca.SelfMade;
+import kontiki.pki.ca.SelfSignedCertificates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,7 +109,8 @@ class RegistryCheckTest {
 
   @Test
   void privateCaMustBeTrustedUnlessInsecure() throws IOException, GeneralSecurityException {
-    SelfMade.Pair pair = SelfMade.pair(CertificateSet.NODE, List.of("127.0.0.1"), Instant.now());
+    SelfSignedCertificates.Pair pair =
+        SelfSignedCertificates.generate(CertificateSet.NODE, List.of("127.0.0.1"), Instant.now());
     List<X509Certificate> chain = Pem.certificates(pair.certificates(), "test");
     KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);

@@ -7,10 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
+import kontiki.orchestrator.api.tree.Interner;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.tree.Lately;
 import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +30,9 @@ public final class CachedObject {
   private static final byte[] API_VERSION = ascii("\"apiVersion\":\"");
 
   /** Interned because pods of one owner share their labels, and pods on one node share its name. */
-  private static final Lately<JsonObject> LABELS = new Lately<>();
+  private static final Interner<JsonObject> LABELS = new Interner<>();
 
-  private static final Lately<String> STRINGS = new Lately<>();
+  private static final Interner<String> STRINGS = new Interner<>();
 
   private final String key;
   private final long revision;
@@ -145,8 +145,8 @@ public final class CachedObject {
       JsonObject tree = tree();
       JsonObject labels = tree.ensureObject("metadata").ensureObject("labels");
       Map<String, String> fields = new HashMap<>(index.fieldsOf(tree));
-      fields.replaceAll((name, value) -> STRINGS.one(value));
-      cached = new SelectorAttributes(LABELS.one(labels.deepCopy()), Map.copyOf(fields));
+      fields.replaceAll((name, value) -> STRINGS.intern(value));
+      cached = new SelectorAttributes(LABELS.intern(labels.deepCopy()), Map.copyOf(fields));
       selectorAttributes = cached;
     }
     return cached;

@@ -13,9 +13,9 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
-import kontiki.orchestrator.api.openapi.JoinedDocuments;
 import kontiki.orchestrator.api.openapi.OpenApi;
 import kontiki.orchestrator.api.openapi.OpenApiProtobuf;
+import kontiki.orchestrator.api.openapi.OpenApiV2Merger;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.health.ServerVersion;
@@ -140,7 +140,7 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
   private static byte[] mergeV2(
       ResourceCatalog catalog, Map<GroupVersion, JsonObject> aggregatedSpecs, boolean protobuf) {
     JsonObject document = OpenApi.v2(catalog, release());
-    aggregatedSpecs.forEach((version, other) -> JoinedDocuments.join(document, other, version));
+    aggregatedSpecs.forEach((version, other) -> OpenApiV2Merger.merge(document, other, version));
     return protobuf ? OpenApiProtobuf.encode(document) : Json.write(document);
   }
 

@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.admission.policy;
 
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.orchestrator.api.apply.Overlay;
+import kontiki.orchestrator.api.apply.ApplyConfigurationMerger;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.cel.AdmissionVariables;
 import kontiki.orchestrator.api.cel.Budget;
@@ -134,7 +134,8 @@ public final class MutatingPolicyAdmission implements AdmissionPlugin {
       Mutation mutation, Variables variables, JsonObject object, ObjectSchema schema) {
     Budget budget = Budget.ofValidation();
     if (mutation.applies()) {
-      return Overlay.lay(schema.shape(), object, mutation.configuration(variables, budget));
+      return ApplyConfigurationMerger.merge(
+          schema.shape(), object, mutation.configuration(variables, budget));
     }
     try {
       return JsonPatch.apply(object, mutation.patch(variables, budget));

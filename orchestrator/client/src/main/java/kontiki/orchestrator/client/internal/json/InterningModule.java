@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import kontiki.orchestrator.api.tree.Lately;
+import kontiki.orchestrator.api.tree.Interner;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.BeanDescription;
@@ -32,30 +32,30 @@ public final class InterningModule {
   private InterningModule() {}
 
   public static JacksonModule module() {
-    Lately<Object> interner = new Lately<>();
+    Interner<Object> interner = new Interner<>();
     return new SimpleModule()
         .addDeserializer(String.class, new InterningStringDeserializer(interner))
         .setDeserializerModifier(new InterningModifier(interner));
   }
 
   private static final class InterningStringDeserializer extends StdScalarDeserializer<String> {
-    private final transient Lately<Object> interner;
+    private final transient Interner<Object> interner;
 
-    InterningStringDeserializer(Lately<Object> interner) {
+    InterningStringDeserializer(Interner<Object> interner) {
       super(String.class);
       this.interner = interner;
     }
 
     @Override
     public String deserialize(JsonParser in, DeserializationContext context) {
-      return (String) interner.one(in.getString());
+      return (String) interner.intern(in.getString());
     }
   }
 
   private static final class InterningModifier extends ValueDeserializerModifier {
-    private final transient Lately<Object> interner;
+    private final transient Interner<Object> interner;
 
-    InterningModifier(Lately<Object> interner) {
+    InterningModifier(Interner<Object> interner) {
       this.interner = interner;
     }
 
@@ -89,7 +89,7 @@ public final class InterningModule {
       return List.copyOf(out);
     }
 
-    void intern(Object owner, Lately<Object> interner) throws ReflectiveOperationException {
+    void intern(Object owner, Interner<Object> interner) throws ReflectiveOperationException {
       Object value = get.invoke(owner);
       Object shared =
           switch (value) {
@@ -98,9 +98,9 @@ public final class InterningModule {
             case Map<?, ?> map when map.isEmpty() -> Collections.emptyMap();
             case ArrayList<?> list -> {
               list.trimToSize();
-              yield interner.one(list);
+              yield interner.intern(list);
             }
-            default -> interner.one(value);
+            default -> interner.intern(value);
           };
       if (shared != value) {
         set.invoke(owner, shared);
@@ -109,12 +109,12 @@ public final class InterningModule {
   }
 
   private static final class InterningBeanDeserializer extends DelegatingDeserializer {
-    private final transient Lately<Object> interner;
+    private final transient Interner<Object> interner;
     private final transient List<CollectionProperty> properties;
 
     InterningBeanDeserializer(
         ValueDeserializer<?> deserializer,
-        Lately<Object> interner,
+        Interner<Object> interner,
         List<CollectionProperty> properties) {
       super(deserializer);
       this.interner = interner;
@@ -139,7 +139,7 @@ public final class InterningModule {
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("cannot call a getter or setter of a model", e);
       }
-      return interner.one(value);
+      return interner.intern(value);
     }
   }
 }

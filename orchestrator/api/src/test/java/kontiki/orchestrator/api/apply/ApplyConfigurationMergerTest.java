@@ -9,7 +9,7 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
 
-class OverlayTest {
+class ApplyConfigurationMergerTest {
   private static final StructType POD = BuiltinSchemas.struct("core/v1", "Pod");
 
   private static JsonObject json(String text) {
@@ -21,7 +21,7 @@ class OverlayTest {
     JsonObject pod =
         json("{'metadata':{'labels':{'a':'1'}},'spec':{'containers':[{'name':'a','image':'x'}]}}");
     JsonObject laid =
-        Overlay.lay(
+        ApplyConfigurationMerger.merge(
             POD,
             pod,
             json(
@@ -38,7 +38,7 @@ class OverlayTest {
   @Test
   void rejectsMutationOfAtomicFields() {
     JsonObject arguments = json("{'spec':{'containers':[{'name':'a','args':['b']}]}}");
-    assertThatThrownBy(() -> Overlay.lay(POD, json("{}"), arguments))
+    assertThatThrownBy(() -> ApplyConfigurationMerger.merge(POD, json("{}"), arguments))
         .hasMessage(
             "error applying patch: invalid ApplyConfiguration: may not mutate atomic arrays, maps"
                 + " or structs: .spec.containers[0].args");

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ServiceNoticeTest {
+class SystemdNotifierTest {
   @TempDir Path directory;
 
   @Test
@@ -40,7 +40,7 @@ class ServiceNoticeTest {
             .sync()
             .channel();
     try {
-      ServiceNotice.ready(socket);
+      SystemdNotifier.notifyReady(socket);
       assertThat(received.poll(10, TimeUnit.SECONDS)).isEqualTo("READY=1");
     } finally {
       manager.close().sync();

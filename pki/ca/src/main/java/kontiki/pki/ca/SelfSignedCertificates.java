@@ -1,0 +1,102 @@
+package kontiki.pki.ca;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.ca.internal.x509.CertificateAuthority;
+import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
+
+/**
+ * Generates a server certificate from a throwaway CA, whose key is discarded after signing.
+ * Connections are encrypted, and a client can authenticate the server by pinning the certificate.
+ * Stateless.
+ */
+public final class SelfSignedCertificates {
+  /** A certificate that expires sooner than this is regenerated. */
+  private static final Duration MIN_REMAINING_VALIDITY = Duration.ofDays(30);
+
+  private SelfSignedCertificates() {}
+
+  /**
+   * Generates the certificate and key files if they are missing or expire soon.
+   *
+   * @param set the set whose certificates have the usage that this one needs
+   * @param hosts the DNS names and IP addresses that the certificate is valid for
+   */
+  public static void ensure(
+      CertificateSet set, Path certificate, Path key, List<String> hosts, Instant now)
+      throws IOException {
+    ensure(set, certificate, key, hosts, CertificateAuthority.LEAF_VALIDITY, now);
+  }
+
+  /**
+   * Like {@link #ensure}, for a server that reads its certificate only at startup. The certificate
+   * is valid for as long as a CA, so the server never needs a restart to renew it.
+   */
+  public static void ensureLongLived(
+      CertificateSet set, Path certificate, Path key, List<String> hosts, Instant now)
+      throws IOException {
+    ensure(set, certificate, key, hosts, CertificateAuthority.CA_VALIDITY, now);
+  }
+
+  private static void ensure(
+      CertificateSet set,
+      Path certificate,
+      Path key,
+      List<String> hosts,
+      Duration validity,
+      Instant now)
+      throws IOException {
+    if (Files.exists(certificate) && Files.exists(key)) {
+      X509Certificate existing =
+          Pem.certificates(PkiFiles.read(certificate), certificate.toString()).getFirst();
+      if (existing.getNotAfter().toInstant().isAfter(now.plus(MIN_REMAINING_VALIDITY))) {
+        return;
+      }
+    }
+    Pair generated = generate(set, hosts, validity, now);
+    PkiFiles.createDirectories(certificate.resolveSibling("."));
+    // Write the certificate last: its presence means that the pair is complete.
+    Files.deleteIfExists(certificate);
+    PkiFiles.writePrivate(key, generated.key);
+    PkiFiles.writePublic(certificate, generated.certificates);
+  }
+
+  /** A certificate followed by its CA certificate, and its key, as PEM. */
+  public record Pair(String certificates, String key) {
+    @Override
+    public String toString() {
+      return "Pair[certificates=" + certificates + "]";
+    }
+  }
+
+  /** Generates a pair in memory. */
+  public static Pair generate(CertificateSet set, List<String> hosts, Instant now) {
+    return generate(set, hosts, CertificateAuthority.LEAF_VALIDITY, now);
+  }
+
+  private static Pair generate(
+      CertificateSet set, List<String> hosts, Duration validity, Instant now) {
+    CertificateAuthority ca =
+        CertificateAuthority.selfSigned("kontiki self-made", CertificateAuthority.newKeys(), now);
+    KeyPair keys = CertificateAuthority.newKeys();
+    LeafCertificateSpec.Use use =
+        set == CertificateSet.STORE_PEER
+            ? LeafCertificateSpec.Use.PEER
+            : LeafCertificateSpec.Use.SERVER;
+    X509Certificate leaf =
+        ca.issue(
+            new LeafCertificateSpec(set, "self-made", "kontiki", List.of(), use, hosts),
+            keys.getPublic(),
+            validity,
+            now);
+    return new Pair(
+        Pem.encode(leaf) + Pem.encode(ca.certificate()), CertificateAuthority.encode(keys));
+  }
+}
