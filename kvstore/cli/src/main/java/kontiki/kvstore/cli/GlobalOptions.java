@@ -6,11 +6,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import kontiki.kvstore.cli.output.CommandOutput;
-import kontiki.kvstore.cli.output.GoFormat;
 import kontiki.kvstore.cli.output.OutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The flags shared by all commands, with etcdctl's names and environment variables. */
@@ -121,7 +119,7 @@ public final class GlobalOptions {
     return OptionSpec.builder(name)
         .type(Duration.class)
         .paramLabel("TIME")
-        .converters(new GoDurationConverter())
+        .converters(new KvSubcommand.DurationConverter())
         .defaultValue(value);
   }
 
@@ -200,14 +198,6 @@ public final class GlobalOptions {
 
   boolean hex() {
     return hex.get();
-  }
-
-  /** Parses durations such as 5s, 200ms or 1m30s. */
-  static final class GoDurationConverter implements ITypeConverter<Duration> {
-    @Override
-    public Duration convert(String text) {
-      return GoFormat.parseDuration(text);
-    }
   }
 
   ResponsePrinter printer(OutputFormat.ResponseKind kind, CommandOutput out) {

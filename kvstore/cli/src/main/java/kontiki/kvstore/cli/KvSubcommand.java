@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import kontiki.kvstore.api.internal.GoDuration;
 import kontiki.kvstore.cli.output.GoFormat;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -110,7 +111,7 @@ public abstract class KvSubcommand extends AbstractKvCommand {
   public static final class DurationConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-      return GoFormat.parseDuration(text);
+      return GoDuration.parse(text);
     }
   }
 }

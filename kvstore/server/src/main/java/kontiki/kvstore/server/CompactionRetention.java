@@ -28,7 +28,7 @@ public sealed interface CompactionRetention {
         Duration period =
             number
                 ? Duration.ofHours(Math.min(count, 1_000_000))
-                : GoDuration.parse(flag, retention);
+                : DurationFlags.parse(flag, retention);
         yield period.isZero() ? new Everything() : new Period(period);
       }
       case "revision" -> {

@@ -63,9 +63,9 @@ final class CorruptionOptions {
     }
     return new CorruptionCheck.Settings(
         enabled.contains(INITIAL_CORRUPT_CHECK),
-        GoDuration.parse("--corrupt-check-time", interval),
+        DurationFlags.parse("--corrupt-check-time", interval),
         enabled.contains(COMPACT_HASH_CHECK)
-            ? GoDuration.parse("--compact-hash-check-time", compactionInterval)
+            ? DurationFlags.parse("--compact-hash-check-time", compactionInterval)
             : Duration.ZERO);
   }
 

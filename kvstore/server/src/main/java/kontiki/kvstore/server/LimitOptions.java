@@ -92,8 +92,8 @@ final class LimitOptions {
         requirePositive("--max-txn-ops", maxTxnOps),
         quotaBytes == 0 ? SpaceQuota.DEFAULT_BYTES : quotaBytes,
         requirePositive("--compaction-batch-limit", compactionRecords),
-        GoDuration.parse("--compaction-sleep-interval", compactionPause),
-        GoDuration.parse("--warning-unary-request-duration", slowRequest),
+        DurationFlags.parse("--compaction-sleep-interval", compactionPause),
+        DurationFlags.parse("--warning-unary-request-duration", slowRequest),
         CompactionRetention.parse(compactionMode, retention),
         maxRangeBytes <= 0 ? EtcdConfig.Limits.defaultRangeBytes() : maxRangeBytes,
         maxStreams <= 0 ? Integer.MAX_VALUE : (int) Math.min(Integer.MAX_VALUE, maxStreams));
@@ -107,7 +107,7 @@ final class LimitOptions {
         defaults.totalBufferBytes(),
         defaults.catchUpBytes(),
         limits().messageBytes(),
-        GoDuration.parse("--watch-progress-notify-interval", progressInterval));
+        DurationFlags.parse("--watch-progress-notify-interval", progressInterval));
   }
 
   private static int requirePositive(String flag, int value) {

@@ -1,8 +1,7 @@
 package kontiki.orchestrator.client;
 
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import kontiki.orchestrator.api.value.GoDuration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -11,27 +10,14 @@ import picocli.CommandLine.TypeConversionException;
  * 1h30m}.
  */
 public final class DurationFlag implements ITypeConverter<Duration> {
-  private static final Pattern PART = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
 
   @Override
   public Duration convert(String text) {
-    if (!text.matches("(" + PART.pattern() + ")+")) {
+    Long nanos = GoDuration.parse(text);
+    if (nanos == null || nanos < 0) {
       throw new TypeConversionException(
           "'" + text + "' is not a valid duration; use for example 500ms, 15s or 1h30m");
     }
-    Duration sum = Duration.ZERO;
-    Matcher parts = PART.matcher(text);
-    while (parts.find()) {
-      long count = Long.parseLong(parts.group(1));
-      sum =
-          sum.plus(
-              switch (parts.group(2)) {
-                case "ms" -> Duration.ofMillis(count);
-                case "s" -> Duration.ofSeconds(count);
-                case "m" -> Duration.ofMinutes(count);
-                default -> Duration.ofHours(count);
-              });
-    }
-    return sum;
+    return Duration.ofNanos(nanos);
   }
 }

@@ -12,7 +12,7 @@ class DurationFlagTest {
   private final DurationFlag flag = new DurationFlag();
 
   @ParameterizedTest
-  @CsvSource({"500ms,PT0.5S", "15s,PT15S", "5m0s,PT5M", "1h30m,PT1H30M", "0s,PT0S"})
+  @CsvSource({"500ms,PT0.5S", "15s,PT15S", "5m0s,PT5M", "1h30m,PT1H30M", "0s,PT0S", ".5s,PT0.5S"})
   void parsesGoDurations(String text, Duration duration) {
     assertThat(flag.convert(text)).isEqualTo(duration);
   }

@@ -4,13 +4,9 @@ import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Formats and parses text as Go's standard library does, so that the output matches etcdctl's. */
 public final class GoFormat {
-  private static final Pattern DURATION_PART =
-      Pattern.compile("(\\d+(?:\\.\\d*)?|\\.\\d+)(ns|us|µs|ms|s|m|h)");
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   private GoFormat() {}
@@ -132,41 +128,6 @@ public final class GoFormat {
         .divide(BigDecimal.valueOf(unit))
         .stripTrailingZeros()
         .toPlainString();
-  }
-
-  /**
-   * Implements {@code time.ParseDuration} for non-negative durations.
-   *
-   * @throws IllegalArgumentException if the text is not a duration
-   */
-  public static Duration parseDuration(String text) {
-    if (text.equals("0")) {
-      return Duration.ZERO;
-    }
-    Matcher part = DURATION_PART.matcher(text);
-    double nanos = 0;
-    int end = 0;
-    while (part.find() && part.start() == end) {
-      nanos += Double.parseDouble(part.group(1)) * nanosPer(part.group(2));
-      end = part.end();
-    }
-    if (end == 0 || end != text.length()) {
-      throw new IllegalArgumentException(
-          "'" + text + "' is not a valid duration: use for example 5s, 500ms or 1m30s");
-    }
-    return Duration.ofNanos(Math.round(nanos));
-  }
-
-  private static double nanosPer(String unit) {
-    return switch (unit) {
-      case "ns" -> 1;
-      case "us", "µs" -> 1e3;
-      case "ms" -> 1e6;
-      case "s" -> 1e9;
-      case "m" -> 60e9;
-      case "h" -> 3600e9;
-      default -> throw new IllegalArgumentException("unknown unit " + unit);
-    };
   }
 
   /** Formats a size as etcdctl does (go-humanize's {@code Bytes}): 25 kB, 1.2 MB, 999 B. */

@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.TreeMap;
-import kontiki.kvstore.server.GoDuration;
+import kontiki.kvstore.server.DurationFlags;
 import kontiki.kvstore.server.StartException;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
@@ -65,7 +65,7 @@ record JwtSettings(
       throw invalidFlag("priv-key=FILE or pub-key=FILE is required");
     }
     Duration lifetime =
-        ttl == null ? Duration.ofMinutes(5) : GoDuration.parse("--auth-token: ttl", ttl);
+        ttl == null ? Duration.ofMinutes(5) : DurationFlags.parse("--auth-token: ttl", ttl);
     if (method.isSymmetric()) {
       return symmetric(method, privateFile, publicFile, lifetime);
     }

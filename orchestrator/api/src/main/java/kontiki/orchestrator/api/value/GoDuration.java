@@ -2,6 +2,8 @@ package kontiki.orchestrator.api.value;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,8 @@ public final class GoDuration {
   private static final long SECOND = 1000 * MILLI;
   private static final long MINUTE = 60 * SECOND;
   private static final long HOUR = 60 * MINUTE;
+
+  private static final Pattern PART = Pattern.compile("\\G([0-9.]{1,40})(ns|[uµμ]s|ms|s|m|h)");
 
   private GoDuration() {}
 
@@ -59,52 +63,28 @@ public final class GoDuration {
       return null;
     }
     BigDecimal sum = BigDecimal.ZERO;
-    while (at < text.length()) {
-      int unitAt = endOfNumber(text, at);
-      int next = endOfUnit(text, unitAt);
-      long unit = unit(text.substring(unitAt, next));
-      String number = text.substring(at, unitAt);
-      if (unit == 0 || number.isEmpty() || number.equals(".")) {
+    for (Matcher part = PART.matcher(text).region(at, text.length());
+        part.find();
+        at = part.end()) {
+      String number = part.group(1);
+      if (number.equals(".") || number.indexOf('.') != number.lastIndexOf('.')) {
         return null;
       }
-      if (number.length() > 40 || number.indexOf('.') != number.lastIndexOf('.')) {
-        return null;
-      }
-      sum = sum.add(new BigDecimal(number).multiply(BigDecimal.valueOf(unit)));
-      at = next;
+      sum = sum.add(new BigDecimal(number).multiply(BigDecimal.valueOf(unit(part.group(2)))));
     }
     BigInteger whole = (text.startsWith("-") ? sum.negate() : sum).toBigInteger();
-    return whole.bitLength() < Long.SIZE ? whole.longValueExact() : null;
-  }
-
-  private static int endOfNumber(String text, int from) {
-    int at = from;
-    while (at < text.length()
-        && (text.charAt(at) == '.' || text.charAt(at) >= '0' && text.charAt(at) <= '9')) {
-      at++;
-    }
-    return at;
-  }
-
-  private static int endOfUnit(String text, int from) {
-    int at = from;
-    while (at < text.length()
-        && text.charAt(at) != '.'
-        && !(text.charAt(at) >= '0' && text.charAt(at) <= '9')) {
-      at++;
-    }
-    return at;
+    return at == text.length() && whole.bitLength() < Long.SIZE ? whole.longValueExact() : null;
   }
 
   private static long unit(String name) {
     return switch (name) {
       case "ns" -> 1;
-      case "us", "µs", "μs" -> MICRO;
+
       case "ms" -> MILLI;
       case "s" -> SECOND;
       case "m" -> MINUTE;
       case "h" -> HOUR;
-      default -> 0;
+      default -> MICRO;
     };
   }
 }

@@ -1,0 +1,18 @@
+package kontiki.kvstore.server;
+
+import java.time.Duration;
+import kontiki.kvstore.api.internal.GoDuration;
+
+/** Parses the server's duration flags. */
+public final class DurationFlags {
+  private DurationFlags() {}
+
+  /** Parses a duration; throws StartException naming the flag if it is invalid. */
+  public static Duration parse(String flag, String text) {
+    try {
+      return GoDuration.parse(text);
+    } catch (IllegalArgumentException invalid) {
+      throw new StartException(flag + ": \"" + text + "\" is not a duration such as 10m or 500ms");
+    }
+  }
+}
