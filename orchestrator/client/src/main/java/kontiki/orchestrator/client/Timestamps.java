@@ -1,8 +1,6 @@
 package kontiki.orchestrator.client;
 
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,13 +23,6 @@ public final class Timestamps {
 
   /** Parses a timestamp. Returns empty if it is absent or invalid. */
   public static Optional<Instant> parse(@Nullable String text) {
-    if (text == null || text.isEmpty()) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(OffsetDateTime.parse(text).toInstant());
-    } catch (DateTimeParseException e) {
-      return Optional.empty();
-    }
+    return Optional.ofNullable(text).map(kontiki.orchestrator.api.value.Timestamps::parse);
   }
 }

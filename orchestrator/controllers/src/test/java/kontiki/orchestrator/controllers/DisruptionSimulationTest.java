@@ -85,6 +85,16 @@ class DisruptionSimulationTest {
         .isEqualTo(may > 0 ? "SufficientPods" : "InsufficientPods");
   }
 
+  @Test
+  void invalidPercentageAllowsNoDisruptions() {
+    replicaSet(4);
+    budget(new IntOrString("half"), null);
+    sim.settle(() -> status() != null);
+    assertThat(status().getDisruptionsAllowed()).isZero();
+    assertThat(condition(status()).getReason()).isEqualTo("SyncFailed");
+    assertThat(condition(status()).getMessage()).contains("not a percentage");
+  }
+
   private static Object number(String text) {
     return text.endsWith("%") ? text : Integer.valueOf(text);
   }

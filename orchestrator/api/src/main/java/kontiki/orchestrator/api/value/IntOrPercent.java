@@ -22,12 +22,12 @@ public final class IntOrPercent {
     if (value instanceof Long number) {
       return Math.toIntExact(number);
     }
-    Integer percent = percent(value);
-    if (percent == null) {
+    if (!(value instanceof String text) || !text.matches("[0-9]+%")) {
       throw new IllegalArgumentException(
           "invalid value for IntOrString: invalid type: string is not a percentage");
     }
-    double share = (double) percent * total / 100;
+    // Exact for every result that fits in an int; the cast clamps larger ones.
+    double share = Double.parseDouble(text.substring(0, text.length() - 1)) * total / 100;
     return (int) (up ? Math.ceil(share) : Math.floor(share));
   }
 }

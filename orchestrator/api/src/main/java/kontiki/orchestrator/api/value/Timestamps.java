@@ -2,7 +2,11 @@ package kontiki.orchestrator.api.value;
 
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.Month;
 import java.time.OffsetDateTime;
+import java.time.Year;
 import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
@@ -66,13 +70,16 @@ public final class Timestamps {
     int hour = twoDigits(text, 11);
     int minute = twoDigits(text, 14);
     int second = twoDigits(text, 17);
-    if (month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month)) {
+    if (month < 1 || month > 12 || day < 1 || day > Month.of(month).length(Year.isLeap(year))) {
       return Long.MIN_VALUE;
     }
     if (hour > 23 || minute > 59 || second > 59) {
       return Long.MIN_VALUE;
     }
-    return epochDay(year, month, day) * SECONDS_PER_DAY + hour * 3600L + minute * 60L + second;
+    return LocalDate.of(year, month, day).toEpochDay() * SECONDS_PER_DAY
+        + hour * 3600L
+        + minute * 60L
+        + second;
   }
 
   private static boolean hasCanonicalLayout(String text) {
@@ -96,50 +103,21 @@ public final class Timestamps {
     return (text.charAt(at) - '0') * 10 + text.charAt(at + 1) - '0';
   }
 
-  private static int daysInMonth(int year, int month) {
-    return switch (month) {
-      case 2 -> year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28;
-      case 4, 6, 9, 11 -> 30;
-      default -> 31;
-    };
-  }
-
-  /** Returns the days since 1970. Years are counted from March so that leap days come last. */
-  private static long epochDay(int year, int month, int day) {
-    int shifted = month <= 2 ? year - 1 : year;
-    int dayOfYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1;
-    int era = Math.floorDiv(shifted, 400);
-    int yearOfEra = shifted - era * 400;
-    return era * 146_097L
-        + yearOfEra * 365L
-        + yearOfEra / 4
-        - yearOfEra / 100
-        + dayOfYear
-        - 719_468;
-  }
-
   /** Formats an epoch second and nanoseconds. Rejects years outside 0 to 9999. */
   public static String format(long epochSecond, int nanos, boolean micro) {
-    long days = Math.floorDiv(epochSecond, (long) SECONDS_PER_DAY) + 719_468;
-    int rest = (int) Math.floorMod(epochSecond, (long) SECONDS_PER_DAY);
-    long era = Math.floorDiv(days, 146_097L);
-    int dayOfEra = (int) (days - era * 146_097);
-    int yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365;
-    int dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100);
-    int shifted = (5 * dayOfYear + 2) / 153;
-    int month = shifted + (shifted < 10 ? 3 : -9);
-    long year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0);
+    LocalDateTime time = LocalDateTime.ofEpochSecond(epochSecond, 0, ZoneOffset.UTC);
+    int year = time.getYear();
     if (year < 0 || year > 9999) {
       throw new DateTimeException("year " + year + " cannot be represented in RFC 3339");
     }
     char[] text = (micro ? "0000-00-00T00:00:00.000000Z" : "0000-00-00T00:00:00Z").toCharArray();
-    put(text, 0, (int) year / 100);
-    put(text, 2, (int) year % 100);
-    put(text, 5, month);
-    put(text, 8, dayOfYear - (153 * shifted + 2) / 5 + 1);
-    put(text, 11, rest / 3600);
-    put(text, 14, rest / 60 % 60);
-    put(text, 17, rest % 60);
+    put(text, 0, year / 100);
+    put(text, 2, year % 100);
+    put(text, 5, time.getMonthValue());
+    put(text, 8, time.getDayOfMonth());
+    put(text, 11, time.getHour());
+    put(text, 14, time.getMinute());
+    put(text, 17, time.getSecond());
     if (micro) {
       put(text, 20, nanos / 10_000_000);
       put(text, 22, nanos / 100_000 % 100);

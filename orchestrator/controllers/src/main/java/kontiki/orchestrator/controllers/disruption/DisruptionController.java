@@ -8,7 +8,6 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
@@ -20,7 +19,6 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -31,51 +29,38 @@ import org.jspecify.annotations.Nullable;
  * Maintains in each PodDisruptionBudget the number of pods that may be evicted, and resets the
  * DisruptionTarget condition of pods that were not deleted after all.
  */
-public final class DisruptionController implements Controller {
+public final class DisruptionController extends Controller {
   private final Resource<PodDisruptionBudget> budgets;
   private final Resource<Pod> pods;
   private final Store<PodDisruptionBudget> budgetStore;
   private final Store<Pod> podStore;
   private final WorkloadScaleFinder scales;
   private final Events events;
-  private final InstantSource clock;
   private final WorkQueue<String> queue;
   private final WorkQueue<String> staleTargetQueue;
-  private final List<WorkLoop<?>> loops;
 
   public DisruptionController(ControllerContext context) {
+    super("disruption", context);
     this.budgets = context.client().resource(PodDisruptionBudget.class);
     this.pods = context.client().resource(Pod.class);
     this.budgetStore = context.cluster().disruptionBudgets.store();
     this.podStore = context.cluster().pods.store();
     this.scales = new WorkloadScaleFinder(context);
     this.events = context.events().apply("controllermanager");
-    this.clock = context.clock();
     this.queue = new WorkQueue<>(clock);
     this.staleTargetQueue = new WorkQueue<>(clock);
-    this.loops =
-        List.of(
-            context.loop("disruption", context.cluster().disruptionBudgets, queue, this::reconcile),
-            context.loop(
-                "disruption-target",
-                context.cluster().pods,
-                staleTargetQueue,
-                this::clearStaleDisruptionTarget));
+    addLoop(context.loop(name(), context.cluster().disruptionBudgets, queue, this::reconcile));
+    addLoop(
+        context.loop(
+            "disruption-target",
+            context.cluster().pods,
+            staleTargetQueue,
+            this::clearStaleDisruptionTarget));
     context
         .cluster()
         .disruptionBudgets
         .handler(ResourceHandler.each(budget -> queue.add(Store.key(budget))));
     context.cluster().pods.handler(new PodHandler());
-  }
-
-  @Override
-  public String name() {
-    return "disruption";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return loops;
   }
 
   private @Nullable Duration reconcile(String key) {
@@ -89,10 +74,11 @@ public final class DisruptionController implements Controller {
         podStore.inNamespace(budget.getMetadata().getNamespace()).stream()
             .filter(pod -> LabelSelectors.matches(budget.getSpec().getSelector(), pod))
             .toList();
-    int scale;
+    DisruptionBudgetPlan plan;
     try {
-      scale = DisruptionBudgetPlan.needsScale(budget) ? scales.expectedScale(selected) : 0;
-    } catch (ApiException e) {
+      int scale = DisruptionBudgetPlan.needsScale(budget) ? scales.expectedScale(selected) : 0;
+      plan = DisruptionBudgetPlan.decide(budget, selected, scale, now);
+    } catch (ApiException | IllegalArgumentException e) {
       String message = String.valueOf(e.getMessage());
       events.warning(
           budget,
@@ -102,7 +88,7 @@ public final class DisruptionController implements Controller {
       throw e;
     }
     recordEvents(budget, selected);
-    DisruptionBudgetPlan plan = DisruptionBudgetPlan.decide(budget, selected, scale, now);
+
     for (Pod pod : plan.notDeleted()) {
       events.warning(
           pod, "NotDeleted", "Pod was expected by PDB " + key + " to be deleted but it wasn't");

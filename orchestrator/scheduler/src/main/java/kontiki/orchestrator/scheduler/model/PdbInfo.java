@@ -36,13 +36,8 @@ public record PdbInfo(
   public boolean covers(PodInfo pod) {
     return namespace.equals(pod.namespace())
         && selector != null
-        && !isEmpty(selector)
+        && !LabelSelectors.isEmpty(selector)
         && LabelSelectors.matches(selector, pod.labels())
         && !disruptedPods.contains(pod.pod().getMetadata().getName());
-  }
-
-  private static boolean isEmpty(LabelSelector selector) {
-    return (selector.getMatchLabels() == null || selector.getMatchLabels().isEmpty())
-        && (selector.getMatchExpressions() == null || selector.getMatchExpressions().isEmpty());
   }
 }
