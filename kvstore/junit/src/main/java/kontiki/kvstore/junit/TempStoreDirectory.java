@@ -5,14 +5,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.stream.Stream;
 import kontiki.kvstore.server.EtcdConfig;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /** The temporary directory of one store, with its data and its throwaway certificates. */
 record TempStoreDirectory(Path root) implements AutoCloseable {
@@ -73,10 +72,8 @@ record TempStoreDirectory(Path root) implements AutoCloseable {
 
   @Override
   public void close() {
-    try (Stream<Path> all = Files.walk(root)) {
-      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
+    try {
+      DurableFiles.deleteTree(root);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete the store's directory: " + e, e);
     }

@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Properties;
 import kontiki.kvstore.server.front.SpaceQuota;
-import kontiki.kvstore.server.raft.storage.DurableFiles;
+import kontiki.pki.ca.internal.files.DurableFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +102,7 @@ final class DataDirectory implements AutoCloseable {
     String id = Long.toHexString(memberId);
     if (!Files.exists(file)) {
       String text = "name=" + name + "\nmember=" + id + "\ncluster=" + cluster + "\n";
-      DurableFiles.writeAtomically(file, text.getBytes(StandardCharsets.UTF_8));
+      DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8));
       return;
     }
     Properties stored = new Properties();

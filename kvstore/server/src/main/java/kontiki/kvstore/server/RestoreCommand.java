@@ -10,13 +10,13 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
-import java.util.Comparator;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import kontiki.kvstore.api.backup.Backup;
 import kontiki.kvstore.api.backup.BackupException;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.server.snapshot.SnapshotRestorer;
+import kontiki.pki.ca.internal.files.DurableFiles;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -192,7 +192,7 @@ public final class RestoreCommand implements Callable<Integer> {
       return summary;
     } finally {
       if (!succeeded) {
-        delete(root);
+        DurableFiles.deleteTree(root);
       }
     }
   }
@@ -207,14 +207,6 @@ public final class RestoreCommand implements Callable<Integer> {
             "the data directory "
                 + root
                 + " is not empty: nothing was restored; specify a new directory");
-      }
-    }
-  }
-
-  private static void delete(Path root) throws IOException {
-    try (Stream<Path> walk = Files.walk(root)) {
-      for (Path path : walk.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
       }
     }
   }

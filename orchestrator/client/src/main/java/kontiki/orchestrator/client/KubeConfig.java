@@ -6,8 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -17,10 +15,9 @@ import java.util.Objects;
 import java.util.TreeSet;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.YamlFiles;
+import kontiki.pki.ca.internal.files.DurableFiles;
+import kontiki.pki.ca.internal.files.KubeconfigDocument;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Dump;
-import org.snakeyaml.engine.v2.api.DumpSettings;
-import org.snakeyaml.engine.v2.common.FlowStyle;
 
 /**
  * A kubeconfig file with its clusters, users and contexts. Immutable: modifications return a new
@@ -94,32 +91,8 @@ public final class KubeConfig {
   /** Creates a kubeconfig with one cluster, user and context, and embedded certificates. */
   public static KubeConfig of(
       String context, String user, String server, String caPem, String certPem, String keyPem) {
-    Map<String, Object> cluster = new LinkedHashMap<>();
-    cluster.put("server", server);
-    cluster.put("certificate-authority-data", base64(caPem));
-    Map<String, Object> credentials = new LinkedHashMap<>();
-    credentials.put("client-certificate-data", base64(certPem));
-    credentials.put("client-key-data", base64(keyPem));
-    Map<String, Object> contextEntry = new LinkedHashMap<>();
-    contextEntry.put("cluster", context);
-    contextEntry.put("user", user);
-    KubeConfig out = empty();
-    out.document.put("clusters", List.of(entry(context, "cluster", cluster)));
-    out.document.put("users", List.of(entry(user, "user", credentials)));
-    out.document.put("contexts", List.of(entry(context, "context", contextEntry)));
-    out.document.put("current-context", context);
-    return out;
-  }
-
-  private static Map<String, Object> entry(String name, String body, Map<String, Object> value) {
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("name", name);
-    out.put(body, value);
-    return out;
-  }
-
-  private static String base64(String pem) {
-    return Base64.getEncoder().encodeToString(pem.getBytes(StandardCharsets.US_ASCII));
+    return new KubeConfig(
+        KubeconfigDocument.of(context, user, server, caPem, certPem, keyPem), Path.of(""));
   }
 
   /** Returns the name of the current context, or an empty string if none is set. */
@@ -162,7 +135,7 @@ public final class KubeConfig {
         entries("clusters").stream()
             .map(clusterEntry ->
                 Objects.equals(clusterEntry.get("name"), name)
-                    ? entry(
+                    ? KubeconfigDocument.entry(
                         String.valueOf(name), "cluster", KubeConfigServerList.with(cluster, urls))
                     : clusterEntry)
             .toList());
@@ -238,8 +211,7 @@ public final class KubeConfig {
 
   /** Serializes the kubeconfig to YAML. */
   public String yaml() {
-    DumpSettings settings = DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).build();
-    return new Dump(settings).dumpToString(document);
+    return KubeconfigDocument.yaml(document);
   }
 
   /** Writes the file with owner-only permissions, atomically replacing any existing one. */
@@ -248,18 +220,8 @@ public final class KubeConfig {
     Path parent =
         Objects.requireNonNull(target.getParent(), "the file must have a parent directory");
     Files.createDirectories(parent);
-    Path tempFile =
-        Files.createTempFile(
-            parent,
-            ".kubeconfig",
-            "",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    try {
-      Files.writeString(tempFile, yaml());
-      Files.move(tempFile, target, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(tempFile);
-    }
+    DurableFiles.writeShared(
+        target, yaml().getBytes(StandardCharsets.UTF_8), DurableFiles.OWNER_ONLY);
   }
 
   /** Returns the connection settings of the current context. */

@@ -1,11 +1,11 @@
 package kontiki.chaos.cluster;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Rotates the peer and client certificates of a running store as an operator would: file by file,
@@ -58,7 +59,7 @@ public final class CertificateRotation {
         }
       }
     } finally {
-      delete(stage);
+      DurableFiles.deleteTree(stage);
     }
   }
 
@@ -78,7 +79,7 @@ public final class CertificateRotation {
             generated.authorityKey(set), used.resolve(CA_KEY), StandardCopyOption.ATOMIC_MOVE);
       }
     } finally {
-      delete(stage);
+      DurableFiles.deleteTree(stage);
     }
   }
 
@@ -95,23 +96,13 @@ public final class CertificateRotation {
   }
 
   private static void writeAtomically(Path file, String text) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    Files.writeString(temporary, text);
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.writeUnsynced(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static List<Path> files(Path dir) throws IOException {
     try (Stream<Path> files = Files.list(dir)) {
       // Sorting puts each certificate just before its key; the two briefly do not match.
       return files.sorted().toList();
-    }
-  }
-
-  private static void delete(Path dir) throws IOException {
-    try (Stream<Path> files = Files.walk(dir)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 }

@@ -1,14 +1,15 @@
 package kontiki.chaos.cluster;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Gives each member a fake wall clock through libfaketime (Debian's {@code faketime} package),
@@ -73,9 +74,7 @@ public final class MemberClocks {
   }
 
   void set(String member, Duration offset, double speed) throws IOException {
-    Path next = directory.resolve("clock.next");
-    Files.writeString(
-        next, String.format(Locale.ROOT, "%+.3f x%.3f%n", offset.toMillis() / 1e3, speed));
-    Files.move(next, file(member), StandardCopyOption.ATOMIC_MOVE);
+    String text = String.format(Locale.ROOT, "%+.3f x%.3f%n", offset.toMillis() / 1e3, speed);
+    DurableFiles.writeUnsynced(file(member), text.getBytes(StandardCharsets.UTF_8));
   }
 }

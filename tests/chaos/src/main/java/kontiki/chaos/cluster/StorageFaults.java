@@ -2,9 +2,9 @@ package kontiki.chaos.cluster;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.fault.FaultKind.Requirement;
 import kontiki.chaos.fault.InvariantViolationException;
+import kontiki.pki.ca.internal.files.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,9 +87,7 @@ final class StorageFaults implements AutoCloseable {
   }
 
   void setFailpoints(String member, String text) throws IOException {
-    Path next = directory.resolve("failpoints.next");
-    Files.writeString(next, text);
-    Files.move(next, file(member), StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.writeUnsynced(file(member), text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Kills members. */

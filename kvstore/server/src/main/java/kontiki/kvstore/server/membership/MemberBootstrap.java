@@ -15,7 +15,7 @@ import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.server.StartException;
 import kontiki.kvstore.server.raft.BootstrapPeerClient;
 import kontiki.kvstore.server.raft.NewMemberGate;
-import kontiki.kvstore.server.raft.storage.DurableFiles;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Determines a member's identity before it starts, from its data directory, its flags or the
@@ -197,7 +197,7 @@ public final class MemberBootstrap {
 
   private static void write(Path file, byte[] bytes) throws IOException {
     Files.createDirectories(file.getParent());
-    DurableFiles.writeAtomically(file, bytes);
+    DurableFiles.write(file, bytes);
   }
 
   /**

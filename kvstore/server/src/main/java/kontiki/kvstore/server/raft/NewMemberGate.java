@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import kontiki.kvstore.server.raft.storage.DurableFiles;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Keeps a member out of Raft until a peer confirms that it is new. This applies to a member that
@@ -31,7 +31,7 @@ public final class NewMemberGate {
   /** Creates the marker file. Called before the member starts for the first time. */
   public static void markUnconfirmed(Path directory) throws IOException {
     Files.createDirectories(directory);
-    DurableFiles.writeAtomically(directory.resolve(MARKER_FILE), new byte[0]);
+    DurableFiles.write(directory.resolve(MARKER_FILE), new byte[0]);
   }
 
   public boolean isConfirmed() {
@@ -44,7 +44,7 @@ public final class NewMemberGate {
       Files.deleteIfExists(directory.resolve(MARKER_FILE));
       // The deletion must be durable: once this member publishes itself, peers report it as
       // started, and a surviving marker would lock it out.
-      DurableFiles.syncDirectory(directory);
+      DurableFiles.sync(directory);
       confirmed.complete(null);
     }
   }

@@ -21,9 +21,9 @@ import kontiki.kvstore.server.failpoint.Failpoints;
 import kontiki.kvstore.server.peer.CommitNotifier;
 import kontiki.kvstore.server.raft.proposal.Proposer;
 import kontiki.kvstore.server.raft.read.AppliedIndexTracker;
-import kontiki.kvstore.server.raft.storage.DurableFiles;
 import kontiki.kvstore.server.raft.storage.RaftLogVerifier;
 import kontiki.kvstore.server.raft.storage.StoreDirectory;
+import kontiki.pki.ca.internal.files.DurableFiles;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
@@ -231,7 +231,7 @@ final class StoreStateMachine extends BaseStateMachine {
   void syncVote() {
     Path directory = Objects.requireNonNull(log);
     try {
-      DurableFiles.syncDirectory(directory);
+      DurableFiles.sync(directory);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot sync the vote in " + directory, e);
     }

@@ -10,9 +10,9 @@ import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.server.StartException;
 import kontiki.kvstore.server.auth.PasswordHasher;
 import kontiki.kvstore.server.membership.MemberBootstrap;
-import kontiki.kvstore.server.raft.storage.DurableFiles;
 import kontiki.kvstore.server.raft.storage.StateDirectories;
 import kontiki.kvstore.server.snapshot.SnapshotRestorer;
+import kontiki.pki.ca.internal.files.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

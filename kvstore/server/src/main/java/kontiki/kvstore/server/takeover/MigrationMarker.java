@@ -12,7 +12,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Properties;
 import kontiki.kvstore.api.wal.WalDirectory;
-import kontiki.kvstore.server.raft.storage.DurableFiles;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Records in {@code member/etcd} where etcd's WAL ended at migration time. etcd cannot run without
@@ -47,8 +47,7 @@ record MigrationMarker(String file, long end, String next) {
     properties.setProperty("next", next);
     StringWriter text = new StringWriter();
     properties.store(text, "Where etcd's log ended when this store took it over");
-    DurableFiles.writeAtomically(
-        member.resolve(FILE_NAME), text.toString().getBytes(StandardCharsets.UTF_8));
+    DurableFiles.write(member.resolve(FILE_NAME), text.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   static boolean exists(Path member) {

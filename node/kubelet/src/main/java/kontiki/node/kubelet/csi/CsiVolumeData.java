@@ -1,22 +1,16 @@
 package kontiki.node.kubelet.csi;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.volume.Attaching;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * The metadata stored next to a volume's mount point, so that a restarted kubelet can unmount it.
@@ -71,20 +65,13 @@ record CsiVolumeData(Map<String, String> entries) {
 
   void write(Path directory) throws IOException {
     Files.createDirectories(directory);
-    Path temporary = directory.resolve(FILE + ".new");
-    try (FileChannel file = FileChannel.open(temporary, CREATE, TRUNCATE_EXISTING, WRITE)) {
-      ByteBuffer text = ByteBuffer.wrap(Json.write(new TreeMap<>(entries)));
-      while (text.hasRemaining()) {
-        file.write(text);
-      }
-      // Otherwise a power failure could leave an empty file after the rename.
-      file.force(true);
-    }
-    Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.write(directory.resolve(FILE), Json.write(new TreeMap<>(entries)));
   }
 
   /** Deletes the metadata and its directory, which must contain nothing else. */
   static void delete(Path directory) throws IOException {
+    Files.deleteIfExists(DurableFiles.temporary(directory.resolve(FILE)));
+    // The temporary file of release 0.1.0.
     Files.deleteIfExists(directory.resolve(FILE + ".new"));
     Files.deleteIfExists(directory.resolve(FILE));
     Files.deleteIfExists(directory);

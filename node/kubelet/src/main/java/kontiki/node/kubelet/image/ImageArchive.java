@@ -7,13 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
-import java.util.UUID;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.value.Sha256;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * A container image as a tar file that both {@code ctr -n k8s.io images import} and {@code docker
@@ -193,13 +192,7 @@ public record ImageArchive(String name, byte[] tar) {
 
   /** Writes the archive atomically. */
   public void writeTo(Path file) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID());
-    try {
-      Files.write(temporary, tar);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
+    DurableFiles.writeShared(file, tar, null);
   }
 
   private static ImageArchive archive(

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -30,6 +29,7 @@ import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.orchestrator.client.Json;
+import kontiki.pki.ca.internal.files.DurableFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -214,10 +214,7 @@ final class PodResizeManager {
     }
     try {
       Files.createDirectories(file.getParent());
-      Path temporary = file.resolveSibling("resources.new");
-      Files.write(temporary, Json.write(current));
-      Files.move(
-          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      DurableFiles.writeUnsynced(file, Json.write(current));
     } catch (IOException failure) {
       throw new UncheckedIOException("cannot write " + file, failure);
     }

@@ -1,9 +1,9 @@
 package kontiki.node.proxy.network;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +15,7 @@ import kontiki.node.proxy.program.NetworkNamespace;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.orchestrator.api.value.IpFamily;
+import kontiki.pki.ca.internal.files.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -240,9 +241,7 @@ public final class PodNetwork {
       return;
     }
     Files.createDirectories(cniConfDir);
-    Path tempFile = cniConfDir.resolve("." + CONFIGURATION_FILE + ".new");
-    Files.writeString(tempFile, text);
-    Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8));
     LOG.info("CNI configuration written: file={}", file);
   }
 }

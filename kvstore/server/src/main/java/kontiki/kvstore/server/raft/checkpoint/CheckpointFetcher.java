@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import kontiki.kvstore.server.raft.PeerMessage;
-import kontiki.kvstore.server.raft.storage.DurableFiles;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Downloads a checkpoint from another member in chunks. A chunk whose response is lost is retried,
@@ -61,7 +61,7 @@ public final class CheckpointFetcher {
     for (int i = 0; i < manifest.files().size(); i++) {
       copy(manifest, i, directory.resolve(manifest.files().get(i).name()));
     }
-    DurableFiles.syncDirectory(directory);
+    DurableFiles.sync(directory);
     request(new PeerMessage.CheckpointClose(manifest.id()));
     notifyOthers(true);
   }

@@ -19,7 +19,7 @@ import kontiki.kvstore.mvcc.rocks.TableFile;
 import kontiki.kvstore.server.failpoint.Failpoint;
 import kontiki.kvstore.server.failpoint.Failpoints;
 import kontiki.kvstore.server.raft.PeerMessage;
-import kontiki.kvstore.server.raft.storage.DurableFiles;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Serves checkpoints to followers that have fallen behind this member's log, at most one per

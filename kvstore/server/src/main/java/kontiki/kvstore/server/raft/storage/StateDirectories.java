@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Locates a member's database directories. The first is {@code db}, and each snapshot fetched from
@@ -47,7 +48,7 @@ public final class StateDirectories {
     List<Path> all = all(member);
     int next = all.isEmpty() ? 1 : number(all.getLast()) + 1;
     Files.move(complete, member.resolve(FIRST + "." + next), StandardCopyOption.ATOMIC_MOVE);
-    DurableFiles.syncDirectory(member);
+    DurableFiles.sync(member);
   }
 
   /** Returns the directories that have been superseded. */

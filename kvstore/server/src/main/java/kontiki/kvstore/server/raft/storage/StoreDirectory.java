@@ -13,6 +13,7 @@ import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.failpoint.Failpoint;
 import kontiki.kvstore.server.failpoint.Failpoints;
 import kontiki.kvstore.server.telemetry.Histogram;
+import kontiki.pki.ca.internal.files.DurableFiles;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

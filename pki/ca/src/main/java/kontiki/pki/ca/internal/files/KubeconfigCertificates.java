@@ -5,16 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.YamlFiles;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Dump;
-import org.snakeyaml.engine.v2.api.DumpSettings;
-import org.snakeyaml.engine.v2.common.FlowStyle;
 
 /** Extracts the certificates and keys from a kubeconfig, and generates kubeconfigs. Immutable. */
 public record KubeconfigCertificates(List<Section> sections) {
@@ -100,43 +96,6 @@ public record KubeconfigCertificates(List<Section> sections) {
   /** Generates a kubeconfig with one cluster, user and context, and embedded certificates. */
   public static String write(
       String name, String server, String ca, String certificate, String key) {
-    Map<String, Object> document = new LinkedHashMap<>();
-    document.put("apiVersion", "v1");
-    document.put("kind", "Config");
-    document.put("current-context", name);
-    document.put(
-        "clusters",
-        entry(name, "cluster", "server", server, data("certificate-authority"), base64(ca)));
-    document.put(
-        "users",
-        entry(
-            name,
-            "user",
-            data("client-certificate"),
-            base64(certificate),
-            data("client-key"),
-            base64(key)));
-    document.put("contexts", entry(name, "context", "cluster", name, "user", name));
-    DumpSettings settings = DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).build();
-    return new Dump(settings).dumpToString(document);
-  }
-
-  private static List<Map<String, Object>> entry(
-      String name, String body, String key1, String one, String key2, String value2) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put(key1, one);
-    fields.put(key2, value2);
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("name", name);
-    entry.put(body, fields);
-    return List.of(entry);
-  }
-
-  private static String data(String field) {
-    return field + "-data";
-  }
-
-  private static String base64(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
+    return KubeconfigDocument.yaml(KubeconfigDocument.of(name, name, server, ca, certificate, key));
   }
 }
