@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
@@ -108,17 +107,13 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
 
   /** Returns a short digest that changes whenever any file changes. */
   public String digest() {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      new TreeMap<>(texts)
-          .forEach((name, text) -> {
-            digest.update((name + " " + text.length() + "\n").getBytes(StandardCharsets.UTF_8));
-            digest.update(text.getBytes(StandardCharsets.ISO_8859_1));
-          });
-      return HexFormat.of().formatHex(digest.digest(), 0, DIGEST_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
+    MessageDigest digest = KeyPin.sha256();
+    new TreeMap<>(texts)
+        .forEach((name, text) -> {
+          digest.update((name + " " + text.length() + "\n").getBytes(StandardCharsets.UTF_8));
+          digest.update(text.getBytes(StandardCharsets.ISO_8859_1));
+        });
+    return HexFormat.of().formatHex(digest.digest(), 0, DIGEST_BYTES);
   }
 
   /**

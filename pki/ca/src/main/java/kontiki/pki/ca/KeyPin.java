@@ -19,17 +19,20 @@ public final class KeyPin {
    * the same key.
    */
   public static String of(X509Certificate certificate) {
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(certificate.getPublicKey().getEncoded());
-      return PREFIX + HexFormat.of().formatHex(hash);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
+    return PREFIX
+        + HexFormat.of().formatHex(sha256().digest(certificate.getPublicKey().getEncoded()));
   }
 
   /** Returns whether the text has the format of a pin. */
   public static boolean isOne(String text) {
     return text.matches(PREFIX + "[0-9a-fA-F]{64}");
+  }
+
+  static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
+    }
   }
 }

@@ -5,14 +5,13 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import kontiki.chaos.checker.CheckerVerdict;
 import kontiki.chaos.report.RecordedCall.Status;
+import kontiki.orchestrator.api.value.Sha256;
 
 /**
  * Renders a run as one self-contained HTML page for desktop, mobile and print, using only the files
@@ -236,12 +235,6 @@ public final class HtmlReport {
   }
 
   private static String hash(String script) {
-    try {
-      var digest = MessageDigest.getInstance("SHA-256");
-      return Base64.getEncoder()
-          .encodeToString(digest.digest(script.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is required on every Java platform", e);
-    }
+    return Base64.getEncoder().encodeToString(Sha256.of(script));
   }
 }

@@ -1,11 +1,12 @@
 package kontiki.kvstore.api.bolt;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** The result of verifying the SHA-256 digest that follows the last page of a saved snapshot. */
 public enum SnapshotDigest {
@@ -24,15 +25,15 @@ public enum SnapshotDigest {
     if (size < 0 || size % SECTOR_BYTES != 0) {
       return MISSING;
     }
-    MessageDigest digest = sha256();
+    Hasher digest = Hashing.sha256().newHasher();
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     for (long at = 0; at < size; at += chunk.limit()) {
       read(file, chunk.clear().limit((int) Math.min(CHUNK_BYTES, size - at)), at);
-      digest.update(chunk.flip());
+      digest.putBytes(chunk.flip());
     }
     ByteBuffer expected = ByteBuffer.allocate(DIGEST_BYTES);
     read(file, expected, size);
-    return MessageDigest.isEqual(expected.array(), digest.digest()) ? SOUND : WRONG;
+    return MessageDigest.isEqual(expected.array(), digest.hash().asBytes()) ? SOUND : WRONG;
   }
 
   private static void read(FileChannel file, ByteBuffer into, long position) throws IOException {
@@ -43,14 +44,6 @@ public enum SnapshotDigest {
         throw new EOFException("the file was truncated while it was being read");
       }
       at += read;
-    }
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
     }
   }
 }

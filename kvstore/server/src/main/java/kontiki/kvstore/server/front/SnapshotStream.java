@@ -1,13 +1,13 @@
 package kontiki.kvstore.server.front;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.api.pb.SnapshotResponse;
 import kontiki.kvstore.server.snapshot.SnapshotProvider.Snapshot;
@@ -22,7 +22,7 @@ final class SnapshotStream {
   private final Snapshot snapshot;
   private final ResponseHeader header;
   private final ServerCallStreamObserver<SnapshotResponse> client;
-  private final MessageDigest digest;
+  private final Hasher digest = Hashing.sha256().newHasher();
   private long sent;
   private boolean closed;
 
@@ -31,11 +31,6 @@ final class SnapshotStream {
     this.snapshot = snapshot;
     this.header = header;
     this.client = client;
-    try {
-      this.digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   /** Sends blobs while the client is ready. */
@@ -45,7 +40,7 @@ final class SnapshotStream {
         if (sent < snapshot.size()) {
           client.onNext(response(next()));
         } else {
-          client.onNext(response(UnsafeByteOperations.unsafeWrap(digest.digest())));
+          client.onNext(response(UnsafeByteOperations.unsafeWrap(digest.hash().asBytes())));
           close();
           client.onCompleted();
         }
@@ -77,7 +72,7 @@ final class SnapshotStream {
       }
     }
     sent += blob.flip().remaining();
-    digest.update(blob.duplicate());
+    digest.putBytes(blob.duplicate());
     return UnsafeByteOperations.unsafeWrap(blob);
   }
 

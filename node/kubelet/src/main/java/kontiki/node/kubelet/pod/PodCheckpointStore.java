@@ -2,21 +2,18 @@ package kontiki.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import kontiki.node.kubelet.volume.Mounter;
+import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,12 +120,6 @@ public final class PodCheckpointStore {
 
   /** Hashes the key, which can be too long for a file name. */
   private Path file(String kind, String key) {
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8));
-      return directory.resolve(kind).resolve(HexFormat.of().formatHex(hash));
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return directory.resolve(kind).resolve(Sha256.hex(key));
   }
 }

@@ -2,11 +2,8 @@ package kontiki.orchestrator.client.volume;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Optional;
+import kontiki.orchestrator.api.value.Sha256;
 
 /**
  * Computes the names used to attach a volume to a node. The attach/detach controller and the
@@ -27,13 +24,7 @@ public final class Attaching {
 
   /** Returns the SHA-256 hash in hexadecimal. */
   public static String sha256(String text) {
-    try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return Sha256.hex(text);
   }
 
   /**
