@@ -7,6 +7,7 @@ import java.util.random.RandomGenerator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Informer;
+import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 
@@ -36,7 +37,7 @@ public record ControllerContext(
     FailureReportingReconciler<T> guarded =
         new FailureReportingReconciler<>(
             name, informer.store(), events.apply("controllermanager"), reconcile);
-    informer.handler(guarded.onUnreadable(queue));
+    informer.handler(ResourceHandler.ofUnreadable(object -> queue.add(object.key())));
     return new WorkLoop<>(name, queue, guarded);
   }
 }

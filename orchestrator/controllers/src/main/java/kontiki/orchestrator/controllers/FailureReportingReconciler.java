@@ -5,11 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.UnreadableObject;
 import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,24 +52,5 @@ record FailureReportingReconciler<T extends HasMetadata>(
 
   private void warn(HasMetadata object, String problem) {
     events.warning(object, REASON, "The " + name + " controller " + problem);
-  }
-
-  /** Returns a handler that enqueues objects that cannot be decoded. */
-  ResourceHandler<T> onUnreadable(WorkQueue<String> queue) {
-    return new ResourceHandler<>() {
-      @Override
-      public void added(T object) {}
-
-      @Override
-      public void updated(T old, T object) {}
-
-      @Override
-      public void deleted(T object) {}
-
-      @Override
-      public void unreadable(UnreadableObject object) {
-        queue.add(object.key());
-      }
-    };
   }
 }

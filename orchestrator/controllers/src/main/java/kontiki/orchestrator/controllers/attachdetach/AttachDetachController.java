@@ -12,7 +12,6 @@ import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentBuilder;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +30,6 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Attaching;
 import kontiki.orchestrator.client.volume.Claims;
@@ -46,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * unmounted them. Level-triggered by PV name: only one worker handles a volume at a time, so an
  * exclusive volume is never attached to two nodes.
  */
-public final class AttachDetachController implements Controller {
+public final class AttachDetachController extends Controller {
   /**
    * How often to recheck a volume that is attached to another node, in addition to watch events.
    */
@@ -62,12 +60,11 @@ public final class AttachDetachController implements Controller {
   private final Store<VolumeAttachment> attachmentStore;
   private final Store<CSIDriver> driverStore;
   private final Events events;
-  private final InstantSource clock;
   private final Map<String, Instant> idleSince = new ConcurrentHashMap<>();
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public AttachDetachController(ControllerContext context) {
+    super("attachdetach", context);
     ClusterInformers cluster = context.cluster();
     this.nodes = context.client().resource(Node.class);
     this.attachments = context.client().resource(VolumeAttachment.class);
@@ -79,9 +76,8 @@ public final class AttachDetachController implements Controller {
     this.attachmentStore = cluster.volumeAttachments.store();
     this.driverStore = cluster.csiDrivers.store();
     this.events = context.events().apply("attachdetach-controller");
-    this.clock = context.clock();
-    this.queue = new WorkQueue<>(context.clock());
-    this.loop = context.loop("attachdetach", context.cluster().volumes, queue, this::reconcile);
+    this.queue = new WorkQueue<>(clock);
+    addLoop(context.loop(name(), context.cluster().volumes, queue, this::reconcile));
     registerHandlers(cluster);
   }
 
@@ -117,16 +113,6 @@ public final class AttachDetachController implements Controller {
     if (volume != null) {
       queue.add(volume);
     }
-  }
-
-  @Override
-  public String name() {
-    return "attachdetach";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String name) {

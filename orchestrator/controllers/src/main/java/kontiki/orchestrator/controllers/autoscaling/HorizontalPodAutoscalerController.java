@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerBuilder;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +16,6 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -28,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Scales workloads according to their HorizontalPodAutoscalers. Each HPA is reconciled when it
  * changes and then once per sync period. Idle when there are no HPAs.
  */
-public final class HorizontalPodAutoscalerController implements Controller {
+public final class HorizontalPodAutoscalerController extends Controller {
   private final Resource<HorizontalPodAutoscaler> autoscalers;
   private final Store<HorizontalPodAutoscaler> autoscalerStore;
   private final Store<Pod> podStore;
@@ -37,15 +35,14 @@ public final class HorizontalPodAutoscalerController implements Controller {
   private final AutoscalerPlanner planner;
   private final Duration period;
   private final Events events;
-  private final InstantSource clock;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
   private final Map<String, ScalingHistory> histories = new ConcurrentHashMap<>();
 
   /** The last known pod selector of each HPA's target. */
   private final Map<String, LabelSelector> selectors = new ConcurrentHashMap<>();
 
   public HorizontalPodAutoscalerController(ControllerContext context, AutoscalerOptions options) {
+    super("horizontal-pod-autoscaler", context);
     RestMapper restMapper = new RestMapper(context.client());
     this.autoscalers = context.client().resource(HorizontalPodAutoscaler.class);
     this.autoscalerStore = context.cluster().autoscalers.store();
@@ -55,22 +52,9 @@ public final class HorizontalPodAutoscalerController implements Controller {
     this.planner = new AutoscalerPlanner(options);
     this.period = options.period;
     this.events = context.events().apply("horizontal-pod-autoscaler");
-    this.clock = context.clock();
     this.queue = new WorkQueue<>(clock);
-    this.loop =
-        context.loop(
-            "horizontal-pod-autoscaler", context.cluster().autoscalers, queue, this::reconcile);
+    addLoop(context.loop(name(), context.cluster().autoscalers, queue, this::reconcile));
     context.cluster().autoscalers.handler(new AutoscalerHandler());
-  }
-
-  @Override
-  public String name() {
-    return "horizontal-pod-autoscaler";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

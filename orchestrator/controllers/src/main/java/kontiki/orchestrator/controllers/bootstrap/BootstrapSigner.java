@@ -4,7 +4,6 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.client.Resource;
@@ -17,22 +16,20 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /** Maintains the signatures in the {@link ClusterInfo} ConfigMap, if it exists. Level-triggered. */
-public final class BootstrapSigner implements Controller {
+public final class BootstrapSigner extends Controller {
   private static final String KEY = ClusterInfo.NAMESPACE + "/" + ClusterInfo.NAME;
 
   private final Resource<ConfigMap> configMaps;
   private final Store<ConfigMap> configMapStore;
   private final Store<Secret> tokens;
-  private final InstantSource clock;
-  private final WorkLoop<String> loop;
 
   public BootstrapSigner(ControllerContext context) {
+    super("bootstrap-signer", context);
     this.configMaps = context.client().resource(ConfigMap.class);
     this.configMapStore = context.cluster().configMaps.store();
     this.tokens = context.cluster().bootstrapTokens.store();
-    this.clock = context.clock();
-    WorkQueue<String> queue = new WorkQueue<>(context.clock());
-    this.loop = new WorkLoop<>(name(), queue, this::reconcile);
+    WorkQueue<String> queue = new WorkQueue<>(clock);
+    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
     context.cluster().bootstrapTokens.handler(ResourceHandler.each(_ -> queue.add(KEY)));
     context
         .cluster()
@@ -43,16 +40,6 @@ public final class BootstrapSigner implements Controller {
                 queue.add(KEY);
               }
             }));
-  }
-
-  @Override
-  public String name() {
-    return "bootstrap-signer";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -3,8 +3,6 @@ package kontiki.orchestrator.controllers.bootstrap;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
@@ -17,32 +15,20 @@ import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes expired bootstrap tokens. Level-triggered by Secret key. */
-public final class TokenCleaner implements Controller {
+public final class TokenCleaner extends Controller {
   private final Resource<Secret> secrets;
   private final Store<Secret> store;
-  private final InstantSource clock;
-  private final WorkLoop<String> loop;
 
   public TokenCleaner(ControllerContext context) {
+    super("token-cleaner", context);
     this.secrets = context.client().resource(Secret.class).inNamespace(BootstrapToken.NAMESPACE);
     this.store = context.cluster().bootstrapTokens.store();
-    this.clock = context.clock();
-    WorkQueue<String> queue = new WorkQueue<>(context.clock());
-    this.loop = new WorkLoop<>(name(), queue, this::reconcile);
+    WorkQueue<String> queue = new WorkQueue<>(clock);
+    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
     context
         .cluster()
         .bootstrapTokens
         .handler(ResourceHandler.each(secret -> queue.add(Store.key(secret))));
-  }
-
-  @Override
-  public String name() {
-    return "token-cleaner";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -10,7 +10,6 @@ import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +19,6 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -33,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Approves node CSRs that match an approval rule (see {@link CsrApprovalRule}) if the requester is
  * authorized for that rule. All other CSRs need manual approval. Level-triggered by CSR name.
  */
-public final class CsrApprovingController implements Controller {
+public final class CsrApprovingController extends Controller {
   /**
    * Unapproved CSRs are retried: the requester may be authorized later, or a conflicting node may
    * go away.
@@ -44,31 +42,19 @@ public final class CsrApprovingController implements Controller {
   private final Resource<SubjectAccessReview> reviews;
   private final Store<CertificateSigningRequest> store;
   private final Store<Node> nodes;
-  private final InstantSource clock;
-  private final WorkLoop<String> loop;
 
   public CsrApprovingController(ControllerContext context) {
+    super("certificatesigningrequest-approving", context);
     this.requests = context.client().resource(CertificateSigningRequest.class);
     this.reviews = context.client().resource(SubjectAccessReview.class);
     this.store = context.cluster().signingRequests.store();
     this.nodes = context.cluster().nodes.store();
-    this.clock = context.clock();
-    WorkQueue<String> queue = new WorkQueue<>(context.clock());
-    this.loop = context.loop(name(), context.cluster().signingRequests, queue, this::reconcile);
+    WorkQueue<String> queue = new WorkQueue<>(clock);
+    addLoop(context.loop(name(), context.cluster().signingRequests, queue, this::reconcile));
     context
         .cluster()
         .signingRequests
         .handler(ResourceHandler.each(request -> queue.add(request.getMetadata().getName())));
-  }
-
-  @Override
-  public String name() {
-    return "certificatesigningrequest-approving";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String name) {

@@ -3,8 +3,6 @@ package kontiki.orchestrator.controllers.certificates;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.util.List;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
@@ -19,32 +17,20 @@ import org.jspecify.annotations.Nullable;
  * Deletes CSRs an hour after they were issued, denied or failed, and pending CSRs after a day.
  * Level-triggered by CSR name.
  */
-public final class CsrCleanerController implements Controller {
+public final class CsrCleanerController extends Controller {
   private final Resource<CertificateSigningRequest> requests;
   private final Store<CertificateSigningRequest> store;
-  private final InstantSource clock;
-  private final WorkLoop<String> loop;
 
   public CsrCleanerController(ControllerContext context) {
+    super("certificatesigningrequest-cleaner", context);
     this.requests = context.client().resource(CertificateSigningRequest.class);
     this.store = context.cluster().signingRequests.store();
-    this.clock = context.clock();
-    WorkQueue<String> queue = new WorkQueue<>(context.clock());
-    this.loop = new WorkLoop<>(name(), queue, this::reconcile);
+    WorkQueue<String> queue = new WorkQueue<>(clock);
+    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
     context
         .cluster()
         .signingRequests
         .handler(ResourceHandler.each(request -> queue.add(request.getMetadata().getName())));
-  }
-
-  @Override
-  public String name() {
-    return "certificatesigningrequest-cleaner";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String name) {

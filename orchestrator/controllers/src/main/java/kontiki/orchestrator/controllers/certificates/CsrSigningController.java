@@ -6,17 +6,14 @@ import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Base64;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -29,37 +26,25 @@ import org.jspecify.annotations.Nullable;
  * Signs approved CSRs. A CSR that fails its signer's validation gets a Failed condition with the
  * reason. Level-triggered by CSR name.
  */
-public final class CsrSigningController implements Controller {
+public final class CsrSigningController extends Controller {
   /** A shorter duration would be useless, because certificates are backdated by a few minutes. */
   private static final Duration MIN_DURATION = Duration.ofMinutes(10);
 
   private final Resource<CertificateSigningRequest> requests;
   private final Store<CertificateSigningRequest> store;
   private final CsrSigningOptions options;
-  private final InstantSource clock;
-  private final WorkLoop<String> loop;
 
   public CsrSigningController(ControllerContext context, CsrSigningOptions options) {
+    super("certificatesigningrequest-signing", context);
     this.requests = context.client().resource(CertificateSigningRequest.class);
     this.store = context.cluster().signingRequests.store();
     this.options = options;
-    this.clock = context.clock();
-    WorkQueue<String> queue = new WorkQueue<>(context.clock());
-    this.loop = context.loop(name(), context.cluster().signingRequests, queue, this::reconcile);
+    WorkQueue<String> queue = new WorkQueue<>(clock);
+    addLoop(context.loop(name(), context.cluster().signingRequests, queue, this::reconcile));
     context
         .cluster()
         .signingRequests
         .handler(ResourceHandler.each(request -> queue.add(request.getMetadata().getName())));
-  }
-
-  @Override
-  public String name() {
-    return "certificatesigningrequest-signing";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String name) {

@@ -20,28 +20,18 @@ import org.jspecify.annotations.Nullable;
  * view} role, for example, also covers an extension's resources
  * (https://kubernetes.io/docs/reference/access-authn-authz/rbac/#aggregated-clusterroles).
  */
-public final class ClusterRoleAggregationController implements Controller {
+public final class ClusterRoleAggregationController extends Controller {
   private final Resource<ClusterRole> roles;
   private final Store<ClusterRole> store;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public ClusterRoleAggregationController(ControllerContext context) {
+    super("clusterrole-aggregation", context);
     this.roles = context.client().resource(ClusterRole.class);
     this.store = context.cluster().clusterRoles.store();
-    this.queue = new WorkQueue<>(context.clock());
-    this.loop = new WorkLoop<>(name(), queue, this::reconcile);
+    this.queue = new WorkQueue<>(clock);
+    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
     context.cluster().clusterRoles.handler(ResourceHandler.each(_ -> enqueueAll()));
-  }
-
-  @Override
-  public String name() {
-    return "clusterrole-aggregation";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   /** Enqueues every aggregated role, since any of them may select the changed or deleted role. */

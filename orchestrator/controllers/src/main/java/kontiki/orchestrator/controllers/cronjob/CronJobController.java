@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatusBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +22,6 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -35,28 +33,26 @@ import org.jspecify.annotations.Nullable;
  * Creates one Job for each scheduled time of a CronJob. Level-triggered by CronJob key, which is
  * requeued for the next scheduled time. No two workers process the same key.
  */
-public final class CronJobController implements Controller {
+public final class CronJobController extends Controller {
   private final Resource<CronJob> cronJobs;
   private final Resource<Job> jobs;
   private final Store<CronJob> cronJobStore;
   private final Store<Job> jobStore;
   private final Events events;
-  private final InstantSource clock;
-  private final WorkLoop<String> loop;
   private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
 
   /** The name of the last Job started for each CronJob key, until the status records it. */
   private final Map<String, String> started = new ConcurrentHashMap<>();
 
   public CronJobController(ControllerContext context) {
+    super("cronjob", context);
     this.cronJobs = context.client().resource(CronJob.class);
     this.jobs = context.client().resource(Job.class);
     this.cronJobStore = context.cluster().cronJobs.store();
     this.jobStore = context.cluster().jobs.store();
     this.events = context.events().apply("cronjob-controller");
-    this.clock = context.clock();
     WorkQueue<String> queue = new WorkQueue<>(clock);
-    this.loop = context.loop("cronjob", context.cluster().cronJobs, queue, this::reconcile);
+    addLoop(context.loop(name(), context.cluster().cronJobs, queue, this::reconcile));
     context.cluster().cronJobs.handler(ResourceHandler.each(c -> queue.add(Store.key(c))));
     context
         .cluster()
@@ -67,16 +63,6 @@ public final class CronJobController implements Controller {
                     .filter(owner -> owner.getKind().equals("CronJob"))
                     .map(owner -> Store.key(job.getMetadata().getNamespace(), owner.getName()))
                     .ifPresent(queue::add)));
-  }
-
-  @Override
-  public String name() {
-    return "cronjob";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

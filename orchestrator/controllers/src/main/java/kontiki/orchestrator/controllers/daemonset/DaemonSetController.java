@@ -6,8 +6,6 @@ import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetStatus;
 import java.time.Duration;
-import java.time.InstantSource;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -16,7 +14,6 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -29,7 +26,7 @@ import kontiki.orchestrator.controllers.pod.PodOwnership;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one pod of each DaemonSet on every eligible node. Level-triggered by DaemonSet key. */
-public final class DaemonSetController implements Controller {
+public final class DaemonSetController extends Controller {
   private final Resource<DaemonSet> sets;
   private final RevisionHistory history;
   private final Store<DaemonSet> setStore;
@@ -37,17 +34,15 @@ public final class DaemonSetController implements Controller {
   private final Store<Pod> podStore;
   private final ControllerExpectations expectations;
   private final PodControl podControl;
-  private final InstantSource clock;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public DaemonSetController(ControllerContext context) {
+    super("daemonset", context);
     this.sets = context.client().resource(DaemonSet.class);
     this.history = new RevisionHistory(context);
     this.setStore = context.cluster().daemonSets.store();
     this.nodes = context.cluster().nodes.store();
     this.podStore = context.cluster().pods.store();
-    this.clock = context.clock();
     this.expectations = new ControllerExpectations(clock);
     this.podControl =
         new PodControl(
@@ -56,7 +51,7 @@ public final class DaemonSetController implements Controller {
             expectations,
             context.parallelizer());
     this.queue = new WorkQueue<>(clock);
-    this.loop = context.loop("daemonset", context.cluster().daemonSets, queue, this::reconcile);
+    addLoop(context.loop(name(), context.cluster().daemonSets, queue, this::reconcile));
     context.cluster().daemonSets.handler(ResourceHandler.each(s -> queue.add(Store.key(s))));
     context.cluster().nodes.handler(new NodeHandler());
     context
@@ -65,16 +60,6 @@ public final class DaemonSetController implements Controller {
         .handler(
             new OwnedPodHandler<>(
                 DaemonSet.class, setStore, s -> s.getSpec().getSelector(), expectations, queue));
-  }
-
-  @Override
-  public String name() {
-    return "daemonset";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

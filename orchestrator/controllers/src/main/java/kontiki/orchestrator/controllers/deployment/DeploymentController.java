@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,50 +19,37 @@ import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /** Rolls out Deployments one step at a time. Level-triggered by Deployment key. */
-public final class DeploymentController implements Controller {
+public final class DeploymentController extends Controller {
   private final Resource<Deployment> deployments;
   private final Resource<ReplicaSet> sets;
   private final Store<Deployment> deploymentStore;
   private final Store<ReplicaSet> setStore;
   private final Store<Pod> podStore;
   private final Events events;
-  private final InstantSource clock;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public DeploymentController(ControllerContext context) {
+    super("deployment", context);
     this.deployments = context.client().resource(Deployment.class);
     this.sets = context.client().resource(ReplicaSet.class);
     this.deploymentStore = context.cluster().deployments.store();
     this.setStore = context.cluster().replicaSets.store();
     this.podStore = context.cluster().pods.store();
     this.events = context.events().apply("deployment-controller");
-    this.clock = context.clock();
     this.queue = new WorkQueue<>(clock);
-    this.loop = context.loop("deployment", context.cluster().deployments, queue, this::reconcile);
+    addLoop(context.loop(name(), context.cluster().deployments, queue, this::reconcile));
     context
         .cluster()
         .deployments
         .handler(ResourceHandler.each(deployment -> queue.add(Store.key(deployment))));
     context.cluster().replicaSets.handler(ResourceHandler.each(this::setChanged));
     context.cluster().pods.handler(new PodDeletionHandler());
-  }
-
-  @Override
-  public String name() {
-    return "deployment";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private void setChanged(ReplicaSet set) {

@@ -7,22 +7,18 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
-import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Owners;
+import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import org.jspecify.annotations.Nullable;
 
 /** Compares and hashes a Deployment's pod templates, and builds ReplicaSets from them. Pure. */
 final class DeploymentTemplates {
   static final String HASH = "pod-template-hash";
-
-  private static final String HASH_ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
-  private static final int FNV_PRIME = 0x01000193;
-  private static final int FNV_OFFSET = 0x811c9dc5;
 
   private DeploymentTemplates() {}
 
@@ -49,16 +45,8 @@ final class DeploymentTemplates {
    * The value differs from Kubernetes', which depends on Go's in-memory representation.
    */
   static String hash(PodTemplateSpec template, @Nullable Integer collisions) {
-    int hash = FNV_OFFSET;
-    String text = Json.text(template) + (collisions == null ? "" : "#" + collisions);
-    for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
-      hash = (hash ^ (b & 0xff)) * FNV_PRIME;
-    }
-    StringBuilder out = new StringBuilder();
-    for (char digit : Integer.toUnsignedString(hash).toCharArray()) {
-      out.append(HASH_ALPHABET.charAt(digit % HASH_ALPHABET.length()));
-    }
-    return out.toString();
+    return ControllerRevisions.hash(
+        Json.text(template) + (collisions == null ? "" : "#" + collisions));
   }
 
   /** Builds a ReplicaSet for the Deployment's current template. */

@@ -3,7 +3,6 @@ package kontiki.orchestrator.controllers.dnsservice;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import java.time.Duration;
-import java.util.List;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * tools. An existing Service is never modified. Pods labelled {@code k8s-app=kube-dns} take over
  * from the nodes.
  */
-public final class DnsServiceController implements Controller {
+public final class DnsServiceController extends Controller {
   private static final String NAMESPACE = "kube-system";
   private static final String NAME = "kube-dns";
   private static final int PORT = 53;
@@ -29,15 +28,15 @@ public final class DnsServiceController implements Controller {
   private final Store<Service> store;
   private final String address;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   /** Creates a controller for a Service with this cluster IP. */
   public DnsServiceController(ControllerContext context, String address) {
+    super("dns-service", context);
     this.services = context.client().resource(Service.class);
     this.store = context.cluster().services.store();
     this.address = address;
-    this.queue = new WorkQueue<>(context.clock());
-    this.loop = new WorkLoop<>(name(), queue, this::reconcile);
+    this.queue = new WorkQueue<>(clock);
+    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
     context
         .cluster()
         .namespaces
@@ -56,16 +55,6 @@ public final class DnsServiceController implements Controller {
                 queue.add(NAME);
               }
             }));
-  }
-
-  @Override
-  public String name() {
-    return "dns-service";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String name) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Maintains the EndpointSlices of each Service with a selector. Level-triggered by Service key. If
  * the selector is removed, the slices remain and the user manages them from then on.
  */
-public final class EndpointSliceController implements Controller {
+public final class EndpointSliceController extends Controller {
   private final Store<Service> services;
   private final Store<Pod> pods;
   private final Store<Node> nodes;
@@ -29,15 +29,17 @@ public final class EndpointSliceController implements Controller {
   private final WorkLoop<String> loop;
 
   public EndpointSliceController(ControllerContext context) {
+    super("endpointslice", context);
     this.services = context.cluster().services.store();
     this.pods = context.cluster().pods.store();
     this.nodes = context.cluster().nodes.store();
     this.events = context.events().apply("endpoint-slice-controller");
-    WorkQueue<String> queue = new WorkQueue<>(context.clock());
-    this.loop = context.loop("endpointslice", context.cluster().services, queue, this::reconcile);
+    WorkQueue<String> queue = new WorkQueue<>(clock);
+    this.loop = context.loop(name(), context.cluster().services, queue, this::reconcile);
     new ServiceEnqueuer(context.cluster(), queue);
     this.slices = new EndpointSliceReconciler(context, EndpointSlicePlan.CONTROLLER, queue);
     context.cluster().nodes.handler(new NodeHandler());
+    addLoop(loop);
   }
 
   /** Endpoints carry their node's zone, and topology hints depend on the zones of all nodes. */
@@ -64,16 +66,6 @@ public final class EndpointSliceController implements Controller {
     private void enqueue(Predicate<Service> affected) {
       services.list().stream().filter(affected).map(Store::key).forEach(loop.queue()::add);
     }
-  }
-
-  @Override
-  public String name() {
-    return "endpointslice";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

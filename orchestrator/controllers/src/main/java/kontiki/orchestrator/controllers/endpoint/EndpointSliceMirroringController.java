@@ -3,14 +3,12 @@ package kontiki.orchestrator.controllers.endpoint;
 import io.fabric8.kubernetes.api.model.Endpoints;
 import io.fabric8.kubernetes.api.model.Service;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Mirrors the user-managed Endpoints of selectorless Services into EndpointSlices, which the
  * proxies and DNS read. Level-triggered by Service key.
  */
-public final class EndpointSliceMirroringController implements Controller {
+public final class EndpointSliceMirroringController extends Controller {
   private static final String SKIP = "endpointslice.kubernetes.io/skip-mirror";
   private static final String LEADER = "control-plane.alpha.kubernetes.io/leader";
 
@@ -28,15 +26,14 @@ public final class EndpointSliceMirroringController implements Controller {
   private final Store<Endpoints> endpoints;
   private final EndpointSliceReconciler slices;
   private final Events events;
-  private final WorkLoop<String> loop;
 
   public EndpointSliceMirroringController(ControllerContext context) {
+    super("endpointslice-mirroring", context);
     this.services = context.cluster().services.store();
     this.endpoints = context.cluster().endpoints.store();
     this.events = context.events().apply("endpoint-slice-mirroring-controller");
-    WorkQueue<String> queue = new WorkQueue<>(context.clock());
-    this.loop =
-        context.loop("endpointslice-mirroring", context.cluster().services, queue, this::reconcile);
+    WorkQueue<String> queue = new WorkQueue<>(clock);
+    addLoop(context.loop(name(), context.cluster().services, queue, this::reconcile));
     context
         .cluster()
         .services
@@ -47,16 +44,6 @@ public final class EndpointSliceMirroringController implements Controller {
         .handler(ResourceHandler.each(object -> queue.add(Store.key(object))));
     this.slices =
         new EndpointSliceReconciler(context, EndpointSliceMirroringPlan.CONTROLLER, queue);
-  }
-
-  @Override
-  public String name() {
-    return "endpointslice-mirroring";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

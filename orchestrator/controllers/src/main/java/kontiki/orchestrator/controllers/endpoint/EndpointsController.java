@@ -15,7 +15,6 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -24,33 +23,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maintains the Endpoints object of each Service with a selector. Level-triggered by Service key.
  */
-public final class EndpointsController implements Controller {
+public final class EndpointsController extends Controller {
   private final Resource<Endpoints> endpoints;
   private final Store<Endpoints> endpointStore;
   private final Store<Service> services;
   private final Store<Pod> pods;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public EndpointsController(ControllerContext context) {
+    super("endpoint", context);
     this.endpoints = context.client().resource(Endpoints.class);
     this.endpointStore = context.cluster().endpoints.store();
     this.services = context.cluster().services.store();
     this.pods = context.cluster().pods.store();
-    this.queue = new WorkQueue<>(context.clock());
-    this.loop = context.loop("endpoint", context.cluster().services, queue, this::reconcile);
+    this.queue = new WorkQueue<>(clock);
+    addLoop(context.loop(name(), context.cluster().services, queue, this::reconcile));
     new ServiceEnqueuer(context.cluster(), queue);
     context.cluster().endpoints.handler(ResourceHandler.each(e -> queue.add(Store.key(e))));
-  }
-
-  @Override
-  public String name() {
-    return "endpoint";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Level-triggered by UID. Because the cache may be stale, it reads the object and its missing
  * owners from the API server before deleting.
  */
-public final class GarbageCollector implements Controller {
+public final class GarbageCollector extends Controller {
   private static final String KINDS = "kinds";
   private static final Duration DISCOVERY_PERIOD = Duration.ofSeconds(30);
 
@@ -65,11 +65,12 @@ public final class GarbageCollector implements Controller {
       ControllerContext context,
       Consumer<Informer<PartialObjectMetadata>> informerStarter,
       Function<ResourceRef, ResourceHandler<HasMetadata>> observer) {
+    super("garbage-collector", context);
     this.client = context.client();
     this.informerStarter = informerStarter;
-    this.queue = new WorkQueue<>(context.clock());
-    this.loop = new WorkLoop<>("garbage-collector", queue, this::reconcile);
-    WorkQueue<String> refresh = new WorkQueue<>(context.clock());
+    this.queue = new WorkQueue<>(clock);
+    this.loop = new WorkLoop<>(name(), queue, this::reconcile);
+    WorkQueue<String> refresh = new WorkQueue<>(clock);
     this.discoveryLoop = new WorkLoop<>("garbage-collector-kinds", refresh, key -> refresh());
     refresh.add(KINDS);
     Set<String> watched = new LinkedHashSet<>();
@@ -83,16 +84,8 @@ public final class GarbageCollector implements Controller {
     }
     this.metadataInformers =
         new MetadataInformers(context, watched, List.of(Handler::new, observer));
-  }
-
-  @Override
-  public String name() {
-    return "garbage-collector";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(discoveryLoop, loop);
+    addLoop(discoveryLoop);
+    addLoop(loop);
   }
 
   private @Nullable Duration refresh() {

@@ -44,7 +44,7 @@ public final class ControllerRevisions {
    */
   public static Optional<ControllerRevision> find(
       PodTemplateSpec template, List<ControllerRevision> revisions) {
-    String wanted = hash(template);
+    String wanted = hash(Json.text(template));
     return revisions.stream()
         .filter(revision -> wanted.equals(hashOf(revision)))
         .max(Comparator.comparing(ControllerRevision::getRevision));
@@ -58,7 +58,7 @@ public final class ControllerRevisions {
   /** Builds a revision of the owner's template. */
   public static ControllerRevision build(
       HasMetadata owner, PodTemplateSpec template, Map<String, String> labels, long number) {
-    String hash = hash(template);
+    String hash = hash(Json.text(template));
     Map<String, String> all = new LinkedHashMap<>(labels);
     all.put(HASH, hash);
     return new ControllerRevisionBuilder()
@@ -104,9 +104,9 @@ public final class ControllerRevisions {
     return List.copyOf(unusedRevisions.subList(0, Math.max(0, unusedRevisions.size() - limit)));
   }
 
-  private static String hash(PodTemplateSpec template) {
+  /** Returns the FNV-1a hash of a text, encoded without vowels as in Kubernetes. */
+  public static String hash(String text) {
     int hash = FNV_OFFSET;
-    String text = Json.text(template);
     for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
       hash = (hash ^ (b & 0xff)) * FNV_PRIME;
     }

@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * the same key. No pod is counted twice, because each step acts only on a cache that reflects the
  * previous step.
  */
-public final class JobController implements Controller {
+public final class JobController extends Controller {
   private static final Duration ADOPTION_DELAY = Duration.ofSeconds(1);
   private static final Duration STALE_CACHE_RETRY = Duration.ofMillis(200);
   private static final Duration MAX_REQUEUE_DELAY = ControllerExpectations.TIMEOUT.plusSeconds(1);
@@ -47,7 +46,6 @@ public final class JobController implements Controller {
   private final ControllerExpectations expectations;
   private final PodControl podControl;
   private final Events events;
-  private final InstantSource clock;
   private final Random random;
   private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
   private final WorkLoop<String> loop;
@@ -55,10 +53,10 @@ public final class JobController implements Controller {
   private final JobCacheSyncGate syncGate;
 
   public JobController(ControllerContext context) {
+    super("job", context);
     this.jobs = context.client().resource(Job.class);
     this.jobStore = context.cluster().jobs.store();
     this.podStore = context.cluster().pods.store();
-    this.clock = context.clock();
     this.random = new Random(context.random().nextLong());
     this.events = context.events().apply("job-controller");
     this.expectations = new ControllerExpectations(clock);
@@ -71,7 +69,7 @@ public final class JobController implements Controller {
             List.of(JobPods.FINALIZER),
             PodEventMessages.standard());
     WorkQueue<String> queue = new WorkQueue<>(clock);
-    this.loop = context.loop("job", context.cluster().jobs, queue, this::reconcile);
+    this.loop = context.loop(name(), context.cluster().jobs, queue, this::reconcile);
     this.orphans = new OrphanedJobPodCleaner(context, podControl);
     this.syncGate = new JobCacheSyncGate(context.client(), podStore);
     context.cluster().jobs.handler(ResourceHandler.each(job -> queue.add(Store.key(job))));
@@ -81,16 +79,8 @@ public final class JobController implements Controller {
         .handler(
             new OwnedPodHandler<>(
                 Job.class, jobStore, j -> j.getSpec().getSelector(), expectations, queue));
-  }
-
-  @Override
-  public String name() {
-    return "job";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop, orphans.loop());
+    addLoop(loop);
+    addLoop(orphans.loop());
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -3,15 +3,12 @@ package kontiki.orchestrator.controllers.job;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -21,18 +18,16 @@ import org.jspecify.annotations.Nullable;
  * Deletes each Job, after its pods, {@code ttlSecondsAfterFinished} after it finishes. Rechecks the
  * live object first, in case the TTL was extended.
  */
-public final class TtlAfterFinishedController implements Controller {
+public final class TtlAfterFinishedController extends Controller {
   private final Resource<Job> jobs;
   private final Store<Job> jobStore;
-  private final InstantSource clock;
-  private final WorkLoop<String> loop;
 
   public TtlAfterFinishedController(ControllerContext context) {
+    super("ttl-after-finished", context);
     this.jobs = context.client().resource(Job.class);
     this.jobStore = context.cluster().jobs.store();
-    this.clock = context.clock();
     WorkQueue<String> queue = new WorkQueue<>(clock);
-    this.loop = context.loop("ttl-after-finished", context.cluster().jobs, queue, this::reconcile);
+    addLoop(context.loop(name(), context.cluster().jobs, queue, this::reconcile));
     context
         .cluster()
         .jobs
@@ -42,16 +37,6 @@ public final class TtlAfterFinishedController implements Controller {
                 queue.add(Store.key(job));
               }
             }));
-  }
-
-  @Override
-  public String name() {
-    return "ttl-after-finished";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

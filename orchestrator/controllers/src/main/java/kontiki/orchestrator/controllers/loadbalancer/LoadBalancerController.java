@@ -3,7 +3,6 @@ package kontiki.orchestrator.controllers.loadbalancer;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Service;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * proxies that one of them must announce the address. All Services share one queue key, so only one
  * worker allocates at a time. Assignments are remembered until the cache reflects them.
  */
-public final class LoadBalancerController implements Controller {
+public final class LoadBalancerController extends Controller {
   /** The condition that marks a Service whose address a node announces. */
   static final String CONDITION = "kontiki.io/AddressFromPool";
 
@@ -37,32 +36,20 @@ public final class LoadBalancerController implements Controller {
   private final Resource<Service> services;
   private final Store<Service> store;
   private final Events events;
-  private final InstantSource clock;
   private final LoadBalancerAddressPool pool;
   private final Map<String, List<String>> assigned = new HashMap<>();
   private final Map<String, String> lastErrors = new HashMap<>();
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public LoadBalancerController(ControllerContext context, LoadBalancerAddressPool pool) {
+    super("load-balancer", context);
     this.services = context.client().resource(Service.class);
     this.store = context.cluster().services.store();
     this.events = context.events().apply("service-controller");
-    this.clock = context.clock();
     this.pool = pool;
-    this.queue = new WorkQueue<>(context.clock());
-    this.loop = new WorkLoop<>(name(), queue, this::reconcile);
+    this.queue = new WorkQueue<>(clock);
+    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
     context.cluster().services.handler(ResourceHandler.each(service -> queue.add(ALL)));
-  }
-
-  @Override
-  public String name() {
-    return "load-balancer";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.NamespaceCondition;
 import io.fabric8.kubernetes.api.model.NamespaceStatusBuilder;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,6 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.ResourceList;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -32,38 +30,26 @@ import org.jspecify.annotations.Nullable;
  * namespaced kind, including custom resources. Removes the namespace's finalizer once nothing
  * remains. Level-triggered by namespace name.
  */
-public final class NamespaceController implements Controller {
+public final class NamespaceController extends Controller {
   private static final String FINALIZER = "kubernetes";
   private static final Duration RECHECK_DELAY = Duration.ofMillis(300);
 
   private final ApiClient client;
   private final Resource<Namespace> namespaces;
   private final Store<Namespace> store;
-  private final InstantSource clock;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public NamespaceController(ControllerContext context) {
+    super("namespace", context);
     this.client = context.client();
     this.namespaces = client.resource(Namespace.class);
     this.store = context.cluster().namespaces.store();
-    this.clock = context.clock();
     this.queue = new WorkQueue<>(clock);
-    this.loop = context.loop("namespace", context.cluster().namespaces, queue, this::reconcile);
+    addLoop(context.loop(name(), context.cluster().namespaces, queue, this::reconcile));
     context
         .cluster()
         .namespaces
         .handler(ResourceHandler.each(namespace -> queue.add(namespace.getMetadata().getName())));
-  }
-
-  @Override
-  public String name() {
-    return "namespace";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String name) {

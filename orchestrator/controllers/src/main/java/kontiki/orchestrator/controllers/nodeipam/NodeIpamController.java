@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * key, so only one worker allocates at a time. Assignments are remembered until the cache reflects
  * them.
  */
-public final class NodeIpamController implements Controller {
+public final class NodeIpamController extends Controller {
   private static final String ALL = "nodes";
   private static final Duration EXHAUSTED_RETRY = Duration.ofSeconds(10);
 
@@ -34,26 +34,16 @@ public final class NodeIpamController implements Controller {
   private final List<PodCidrSet> clusterCidrs;
   private final Map<String, List<String>> assigned = new HashMap<>();
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public NodeIpamController(ControllerContext context, List<PodCidrSet> clusterCidrs) {
+    super("node-ipam", context);
     this.nodes = context.client().resource(Node.class);
     this.nodeStore = context.cluster().nodes.store();
     this.events = context.events().apply("cidrAllocator");
     this.clusterCidrs = clusterCidrs;
-    this.queue = new WorkQueue<>(context.clock());
-    this.loop = new WorkLoop<>("node-ipam", queue, this::reconcile);
+    this.queue = new WorkQueue<>(clock);
+    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
     context.cluster().nodes.handler(ResourceHandler.each(this::onNodeChanged));
-  }
-
-  @Override
-  public String name() {
-    return "node-ipam";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   /** A sync scans all nodes, so only a node that needs a CIDR triggers one. */

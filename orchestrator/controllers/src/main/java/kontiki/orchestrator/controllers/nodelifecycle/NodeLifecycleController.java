@@ -9,7 +9,6 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,7 +25,6 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -37,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * unreachable if no change to its Lease or Ready condition was observed for the grace period. Node
  * clocks are not trusted. Level-triggered by node name.
  */
-public final class NodeLifecycleController implements Controller {
+public final class NodeLifecycleController extends Controller {
   private static final String LEASE_NAMESPACE = "kube-node-lease";
   private static final Duration MONITOR_PERIOD = Duration.ofSeconds(5);
 
@@ -50,40 +48,28 @@ public final class NodeLifecycleController implements Controller {
   private final Store<Lease> leaseStore;
   private final Store<Pod> podStore;
   private final Events events;
-  private final InstantSource clock;
   private final Duration gracePeriod;
   private final NodeEvictionRateLimiter rateLimiter;
   private final Map<String, Heartbeat> heartbeats = new ConcurrentHashMap<>();
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public NodeLifecycleController(
       ControllerContext context, Duration gracePeriod, NodeEvictionOptions evictions) {
+    super("node-lifecycle", context);
     this.nodes = context.client().resource(Node.class);
     this.pods = context.client().resource(Pod.class);
     this.nodeStore = context.cluster().nodes.store();
     this.leaseStore = context.cluster().leases.store();
     this.podStore = context.cluster().pods.store();
     this.events = context.events().apply("node-controller");
-    this.clock = context.clock();
     this.gracePeriod = gracePeriod;
     this.rateLimiter = new NodeEvictionRateLimiter(evictions, gracePeriod, nodeStore::list);
     this.queue = new WorkQueue<>(clock);
-    this.loop = context.loop("node-lifecycle", context.cluster().nodes, queue, this::reconcile);
+    addLoop(context.loop(name(), context.cluster().nodes, queue, this::reconcile));
     context
         .cluster()
         .nodes
         .handler(ResourceHandler.each(node -> queue.add(node.getMetadata().getName())));
-  }
-
-  @Override
-  public String name() {
-    return "node-lifecycle";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String name) {

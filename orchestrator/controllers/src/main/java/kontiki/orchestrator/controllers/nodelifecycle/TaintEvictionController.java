@@ -4,8 +4,6 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Events;
@@ -14,7 +12,6 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -25,24 +22,22 @@ import org.jspecify.annotations.Nullable;
  * Evicts pods from nodes with NoExecute taints that they do not tolerate, or no longer tolerate.
  * Level-triggered by pod key; a pod with a future deadline is requeued for that time.
  */
-public final class TaintEvictionController implements Controller {
+public final class TaintEvictionController extends Controller {
   private final Resource<Pod> pods;
   private final Store<Pod> podStore;
   private final Store<Node> nodeStore;
   private final Events events;
-  private final InstantSource clock;
   private final TaintTimeTracker taints = new TaintTimeTracker();
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public TaintEvictionController(ControllerContext context) {
+    super("taint-eviction", context);
     this.pods = context.client().resource(Pod.class);
     this.podStore = context.cluster().pods.store();
     this.nodeStore = context.cluster().nodes.store();
     this.events = context.events().apply("taint-eviction-controller");
-    this.clock = context.clock();
     this.queue = new WorkQueue<>(clock);
-    this.loop = context.loop("taint-eviction", context.cluster().pods, queue, this::reconcile);
+    addLoop(context.loop(name(), context.cluster().pods, queue, this::reconcile));
     context.cluster().nodes.handler(ResourceHandler.each(this::nodeChanged));
     context
         .cluster()
@@ -58,16 +53,6 @@ public final class TaintEvictionController implements Controller {
                 queue.add(Store.key(pod));
               }
             }));
-  }
-
-  @Override
-  public String name() {
-    return "taint-eviction";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private static boolean hasNoExecuteTaint(Node node) {

@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimTemplate;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import kontiki.orchestrator.client.ApiException;
@@ -15,7 +14,6 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.controllers.Controller;
@@ -26,18 +24,18 @@ import org.jspecify.annotations.Nullable;
  * Creates the PVCs for generic ephemeral volumes. Each PVC is owned by its pod and deleted with it.
  * Level-triggered by pod key.
  */
-public final class EphemeralVolumeController implements Controller {
+public final class EphemeralVolumeController extends Controller {
   private final Resource<PersistentVolumeClaim> claims;
   private final Store<PersistentVolumeClaim> claimStore;
   private final Store<Pod> podStore;
-  private final WorkLoop<String> loop;
 
   public EphemeralVolumeController(ControllerContext context) {
+    super("ephemeral-volume", context);
     this.claims = context.client().resource(PersistentVolumeClaim.class);
     this.claimStore = context.cluster().volumeClaims.store();
     this.podStore = context.cluster().pods.store();
-    WorkQueue<String> queue = new WorkQueue<>(context.clock());
-    this.loop = context.loop("ephemeral-volume", context.cluster().pods, queue, this::reconcile);
+    WorkQueue<String> queue = new WorkQueue<>(clock);
+    addLoop(context.loop(name(), context.cluster().pods, queue, this::reconcile));
     context
         .cluster()
         .pods
@@ -53,16 +51,6 @@ public final class EphemeralVolumeController implements Controller {
     return Claims.volumes(pod)
         .filter(volume -> volume.getEphemeral() != null)
         .filter(volume -> volume.getEphemeral().getVolumeClaimTemplate() != null);
-  }
-
-  @Override
-  public String name() {
-    return "ephemeral-volume";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * until then, no matter who deletes it. Data is never deleted merely because another object was not
  * found.
  */
-public final class NodeDiskProvisioner implements Controller {
+public final class NodeDiskProvisioner extends Controller {
   private static final String PROVISIONING_FAILED = "ProvisioningFailed";
 
   /** A blocked PVC or PV may become unblocked without any change to the object itself. */
@@ -58,14 +58,12 @@ public final class NodeDiskProvisioner implements Controller {
   private final Store<StorageClass> classStore;
   private final Store<Pod> podStore;
   private final Events events;
-  private final WorkLoop<String> classLoop;
-  private final WorkLoop<String> claimLoop;
-  private final WorkLoop<String> volumeLoop;
 
   /**
    * @param className the name of the StorageClass to maintain
    */
   public NodeDiskProvisioner(ControllerContext context, String className) {
+    super("node-disk-provisioner", context);
     this.volumes = context.client().resource(PersistentVolume.class);
     this.claims = context.client().resource(PersistentVolumeClaim.class);
     this.classes = context.client().resource(StorageClass.class);
@@ -75,15 +73,16 @@ public final class NodeDiskProvisioner implements Controller {
     this.classStore = context.cluster().storageClasses.store();
     this.podStore = context.cluster().pods.store();
     this.events = context.events().apply(NodeDisk.DRIVER);
-    WorkQueue<String> classQueue = new WorkQueue<>(context.clock());
-    WorkQueue<String> claimQueue = new WorkQueue<>(context.clock());
-    WorkQueue<String> volumeQueue = new WorkQueue<>(context.clock());
-    this.classLoop = new WorkLoop<>("node-disk-class", classQueue, this::ensureStorageClass);
-    this.claimLoop =
+    WorkQueue<String> classQueue = new WorkQueue<>(clock);
+    WorkQueue<String> claimQueue = new WorkQueue<>(clock);
+    WorkQueue<String> volumeQueue = new WorkQueue<>(clock);
+    addLoop(new WorkLoop<>("node-disk-class", classQueue, this::ensureStorageClass));
+    addLoop(
         context.loop(
-            "node-disk-claims", context.cluster().volumeClaims, claimQueue, this::provision);
-    this.volumeLoop =
-        context.loop("node-disk-volumes", context.cluster().volumes, volumeQueue, this::syncVolume);
+            "node-disk-claims", context.cluster().volumeClaims, claimQueue, this::provision));
+    addLoop(
+        context.loop(
+            "node-disk-volumes", context.cluster().volumes, volumeQueue, this::syncVolume));
     classQueue.add(className);
     context.cluster().storageClasses.handler(ResourceHandler.each(_ -> classQueue.add(className)));
     context
@@ -114,16 +113,6 @@ public final class NodeDiskProvisioner implements Controller {
                     .flatMap(claim -> volumeStore.byIndex(Indexes.CLAIM, claim).stream())
                     .filter(this::isNewlyUsed)
                     .forEach(volume -> volumeQueue.add(Store.key(volume)))));
-  }
-
-  @Override
-  public String name() {
-    return "node-disk-provisioner";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(classLoop, claimLoop, volumeLoop);
   }
 
   /** Creates the StorageClass if it is missing. User changes to it are preserved. */

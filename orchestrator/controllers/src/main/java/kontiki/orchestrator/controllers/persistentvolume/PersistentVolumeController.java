@@ -14,7 +14,6 @@ import kontiki.orchestrator.client.Indexes;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeMatch;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Binds PVCs to PVs and releases PVs whose PVCs were deleted. Runs one loop for PVCs and one for
  * PVs. A write by either loop requeues the other side of the binding.
  */
-public final class PersistentVolumeController implements Controller {
+public final class PersistentVolumeController extends Controller {
   /** Pending PVCs are retried periodically, because PVs come and go. */
   private static final Duration RESYNC_PERIOD = Duration.ofSeconds(15);
 
@@ -45,10 +44,9 @@ public final class PersistentVolumeController implements Controller {
   private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
   private final PersistentVolumeBinder binder;
   private final VolumeRecycler recycler;
-  private final WorkLoop<String> claimLoop;
-  private final WorkLoop<String> volumeLoop;
 
   public PersistentVolumeController(ControllerContext context) {
+    super("persistentvolume-binder", context);
     this.volumes = context.client().resource(PersistentVolume.class);
     this.claims = context.client().resource(PersistentVolumeClaim.class);
     this.volumeStore = context.cluster().volumes.store();
@@ -57,14 +55,17 @@ public final class PersistentVolumeController implements Controller {
     this.events = context.events().apply("persistentvolume-controller");
     this.binder = new PersistentVolumeBinder(context.client(), writtenVersions);
     this.recycler = new VolumeRecycler(context, events);
-    WorkQueue<String> claimQueue = new WorkQueue<>(context.clock());
-    WorkQueue<String> volumeQueue = new WorkQueue<>(context.clock());
-    this.claimLoop =
+    WorkQueue<String> claimQueue = new WorkQueue<>(clock);
+    WorkQueue<String> volumeQueue = new WorkQueue<>(clock);
+    addLoop(
         context.loop(
-            "persistentvolume-claims", context.cluster().volumeClaims, claimQueue, this::syncClaim);
-    this.volumeLoop =
+            "persistentvolume-claims",
+            context.cluster().volumeClaims,
+            claimQueue,
+            this::syncClaim));
+    addLoop(
         context.loop(
-            "persistentvolume-volumes", context.cluster().volumes, volumeQueue, this::syncVolume);
+            "persistentvolume-volumes", context.cluster().volumes, volumeQueue, this::syncVolume));
     context
         .cluster()
         .volumeClaims
@@ -106,16 +107,6 @@ public final class PersistentVolumeController implements Controller {
         .filter(claim -> Claims.storageClass(claim).equals(storageClass))
         .map(Store::key)
         .toList();
-  }
-
-  @Override
-  public String name() {
-    return "persistentvolume-binder";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(claimLoop, volumeLoop);
   }
 
   private @Nullable Duration syncClaim(String key) {

@@ -6,13 +6,11 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
@@ -25,23 +23,22 @@ import org.jspecify.annotations.Nullable;
  * limit from its PV, so updating the capacity is enough. Other volumes are expanded by their
  * drivers. Level-triggered by PVC key.
  */
-public final class VolumeExpansionController implements Controller {
+public final class VolumeExpansionController extends Controller {
   private final Resource<PersistentVolume> volumes;
   private final Resource<PersistentVolumeClaim> claims;
   private final Store<PersistentVolume> volumeStore;
   private final Store<PersistentVolumeClaim> claimStore;
   private final Events events;
-  private final WorkLoop<String> loop;
 
   public VolumeExpansionController(ControllerContext context) {
+    super("persistentvolume-expander", context);
     this.volumes = context.client().resource(PersistentVolume.class);
     this.claims = context.client().resource(PersistentVolumeClaim.class);
     this.volumeStore = context.cluster().volumes.store();
     this.claimStore = context.cluster().volumeClaims.store();
     this.events = context.events().apply("volume_expand");
-    WorkQueue<String> queue = new WorkQueue<>(context.clock());
-    this.loop =
-        context.loop("volume-expand", context.cluster().volumeClaims, queue, this::reconcile);
+    WorkQueue<String> queue = new WorkQueue<>(clock);
+    addLoop(context.loop("volume-expand", context.cluster().volumeClaims, queue, this::reconcile));
     context
         .cluster()
         .volumeClaims
@@ -60,16 +57,6 @@ public final class VolumeExpansionController implements Controller {
         && status != null
         && "Bound".equals(status.getPhase())
         && Claims.storage(status.getCapacity()) < Claims.bytes(claim);
-  }
-
-  @Override
-  public String name() {
-    return "persistentvolume-expander";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

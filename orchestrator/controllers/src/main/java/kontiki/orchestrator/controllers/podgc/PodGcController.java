@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * pods that were never scheduled, and finished pods above the threshold. Scans all pods every
  * {@link #PERIOD}.
  */
-public final class PodGcController implements Controller {
+public final class PodGcController extends Controller {
   static final Duration PERIOD = Duration.ofSeconds(20);
 
   /** How long a node must be missing before its pods are removed. */
@@ -45,17 +44,16 @@ public final class PodGcController implements Controller {
   private final Store<Pod> podStore;
   private final Store<Node> nodeStore;
   private final Events events;
-  private final InstantSource clock;
   private final Map<String, Instant> missingSince = new HashMap<>();
   private final WorkLoop<String> loop;
 
   public PodGcController(ControllerContext context) {
+    super("pod-garbage-collector", context);
     this.pods = context.client().resource(Pod.class);
     this.nodes = context.client().resource(Node.class);
     this.podStore = context.cluster().pods.store();
     this.nodeStore = context.cluster().nodes.store();
     this.events = context.events().apply("pod-garbage-collector");
-    this.clock = context.clock();
     WorkQueue<String> queue = new WorkQueue<>(clock);
     this.loop = new WorkLoop<>("podgc", queue, this::reconcile);
     queue.addAfter(ALL, Duration.ofSeconds(1));
@@ -68,16 +66,7 @@ public final class PodGcController implements Controller {
                 queue.add(ALL);
               }
             }));
-  }
-
-  @Override
-  public String name() {
-    return "pod-garbage-collector";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
+    addLoop(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

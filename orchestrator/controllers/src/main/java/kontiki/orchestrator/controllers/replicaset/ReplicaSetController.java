@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetStatus;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +16,6 @@ import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -31,23 +29,21 @@ import org.jspecify.annotations.Nullable;
  * Maintains the desired number of pods of each ReplicaSet or ReplicationController. Level-triggered
  * by key; no two workers process the same key.
  */
-public final class ReplicaSetController<T extends HasMetadata> implements Controller {
+public final class ReplicaSetController<T extends HasMetadata> extends Controller {
   private final ReplicaSetAdapter<T> kind;
   private final Resource<T> owners;
   private final Store<T> ownerStore;
   private final Store<Pod> podStore;
   private final ControllerExpectations expectations;
   private final PodControl podControl;
-  private final InstantSource clock;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   private ReplicaSetController(ReplicaSetAdapter<T> kind, ControllerContext context) {
+    super(kind.name(), context);
     this.kind = kind;
     this.owners = context.client().resource(kind.type());
     this.ownerStore = kind.informer().apply(context.cluster()).store();
     this.podStore = context.cluster().pods.store();
-    this.clock = context.clock();
     this.expectations = new ControllerExpectations(clock);
     this.podControl =
         new PodControl(
@@ -56,8 +52,7 @@ public final class ReplicaSetController<T extends HasMetadata> implements Contro
             expectations,
             context.parallelizer());
     this.queue = new WorkQueue<>(clock);
-    this.loop =
-        context.loop(kind.name(), kind.informer().apply(context.cluster()), queue, this::reconcile);
+    addLoop(context.loop(name(), kind.informer().apply(context.cluster()), queue, this::reconcile));
     kind.informer()
         .apply(context.cluster())
         .handler(ResourceHandler.each(owner -> queue.add(Store.key(owner))));
@@ -74,16 +69,6 @@ public final class ReplicaSetController<T extends HasMetadata> implements Contro
 
   public static Controller ofReplicationControllers(ControllerContext context) {
     return new ReplicaSetController<>(ReplicaSetAdapter.REPLICATION_CONTROLLERS, context);
-  }
-
-  @Override
-  public String name() {
-    return kind.name();
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

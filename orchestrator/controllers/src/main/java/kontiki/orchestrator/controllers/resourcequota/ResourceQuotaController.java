@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.Service;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * after the quota has been unchanged for {@link #SETTLE_TIME}. By then every charged object has
  * been stored or never will be. Keyed by namespace.
  */
-public final class ResourceQuotaController implements Controller {
+public final class ResourceQuotaController extends Controller {
   /** How long a quota must be unchanged before its usage is lowered. */
   static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
@@ -53,33 +52,21 @@ public final class ResourceQuotaController implements Controller {
   private final Resource<ResourceQuota> quotas;
   private final Store<ResourceQuota> store;
   private final NamespaceObjectLister lister;
-  private final InstantSource clock;
   private final Map<String, Map<String, PendingDecrease>> pendingDecreases =
       new ConcurrentHashMap<>();
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public ResourceQuotaController(ControllerContext context) {
+    super("resourcequota", context);
     this.quotas = context.client().resource(ResourceQuota.class);
     this.store = context.cluster().resourceQuotas.store();
     this.lister = new NamespaceObjectLister(context.client());
-    this.clock = context.clock();
     this.queue = new WorkQueue<>(clock);
-    this.loop = new WorkLoop<>("resourcequota", queue, this::reconcile);
+    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
     context.cluster().resourceQuotas.handler(new QuotaHandler());
     for (Informer<? extends HasMetadata> informer : context.cluster().informers().all()) {
       informer.handler(observer(informer.ref()));
     }
-  }
-
-  @Override
-  public String name() {
-    return "resourcequota";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private final class QuotaHandler implements ResourceHandler<ResourceQuota> {

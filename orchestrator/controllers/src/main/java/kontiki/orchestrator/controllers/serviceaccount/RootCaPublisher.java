@@ -4,14 +4,12 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Namespace;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -21,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Maintains the {@code kube-root-ca.crt} ConfigMap in every namespace, so that pods can verify the
  * API server's certificate. Level-triggered by namespace name.
  */
-public final class RootCaPublisher implements Controller {
+public final class RootCaPublisher extends Controller {
   static final String NAME = "kube-root-ca.crt";
 
   private static final String DESCRIPTION = "kubernetes.io/description";
@@ -35,18 +33,16 @@ public final class RootCaPublisher implements Controller {
   private final Store<Namespace> namespaces;
   private final RootCaBundle certificates;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   /** Creates a publisher for this CA bundle, including later updates to it. */
   public RootCaPublisher(ControllerContext context, RootCaBundle certificates) {
+    super("root-ca-certificate-publisher", context);
     this.configMaps = context.client().resource(ConfigMap.class);
     this.configMapStore = context.cluster().configMaps.store();
     this.namespaces = context.cluster().namespaces.store();
     this.certificates = certificates;
-    this.queue = new WorkQueue<>(context.clock());
-    this.loop =
-        context.loop(
-            "root-ca-certificate-publisher", context.cluster().namespaces, queue, this::reconcile);
+    this.queue = new WorkQueue<>(clock);
+    addLoop(context.loop(name(), context.cluster().namespaces, queue, this::reconcile));
     context
         .cluster()
         .namespaces
@@ -62,16 +58,6 @@ public final class RootCaPublisher implements Controller {
             }));
     certificates.onChange(
         () -> namespaces.list().forEach(namespace -> queue.add(namespace.getMetadata().getName())));
-  }
-
-  @Override
-  public String name() {
-    return "root-ca-certificate-publisher";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String name) {

@@ -4,12 +4,10 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import java.time.Duration;
-import java.util.List;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -19,22 +17,21 @@ import org.jspecify.annotations.Nullable;
  * Ensures that every active namespace has a {@code default} ServiceAccount. Level-triggered by
  * namespace name.
  */
-public final class ServiceAccountController implements Controller {
+public final class ServiceAccountController extends Controller {
   private static final String DEFAULT = "default";
 
   private final Resource<ServiceAccount> accounts;
   private final Store<ServiceAccount> accountStore;
   private final Store<Namespace> namespaces;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public ServiceAccountController(ControllerContext context) {
+    super("serviceaccount", context);
     this.accounts = context.client().resource(ServiceAccount.class);
     this.accountStore = context.cluster().serviceAccounts.store();
     this.namespaces = context.cluster().namespaces.store();
-    this.queue = new WorkQueue<>(context.clock());
-    this.loop =
-        context.loop("serviceaccount", context.cluster().namespaces, queue, this::reconcile);
+    this.queue = new WorkQueue<>(clock);
+    addLoop(context.loop(name(), context.cluster().namespaces, queue, this::reconcile));
     context
         .cluster()
         .namespaces
@@ -43,16 +40,6 @@ public final class ServiceAccountController implements Controller {
         .cluster()
         .serviceAccounts
         .handler(ResourceHandler.each(account -> queue.add(account.getMetadata().getNamespace())));
-  }
-
-  @Override
-  public String name() {
-    return "serviceaccount";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String name) {

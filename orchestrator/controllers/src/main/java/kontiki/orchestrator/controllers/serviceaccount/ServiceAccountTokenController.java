@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,7 +14,6 @@ import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -26,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * and the root CA bundle, and deletes them with their ServiceAccount. Level-triggered by Secret
  * key.
  */
-public final class ServiceAccountTokenController implements Controller {
+public final class ServiceAccountTokenController extends Controller {
   private static final String TYPE = "kubernetes.io/service-account-token";
   private static final String ACCOUNT = "kubernetes.io/service-account.name";
   private static final String ACCOUNT_UID = "kubernetes.io/service-account.uid";
@@ -38,37 +36,25 @@ public final class ServiceAccountTokenController implements Controller {
   private final LegacyTokenSigner signer;
   private final RootCaBundle rootCa;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   /** Creates a controller that writes this CA bundle, including later updates to it. */
   public ServiceAccountTokenController(
       ControllerContext context, LegacyTokenSigner signer, RootCaBundle rootCa) {
+    super("serviceaccount-token", context);
     this.secrets = context.client().resource(Secret.class);
     this.accounts = context.client().resource(ServiceAccount.class);
     this.secretStore = context.cluster().tokenSecrets.store();
     this.accountStore = context.cluster().serviceAccounts.store();
     this.signer = signer;
     this.rootCa = rootCa;
-    this.queue = new WorkQueue<>(context.clock());
-    this.loop =
-        context.loop(
-            "serviceaccount-token", context.cluster().tokenSecrets, queue, this::reconcile);
+    this.queue = new WorkQueue<>(clock);
+    addLoop(context.loop(name(), context.cluster().tokenSecrets, queue, this::reconcile));
     context
         .cluster()
         .tokenSecrets
         .handler(ResourceHandler.each(secret -> queue.add(Store.key(secret))));
     context.cluster().serviceAccounts.handler(ResourceHandler.each(this::accountChanged));
     rootCa.onChange(() -> secretStore.list().forEach(secret -> queue.add(Store.key(secret))));
-  }
-
-  @Override
-  public String name() {
-    return "serviceaccount-token";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private void accountChanged(ServiceAccount account) {

@@ -3,7 +3,6 @@ package kontiki.orchestrator.controllers.servicecidr;
 import io.fabric8.kubernetes.api.model.networking.v1.IPAddress;
 import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,23 +23,21 @@ import org.jspecify.annotations.Nullable;
  * Marks ServiceCIDRs as ready, and blocks the deletion of one while a Service has an IP that no
  * other ServiceCIDR covers.
  */
-public final class ServiceCidrController implements Controller {
+public final class ServiceCidrController extends Controller {
   private final Resource<ServiceCIDR> serviceCidrs;
   private final Resource<IPAddress> addresses;
   private final Store<ServiceCIDR> serviceCidrStore;
   private final Store<IPAddress> addressStore;
-  private final InstantSource clock;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   public ServiceCidrController(ControllerContext context) {
+    super("service-cidr", context);
     this.serviceCidrs = context.client().resource(ServiceCIDR.class);
     this.addresses = context.client().resource(IPAddress.class);
     this.serviceCidrStore = context.cluster().serviceCidrs.store();
     this.addressStore = context.cluster().ipAddresses.store();
-    this.clock = context.clock();
     this.queue = new WorkQueue<>(clock);
-    this.loop = new WorkLoop<>(name(), queue, this::reconcile);
+    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
     context
         .cluster()
         .serviceCidrs
@@ -50,16 +47,6 @@ public final class ServiceCidrController implements Controller {
               enqueueTerminating();
             }));
     context.cluster().ipAddresses.handler(ResourceHandler.each(_ -> enqueueTerminating()));
-  }
-
-  @Override
-  public String name() {
-    return "service-cidr";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private void enqueueTerminating() {

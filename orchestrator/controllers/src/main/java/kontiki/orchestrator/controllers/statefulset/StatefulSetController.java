@@ -9,7 +9,6 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +20,6 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -37,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Manages the pods and PVCs of each StatefulSet. Level-triggered by key; no two workers process the
  * same key.
  */
-public final class StatefulSetController implements Controller {
+public final class StatefulSetController extends Controller {
   private final Resource<StatefulSet> sets;
   private final RevisionHistory history;
   private final Store<StatefulSet> setStore;
@@ -45,9 +43,7 @@ public final class StatefulSetController implements Controller {
   private final ControllerExpectations expectations;
   private final PodControl podControl;
   private final StatefulSetPvcControl pvcControl;
-  private final InstantSource clock;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   /** The current and update revisions of a StatefulSet. */
   private record RevisionPair(ControllerRevision current, ControllerRevision update) {
@@ -61,11 +57,11 @@ public final class StatefulSetController implements Controller {
   }
 
   public StatefulSetController(ControllerContext context) {
+    super("statefulset", context);
     this.sets = context.client().resource(StatefulSet.class);
     this.history = new RevisionHistory(context);
     this.setStore = context.cluster().statefulSets.store();
     this.podStore = context.cluster().pods.store();
-    this.clock = context.clock();
     this.expectations = new ControllerExpectations(clock);
     Events events = context.events().apply("statefulset-controller");
     this.podControl =
@@ -82,7 +78,7 @@ public final class StatefulSetController implements Controller {
             context.cluster().volumeClaims.store(),
             events);
     this.queue = new WorkQueue<>(clock);
-    this.loop = context.loop("statefulset", context.cluster().statefulSets, queue, this::reconcile);
+    addLoop(context.loop(name(), context.cluster().statefulSets, queue, this::reconcile));
     context.cluster().statefulSets.handler(ResourceHandler.each(s -> queue.add(Store.key(s))));
     context.cluster().volumeClaims.handler(new ClaimHandler());
     context
@@ -91,16 +87,6 @@ public final class StatefulSetController implements Controller {
         .handler(
             new OwnedPodHandler<>(
                 StatefulSet.class, setStore, s -> s.getSpec().getSelector(), expectations, queue));
-  }
-
-  @Override
-  public String name() {
-    return "statefulset";
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -15,7 +15,6 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.controllers.ClusterInformers;
@@ -27,13 +26,12 @@ import org.jspecify.annotations.Nullable;
  * Uses a finalizer to block the deletion of objects of one kind while they are in use. The API
  * server adds the finalizer to new objects, and this controller adds it where it is missing.
  */
-public final class StorageProtectionController<T extends HasMetadata> implements Controller {
+public final class StorageProtectionController<T extends HasMetadata> extends Controller {
   private final String finalizer;
   private final Resource<T> resource;
   private final Store<T> store;
   private final Predicate<T> inUse;
   private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
 
   /**
    * @param name the controller name; the finalizer is this name prefixed with {@code
@@ -45,12 +43,13 @@ public final class StorageProtectionController<T extends HasMetadata> implements
       Resource<T> resource,
       Informer<T> informer,
       Predicate<T> inUse) {
+    super(name, context);
     this.finalizer = "kubernetes.io/" + name;
     this.resource = resource;
     this.store = informer.store();
     this.inUse = inUse;
-    this.queue = new WorkQueue<>(context.clock());
-    this.loop = context.loop(name, informer, queue, this::reconcile);
+    this.queue = new WorkQueue<>(clock);
+    addLoop(context.loop(name, informer, queue, this::reconcile));
     informer.handler(ResourceHandler.each(object -> queue.add(Store.key(object))));
   }
 
@@ -117,16 +116,6 @@ public final class StorageProtectionController<T extends HasMetadata> implements
     cluster.volumes.handler(ResourceHandler.each(_ -> protection.enqueueAllTerminating()));
     cluster.volumeClaims.handler(ResourceHandler.each(_ -> protection.enqueueAllTerminating()));
     return protection;
-  }
-
-  @Override
-  public String name() {
-    return finalizer.substring(finalizer.indexOf('/') + 1);
-  }
-
-  @Override
-  public List<WorkLoop<?>> loops() {
-    return List.of(loop);
   }
 
   private static boolean isBeingDeleted(HasMetadata object) {
