@@ -242,11 +242,18 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- Of most code a test runs little: the second compiler took a third of the processor time. It comes
-               later, and at once to the ciphers, which only it makes fast. -->
+          <!-- Tests run most code only a few times, so profiling it and compiling it with C2 costs more CPU time
+               than it saves. Only cryptography reaches C2 early, because it is slow without C2's intrinsics. -->
           <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx${test.heap} -XX:+UseSerialGC -Djdk.virtualThreadScheduler.parallelism=32
-            -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000
-            -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.002</argLine>
+            -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls
+            -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts -XX:TypeProfileLevel=0
+            -XX:Tier4InvocationThreshold=5000000 -XX:Tier4MinInvocationThreshold=600000 -XX:Tier4CompileThreshold=15000000 -XX:Tier4BackEdgeThreshold=40000000
+            -XX:CompileCommand=quiet
+            -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.00002
+            -XX:CompileCommand=CompileThresholdScaling,java.math.BigInteger::montgomery*,0.0002
+            -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.SHA*::*,0.001
+            -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.001
+            -XX:CompileCommand=CompileThresholdScaling,sun.security.util.math.intpoly.*::*,0.005</argLine>
           <systemPropertyVariables>
             <kontiki.root>${kontiki.root}</kontiki.root>
             <!-- Set to true to rewrite golden files and transcripts from what the code says now. -->
