@@ -43,7 +43,8 @@ class FlagsTest {
   @Test
   void flagListMatchesEtcd() throws IOException {
     Path facts = ROOT.resolve("../shared/reference/etcd/flags.txt");
-    Assumptions.assumeTrue(Files.exists(facts), "the list of etcd's flags is not here");
+    Assumptions.assumeTrue(
+        Files.exists(facts), "../shared is absent: etcd's list of flags is not in " + facts);
     TreeSet<String> etcd =
         Files.readAllLines(facts).stream()
             .map(line -> line.replaceFirst(" .*", ""))

@@ -2,7 +2,6 @@ package kontiki.kvstore.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
@@ -23,21 +22,13 @@ import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.snapshot.SnapshotRestorer;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that data written by an earlier release opens intact. The files are stored next to the
- * repository.
- */
+/** Tests that datastore files written by an earlier release open intact. */
 class ReleaseCompatibilityTest {
   private static final Path FILES =
-      Path.of(System.getProperty("kontiki.root", "../.."))
-          .toAbsolutePath()
-          .normalize()
-          .resolveSibling("shared")
-          .resolve("released/ab31718");
+      Path.of(System.getProperty("kontiki.root", "../.."), "tests/released/ab31718");
 
   private static final RangeRequest ALL =
       RangeRequest.newBuilder()
@@ -49,11 +40,6 @@ class ReleaseCompatibilityTest {
   private static final String LAST = "after";
 
   @TempDir Path directory;
-
-  @BeforeEach
-  void requireReleaseFiles() {
-    assumeTrue(Files.isDirectory(FILES), () -> "no files of an earlier release in " + FILES);
-  }
 
   @Test
   void opensDataDirectoryOfKilledMember() throws IOException, InterruptedException {

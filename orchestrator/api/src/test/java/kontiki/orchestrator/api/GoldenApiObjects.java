@@ -32,7 +32,7 @@ public final class GoldenApiObjects {
     Path directory = directory();
     Assumptions.assumeTrue(
         Files.isDirectory(directory),
-        "skipped: no golden files of the published API at " + directory);
+        "../shared is absent: the Kubernetes project's API test data is not in " + directory);
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .map(file -> file.getFileName().toString())

@@ -16,12 +16,14 @@ import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.Proxy;
 import kontiki.orchestrator.apiserver.authentication.RequestHeaderAuthenticator;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
+import kontiki.orchestrator.apiserver.options.EncryptionOptions;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
 import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
+import picocli.CommandLine;
 
 /** An API server on loopback with its own certificates, on any storage. */
 public final class TestApiServer implements AutoCloseable {
@@ -117,6 +119,14 @@ public final class TestApiServer implements AutoCloseable {
             ReloadableConfig.fixed(authorization),
             AccessConfiguration.DEFAULT)
         .ready();
+  }
+
+  /** Starts a server with encryption at rest, as with {@code --encryption-provider-config}. */
+  public static TestApiServer withEncryption(
+      Path directory, PkiDirectory pki, Storage storage, Path configuration) throws IOException {
+    EncryptionOptions options = new EncryptionOptions();
+    new CommandLine(options).parseArgs("--encryption-provider-config=" + configuration);
+    return withEncryption(directory, pki, storage, options.settings());
   }
 
   /** Starts a server with encryption at rest. */

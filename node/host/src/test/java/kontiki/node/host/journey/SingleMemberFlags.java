@@ -19,6 +19,11 @@ final class SingleMemberFlags {
    * @param pki a directory with certificates for the member {@link #NAME}
    */
   static List<String> flags(Path data, PkiDirectory pki) {
+    return flags(data, pki, ANY_PORT);
+  }
+
+  /** Returns the same with a peer URL that only identifies the member; nothing listens on it. */
+  static List<String> flags(Path data, PkiDirectory pki, String peerUrl) {
     return List.of(
         "etcd",
         "--name=" + NAME,
@@ -26,8 +31,8 @@ final class SingleMemberFlags {
         "--listen-client-urls=" + ANY_PORT,
         "--advertise-client-urls=" + ANY_PORT,
         "--listen-peer-urls=" + ANY_PORT,
-        "--initial-advertise-peer-urls=" + ANY_PORT,
-        "--initial-cluster=" + NAME + "=" + ANY_PORT,
+        "--initial-advertise-peer-urls=" + peerUrl,
+        "--initial-cluster=" + NAME + "=" + peerUrl,
         "--cert-file=" + pki.certificate(CertificateSet.STORE_CLIENT, NAME),
         "--key-file=" + pki.key(CertificateSet.STORE_CLIENT, NAME),
         "--trusted-ca-file=" + pki.authority(CertificateSet.STORE_CLIENT),
