@@ -4,5 +4,6 @@
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} %msg%n</pattern></encoder>
   </appender>
   <logger name="kontiki" level="INFO"/>
+  <logger name="kontiki.access" level="WARN"/>
   <root level="WARN"><appender-ref ref="console"/></root>
 </configuration>

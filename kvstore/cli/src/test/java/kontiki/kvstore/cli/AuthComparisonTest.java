@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares {@code auth}, {@code user}, {@code role} and {@code --user} with etcdctl on a real etcd.
  */
+@Tag("long")
 class AuthComparisonTest {
   private static final List<String> SCRIPT =
       List.of(

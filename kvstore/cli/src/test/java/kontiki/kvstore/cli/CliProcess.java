@@ -19,6 +19,8 @@ public record CliProcess(Process process, BufferedReader out) implements AutoClo
         etcd,
         List.of(
             ProcessHandle.current().info().command().orElse("java"),
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-cp",

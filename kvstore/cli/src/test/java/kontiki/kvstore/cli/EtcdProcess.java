@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.server.TestPortAllocator;
+import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 
@@ -57,7 +59,8 @@ public final class EtcdProcess implements AutoCloseable {
   static EtcdProcess start(Path directory, String... flags) throws IOException {
     var plan =
         ClusterPlan.of(List.of(new ClusterPlan.Member("m1", List.of())), List.of(), List.of());
-    PkiDirectory.create(directory.resolve("pki"), plan, InstantSource.system());
+    var sets = EnumSet.of(CertificateSet.STORE_CLIENT, CertificateSet.STORE_PEER);
+    PkiDirectory.create(directory.resolve("pki"), plan, sets, InstantSource.system());
     int port = TestPortAllocator.take(1).getFirst();
     int peerPort = TestPortAllocator.take(1).getFirst();
     Path peer = directory.resolve("pki/store-peer");

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares {@code watch} with etcdctl on a real etcd, including per-event commands and interactive
  * mode.
  */
+@Tag("long")
 class WatchCommandTest {
   @TempDir static Path directory;
   private static EtcdProcess etcd;

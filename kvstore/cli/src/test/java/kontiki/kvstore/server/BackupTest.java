@@ -39,6 +39,7 @@ import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.cli.KvCommand;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -66,6 +67,7 @@ class BackupTest {
   }
 
   @Test
+  @Tag("long")
   void backsUpEtcd() throws Exception {
     Assumptions.assumeTrue(RealEtcd.isInstalled(), "etcd is not installed (etcd-server)");
     try (TestCluster names = new TestCluster(directory.resolve("store"), 1);
@@ -189,6 +191,7 @@ class BackupTest {
 
   /** Covers a time between two changes, a lease granted after the snapshot, and a compaction. */
   @Test
+  @Tag("long")
   void handlesTimestampsLeasesAndCompaction() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
         KvClient client = cluster.client(1)) {
@@ -246,6 +249,7 @@ class BackupTest {
 
   /** User changes produce no watch events and no revisions. */
   @Test
+  @Tag("long")
   void restoresUsersAsOfTargetTime() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
         KvClient client = cluster.client(1)) {
@@ -273,6 +277,7 @@ class BackupTest {
 
   /** The restore warns if the user changes at the target time are unknown. */
   @Test
+  @Tag("long")
   void warnsAboutMissingUserChanges() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
         KvClient client = cluster.client(1)) {

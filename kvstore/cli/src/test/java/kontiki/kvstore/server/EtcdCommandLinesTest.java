@@ -23,6 +23,7 @@ import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -159,6 +160,7 @@ class EtcdCommandLinesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void startsWithEtcdCommandLine(Scenario line) throws IOException, InterruptedException {
     Assumptions.assumeTrue(Etcdctl.isInstalled(), "etcdctl is not installed (etcd-client)");
     certificates();

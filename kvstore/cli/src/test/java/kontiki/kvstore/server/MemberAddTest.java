@@ -14,10 +14,12 @@ import kontiki.kvstore.cli.KvCommand;
 import kontiki.kvstore.server.raft.RaftSettings;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
+@Tag("long")
 class MemberAddTest {
   @TempDir Path directory;
 

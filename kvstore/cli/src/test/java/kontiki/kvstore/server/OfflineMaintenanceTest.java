@@ -28,11 +28,13 @@ import kontiki.kvstore.cli.KvCommand;
 import kontiki.kvstore.cli.snapshot.SnapshotDownloader;
 import kontiki.kvstore.mvcc.Checksum;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests offline hashing and defragmentation of snapshots and data directories. */
+@Tag("long")
 class OfflineMaintenanceTest {
   private static final int KEYS = 40;
 

@@ -42,6 +42,7 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.transport.HttpsClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ class AuthClusterTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void tokenIsValidOnEveryMember() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 3).with(QUICK)) {
       cluster.startAll();

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import kontiki.kvstore.server.auth.AuthSettings;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,10 +56,9 @@ class AuthParityTest {
   }
 
   @Test
+  @Tag("long")
   void outputMatchesEtcd() throws IOException, InterruptedException {
-    try (TestCluster cluster =
-        new TestCluster(directory, 1)
-            .with(new AuthSettings("simple", AuthSettings.DEFAULT.tokenTtl(), 4))) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       cluster.startAll();
       OpensslClientCertificates.issue(cluster.pki(), "ann", "/CN=ann");
       OpensslClientCertificates.issue(cluster.pki(), "cn-user", "/CN=cn-user");
@@ -91,9 +90,7 @@ class AuthParityTest {
   /** Cases where etcd 3.4 differs from later releases, which this store follows. */
   @Test
   void isAsStrictAsNewerEtcdReleases() throws IOException, InterruptedException {
-    try (TestCluster cluster =
-        new TestCluster(directory, 1)
-            .with(new AuthSettings("simple", AuthSettings.DEFAULT.tokenTtl(), 4))) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       cluster.startAll();
       OpensslClientCertificates.issue(cluster.pki(), "ann", "/CN=ann");
       Etcdctl root = new Etcdctl(cluster.endpoints(), cluster.pki());

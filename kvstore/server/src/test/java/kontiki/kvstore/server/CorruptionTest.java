@@ -28,12 +28,14 @@ import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.corruption.ChecksumComparison;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that a member with a divergent value in otherwise intact files is detected and identified.
  */
+@Tag("long")
 class CorruptionTest {
   private static final int KEYS = 30;
   private static final String GOOD = "value-17";

@@ -8,9 +8,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -28,11 +31,16 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Crashes and restarts a member at each failpoint while clients write. Acknowledged writes must
  * survive, and the members must agree.
+ *
+ * <p>Each run tests a random third of the failpoints and prints its seed. {@code
+ * -Dfailpoints.seed=N} repeats a sample, and {@code -Dtests.exhaustive} tests every failpoint.
  */
 @Tag("long")
-@Timeout(value = 10, unit = TimeUnit.MINUTES) // Starts about forty members in sequence.
+@Timeout(value = 10, unit = TimeUnit.MINUTES) // Starts up to forty members in sequence.
 class FailpointTest {
   private static final long SEED = Long.getLong("seed", 11);
+  private static final long SAMPLE_SEED =
+      Long.getLong("failpoints.seed", new Random().nextInt(1_000_000));
   private static final int KILLED = 137;
   private static final int MAX_HITS = 50;
   private static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -73,6 +81,17 @@ class FailpointTest {
     return new ProcessCluster(directory, 3, "--snapshot-count=100", "--snapshot-catchup-entries=0");
   }
 
+  private static List<Failpoint> sample(List<Failpoint> points) {
+    if (Boolean.getBoolean("tests.exhaustive")) {
+      return points;
+    }
+    List<Failpoint> shuffled = new ArrayList<>(points);
+    Collections.shuffle(shuffled, new SplittableRandom(SAMPLE_SEED));
+    List<Failpoint> sample = shuffled.subList(0, Math.ceilDiv(points.size(), 3));
+    System.out.println("-Dfailpoints.seed=" + SAMPLE_SEED + " selects " + sample);
+    return sample;
+  }
+
   @Test
   void coversEveryFailpoint() {
     assertThat(
@@ -83,12 +102,12 @@ class FailpointTest {
 
   @Test
   void writesSurviveCrashAtEachStep() throws IOException, InterruptedException {
-    crashAt(WRITE_POINTS, MAX_HITS);
+    crashAt(sample(WRITE_POINTS), MAX_HITS);
   }
 
   @Test
   void survivesCrashAtEachHousekeepingStep() throws IOException, InterruptedException {
-    crashAt(HOUSEKEEPING_POINTS, 2);
+    crashAt(sample(HOUSEKEEPING_POINTS), 2);
   }
 
   @Test
@@ -97,12 +116,12 @@ class FailpointTest {
       cluster.startAll();
       cluster.awaitServing();
       BackgroundWriters writers = new BackgroundWriters(cluster, acknowledged);
-      for (Failpoint point : RECEIVER_POINTS) {
+      for (Failpoint point : sample(RECEIVER_POINTS)) {
         int behind = makeMemberLag(cluster);
         cluster.start(behind, point.label() + "=kill");
         restart(cluster, behind, point, 0);
       }
-      for (Failpoint point : SENDER_POINTS) {
+      for (Failpoint point : sample(SENDER_POINTS)) {
         int behind = makeMemberLag(cluster);
         List<Integer> others = cluster.runningMembers();
         // Either member may be the leader that sends the checkpoint.

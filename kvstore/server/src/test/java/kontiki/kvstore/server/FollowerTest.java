@@ -19,6 +19,7 @@ import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.server.failpoint.Failpoints;
 import kontiki.kvstore.server.raft.RaftSettings;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that followers serve clients without waiting for the next heartbeat. The heartbeat interval
  * is so long that any request that waited would time out.
  */
+@Tag("long")
 class FollowerTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final RaftSettings DEFAULTS = RaftSettings.DEFAULT;

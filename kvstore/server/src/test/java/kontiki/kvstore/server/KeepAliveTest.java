@@ -18,10 +18,12 @@ import kontiki.kvstore.api.pb.LeaseGrpc.LeaseStub;
 import kontiki.kvstore.api.pb.LeaseKeepAliveRequest;
 import kontiki.kvstore.api.pb.LeaseKeepAliveResponse;
 import kontiki.kvstore.server.failpoint.Failpoints;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which member may confirm a lease renewal, and what the response guarantees. */
+@Tag("long")
 class KeepAliveTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final long LEASE = 7;

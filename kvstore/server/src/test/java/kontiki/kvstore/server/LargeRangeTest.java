@@ -15,6 +15,7 @@ import kontiki.kvstore.api.pb.DeleteRangeRequest;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.RangeRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Reads and deletes a range larger than the member's heap and direct memory combined (256 and 64
  * MB). Use {@code -Drange.megabytes=2048} to test with 2 GB.
  */
+@Tag("long")
 class LargeRangeTest {
   private static final int MEGABYTES = Integer.getInteger("range.megabytes", 330);
   private static final int VALUE_BYTES = 1 << 20;

@@ -16,10 +16,12 @@ import kontiki.kvstore.server.raft.RaftMember;
 import kontiki.kvstore.server.raft.RaftNode;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests changing members' peer URLs while the store is in use. */
+@Tag("long")
 class MemberUpdateTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 

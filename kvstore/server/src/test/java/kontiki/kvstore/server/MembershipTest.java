@@ -26,6 +26,7 @@ import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.server.raft.RaftSettings;
 import kontiki.pki.transport.HttpsClient;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,6 +96,7 @@ class MembershipTest {
   }
 
   @Test
+  @Tag("long")
   void memberWithLostDiskExplainsRecoveryAndRejoins() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3);
         KvClient client = cluster.client(1)) {
@@ -268,6 +270,7 @@ class MembershipTest {
   }
 
   @Test
+  @Tag("long")
   void autoPromotesCaughtUpLearnerWhenEnabled() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1).withLearnerPromotion()) {
       cluster.startAll();

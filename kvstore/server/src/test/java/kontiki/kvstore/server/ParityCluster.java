@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.watch.WatchLimits;
 import kontiki.pki.transport.TlsIdentity;
 
@@ -55,7 +54,6 @@ public interface ParityCluster extends AutoCloseable {
       WatchLimits usual = WatchLimits.DEFAULT;
       TestCluster cluster =
           new TestCluster(directory, members)
-              .with(new AuthSettings("simple", AuthSettings.DEFAULT.tokenTtl(), 4))
               .with(
                   new WatchLimits(
                       usual.queuedChanges(),

@@ -9,10 +9,12 @@ import java.util.Optional;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.MemberAddRequest;
 import kontiki.pki.transport.Admission;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the peer listener can reject certificates that the CA has signed. */
+@Tag("long")
 class PeerAdmissionTest {
   @TempDir Path directory;
 

@@ -29,6 +29,7 @@ import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.RangeRequest;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -55,6 +56,7 @@ class RestoreTest {
   }
 
   @Test
+  @Tag("long")
   void restoresEtcdSnapshotToThreeMembers() throws IOException, InterruptedException {
     try (RealEtcd etcd = RealEtcd.start(directory);
         TestCluster cluster = new TestCluster(directory, 3)) {
@@ -94,6 +96,7 @@ class RestoreTest {
   }
 
   @Test
+  @Tag("long")
   void unrestoredMemberReceivesRestoredData() throws IOException, InterruptedException {
     try (RealEtcd etcd = RealEtcd.start(directory);
         TestCluster cluster = new TestCluster(directory, 3)) {

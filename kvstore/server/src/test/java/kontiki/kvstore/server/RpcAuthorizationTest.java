@@ -35,7 +35,6 @@ import kontiki.kvstore.api.pb.AuthGrpc;
 import kontiki.kvstore.api.pb.AuthenticateRequest;
 import kontiki.kvstore.api.pb.LeaseGrpc;
 import kontiki.kvstore.api.pb.LeaseLeasesRequest;
-import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.parity.RpcRegistry;
 import kontiki.pki.transport.HttpsClient;
 import org.junit.jupiter.api.Test;
@@ -166,9 +165,7 @@ class RpcAuthorizationTest {
 
   @Test
   void everyRpcAuthorizesCaller() throws IOException, InterruptedException {
-    try (TestCluster cluster =
-        new TestCluster(directory, 1)
-            .with(new AuthSettings("simple", AuthSettings.DEFAULT.tokenTtl(), 4))) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       cluster.startAll();
       OpensslClientCertificates.issue(cluster.pki(), "stranger", "/CN=stranger");
       OpensslClientCertificates.issue(cluster.pki(), "ann", "/CN=ann");

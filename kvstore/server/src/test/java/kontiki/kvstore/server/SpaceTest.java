@@ -38,6 +38,7 @@ class SpaceTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void exceededQuotaBlocksPutsOnAllMembersUntilSpaceIsFreed()
       throws IOException, InterruptedException {
     try (TestCluster cluster =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import kontiki.kvstore.server.raft.RatisRegister;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ class StaleReadTest {
    * reads.
    */
   @Test
+  @Tag("long")
   void scenarioDetectsStaleRatisReads() throws IOException, InterruptedException {
     try (ReplicatedRegister ratis = new RatisRegister(directory, TestPortAllocator.take(3));
         NetworkPartition partition = new NetworkPartition()) {

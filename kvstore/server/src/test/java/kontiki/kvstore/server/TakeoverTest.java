@@ -31,6 +31,7 @@ import kontiki.kvstore.api.wal.EtcdLog;
 import kontiki.kvstore.api.wal.WalDirectory;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -151,6 +152,7 @@ class TakeoverTest {
   }
 
   @Test
+  @Tag("long")
   void migratesEachMemberOfRestoredCluster() throws IOException, InterruptedException {
     List<KeyValue> theirs;
     Path file;
@@ -206,6 +208,7 @@ class TakeoverTest {
   }
 
   @Test
+  @Tag("long")
   void migratesLastRemainingMemberAndOthersJoin() throws IOException, InterruptedException {
     List<KeyValue> theirs;
     List<RealEtcd> both = RealEtcd.startTwo(directory);

@@ -41,6 +41,8 @@ public final class TestCluster implements AutoCloseable {
   /** The number of members that can join later. */
   private static final int SPARE_MEMBERS = 2;
 
+  private static final int MIN_BCRYPT_COST = 4;
+
   private static final CountDownLatch NEVER = new CountDownLatch(1);
 
   private final Path root;
@@ -54,7 +56,8 @@ public final class TestCluster implements AutoCloseable {
   private RaftSettings raft = RaftSettings.DEFAULT;
   private WatchLimits watch = WatchLimits.DEFAULT;
   private EtcdConfig.Limits limits = EtcdConfig.Limits.DEFAULT;
-  private AuthSettings auth = AuthSettings.DEFAULT;
+  private AuthSettings auth =
+      new AuthSettings("simple", AuthSettings.DEFAULT.tokenTtl(), MIN_BCRYPT_COST);
   private CorruptionCheck.Settings corruption = CorruptionCheck.Settings.NONE;
   private boolean promoteLearners;
   private Admission peers = Admission.EVERYBODY;

@@ -170,7 +170,7 @@ class AggregatedOpenApiTest {
   }
 
   static List<Path> kubectls() {
-    return KubectlRunner.oldestAndNewest();
+    return KubectlRunner.versions();
   }
 
   @ParameterizedTest

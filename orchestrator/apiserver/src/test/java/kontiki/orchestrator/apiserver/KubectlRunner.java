@@ -47,6 +47,11 @@ public record KubectlRunner(Path kubectl, Path kubeconfig, Path directory, Strin
         .findFirst();
   }
 
+  /** Returns the newest installed kubectl, and also the oldest with {@code -Dtests.exhaustive}. */
+  public static List<Path> versions() {
+    return Boolean.getBoolean("tests.exhaustive") ? oldestAndNewest() : List.of(all().getLast());
+  }
+
   /** Returns the oldest and the newest installed kubectl. */
   public static List<Path> oldestAndNewest() {
     List<Path> found = all();

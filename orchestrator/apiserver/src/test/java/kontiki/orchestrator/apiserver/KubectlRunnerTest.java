@@ -48,7 +48,7 @@ class KubectlRunnerTest {
   }
 
   static List<Path> kubectls() {
-    return KubectlRunner.oldestAndNewest();
+    return KubectlRunner.versions();
   }
 
   private static KubectlRunner session(Path kubectl, String what) throws Exception {

@@ -10,6 +10,7 @@ import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.pki.ca.CertificateSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class KubectlVerbsTest {
 
   @ParameterizedTest
   @MethodSource("kubectls")
+  @Tag("long")
   void everyVerbWorks(Path kubectl) throws Exception {
     String version = kubectl.getFileName().toString().replace("kubectl.1.", "");
     Path own = Files.createDirectory(directory.resolve("verbs-" + version));

@@ -15,6 +15,7 @@ import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests paginated lists: their consistency under concurrent writes and their cost to the datastore.
  */
+@Tag("long")
 class ListPaginationTest {
   /** The number of keys that the datastore has read or counted for lists. */
   private static final AtomicLong KEYS_SCANNED = new AtomicLong();

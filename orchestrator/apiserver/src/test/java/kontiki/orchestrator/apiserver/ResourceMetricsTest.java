@@ -148,7 +148,7 @@ class ResourceMetricsTest {
   }
 
   static List<Path> kubectls() {
-    return KubectlRunner.oldestAndNewest();
+    return KubectlRunner.versions();
   }
 
   @ParameterizedTest

@@ -11,10 +11,12 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class ReconnectionTest {
   /** With exponential backoff, the tenth attempt would come after two and a half minutes. */
   private static final int ATTEMPTS = 10;

@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -256,6 +257,7 @@ class TlsServerGrpcTest {
 
   /** Streams 100 MB; a reader that pauses applies backpressure to the sender. */
   @Test
+  @Tag("long")
   void streamsAHundredMegabytesUnderFlowControl() {
     int kilobytes = 100 * 1024;
     Iterator<byte[]> responses =

@@ -22,6 +22,7 @@ import kontiki.kvstore.cli.EtcdProcess;
 import kontiki.kvstore.cli.KvCommand;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -143,6 +144,7 @@ class KvBenchCommandTest {
         "watch-latency --watchers 3",
         "lease --clients 4",
       })
+  @Tag("long")
   void measuresWatchesAndLeases(String arguments) throws IOException {
     var more =
         List.of(
@@ -246,6 +248,7 @@ class KvBenchCommandTest {
   }
 
   @Test
+  @Tag("long")
   void interruptReportsCompletedRoundsAndCleansUp() throws Exception {
     var command =
         new ArrayList<>(

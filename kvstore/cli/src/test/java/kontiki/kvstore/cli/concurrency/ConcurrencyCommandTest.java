@@ -12,6 +12,7 @@ import kontiki.kvstore.cli.CliProcess;
 import kontiki.kvstore.cli.EtcdProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs kv and etcdctl as processes that compete for locks and elections on a real etcd, and stops
  * them with signals.
  */
+@Tag("long")
 class ConcurrencyCommandTest {
   /** On a busy host, a lock holder may fail to renew its lease within the default ten seconds. */
   private static final String LONG_TTL = "--ttl=60";

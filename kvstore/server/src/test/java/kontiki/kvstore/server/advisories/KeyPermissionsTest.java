@@ -30,7 +30,6 @@ import kontiki.kvstore.api.pb.LeaseGrpc;
 import kontiki.kvstore.api.pb.WatchGrpc;
 import kontiki.kvstore.api.pb.WatchResponse;
 import kontiki.kvstore.server.TestCluster;
-import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.parity.RpcRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,9 +54,7 @@ class KeyPermissionsTest {
 
   @BeforeAll
   static void start() throws IOException, InterruptedException {
-    cluster =
-        new TestCluster(directory, 1)
-            .with(new AuthSettings("simple", AuthSettings.DEFAULT.tokenTtl(), 4));
+    cluster = new TestCluster(directory, 1);
     cluster.startAll();
     client = cluster.client(1);
     root = client.channel();

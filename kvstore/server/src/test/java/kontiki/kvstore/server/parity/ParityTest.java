@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import kontiki.kvstore.server.ParityCluster;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class ParityTest {
   }
 
   @Test
+  @Tag("long")
   void everyDifferenceIsExplained() throws Exception {
     ParityReport report = new ParityReport();
     try (ParityCluster.Pair pair = ParityCluster.Pair.start(directory.resolve("one"), 1)) {

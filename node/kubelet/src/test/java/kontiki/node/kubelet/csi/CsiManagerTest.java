@@ -27,6 +27,7 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.volume.Attaching;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -219,6 +220,7 @@ class CsiManagerTest {
   }
 
   @Test
+  @Tag("long")
   void reportsMissingDriver() {
     StorageObjectFactory others = new StorageObjectFactory(client, "nobody.test");
     others.createBoundClaim("lonely", "Filesystem");

@@ -16,6 +16,7 @@ import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.orchestrator.api.tree.JsonObject;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +88,7 @@ class EvictionTest {
 
   /** The node is not under pressure; only the pod's own limit applies. */
   @Test
+  @Tag("long")
   void evictsPodThatExceedsStorageLimit() throws IOException {
     try (FakeNode node = FakeNode.start(directory)) {
       KubeletUnderTest kubelet = node.kubelet();

@@ -18,9 +18,11 @@ import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a kubelet that starts while the API server is unreachable, on a real containerd. */
+@Tag("long")
 class ApiServerUnavailableTest {
   private static final String LINE = "cat /etc/settings/color; echo \" $WORD\"; exec sleep 1000";
 

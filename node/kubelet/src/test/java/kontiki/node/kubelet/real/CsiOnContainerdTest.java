@@ -96,7 +96,8 @@ class CsiOnContainerdTest {
   @Test
   void containerMountsPropagateToHost() throws Exception {
     String line =
-        "cd /var/lib/kubelet/plugins && mkdir here && mount -t tmpfs none here && sleep 1000";
+        "trap exit TERM; cd /var/lib/kubelet/plugins && mkdir here && mount -t tmpfs none here;"
+            + " sleep 1000 & wait";
     var container =
         new ContainerBuilder(shell("c", line))
             .withNewSecurityContext()
@@ -112,8 +113,6 @@ class CsiOnContainerdTest {
         "mounter",
         new PodSpecBuilder()
             .addToContainers(container)
-            // PID 1 receives SIGTERM only if it has installed a handler.
-            .withTerminationGracePeriodSeconds(1L)
             .addNewVolume()
             .withName("home")
             .withNewHostPath("/var/lib/kubelet", "Directory")

@@ -24,7 +24,7 @@ class ImageVolumeTest {
                         "c",
                         "ls /image/bin | grep -x busybox; ls /tools | grep -x busybox;"
                             + " touch /image/new 2>/dev/null || echo only to read;"
-                            + " exec sleep 1000"))
+                            + " trap exit TERM; sleep 1000 & wait"))
                 .addNewVolumeMount()
                 .withName("files")
                 .withMountPath("/image")
@@ -35,8 +35,6 @@ class ImageVolumeTest {
                 .withSubPath("bin")
                 .endVolumeMount()
                 .build())
-        // PID 1 receives SIGTERM only if it has installed a handler.
-        .withTerminationGracePeriodSeconds(1L)
         .addNewVolume()
         .withName("files")
         .withNewImage("IfNotPresent", image)

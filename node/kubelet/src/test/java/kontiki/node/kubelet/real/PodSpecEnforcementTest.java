@@ -23,6 +23,7 @@ import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -232,6 +233,7 @@ class PodSpecEnforcementTest {
   }
 
   @Test
+  @Tag("long")
   void rotatedLogIsStillReadable() throws Exception {
     String line =
         "yes 'a line of thirty characters....' | head -n 200000; echo end; exec sleep 1000";

@@ -23,11 +23,13 @@ import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.cri.pb.PodSandboxConfig;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests containerd pulls from a registry that is slow or hangs, depending on the repository name.
  */
+@Tag("long")
 class PullProgressTest {
   /** containerd writes downloaded data in chunks of this size. */
   private static final int CHUNK_BYTES = 1 << 20;

@@ -31,6 +31,7 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.SignedText;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -236,6 +237,7 @@ class CrossNodeTrafficTest {
     "ENCRYPTED, IPV4",
     "ENCRYPTED, IPV6",
   })
+  @Tag("long")
   void bothPodFamiliesUseSameBackend(PodNetworkMode mode, IpFamily outer) throws Exception {
     assumeTrue(NetworkLab.IS_DUAL_STACK, "needs IPv6");
     assumeTrue(Files.exists(Path.of("/usr/bin/wg")), "needs wireguard-tools");

@@ -84,7 +84,6 @@ record ApiFixture(
   /** Returns the newest installed kubectl, set to the test's namespace. */
   KubectlRunner kubectl() throws IOException {
     Path admin = server.kubeconfig(CertificateSet.API_SERVER, "admin");
-    return new KubectlRunner(
-        KubectlRunner.oldestAndNewest().getLast(), admin, directory, namespace);
+    return new KubectlRunner(KubectlRunner.all().getLast(), admin, directory, namespace);
   }
 }

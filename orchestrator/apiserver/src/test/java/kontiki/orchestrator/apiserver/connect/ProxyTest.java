@@ -232,7 +232,7 @@ class ProxyTest {
 
   @Test
   void kubectlReadsThroughProxies() throws Exception {
-    for (Path each : KubectlRunner.oldestAndNewest()) {
+    for (Path each : KubectlRunner.versions()) {
       KubectlRunner kubectl =
           new KubectlRunner(
               each, server.kubeconfig(CertificateSet.API_SERVER, "admin"), directory, "");
