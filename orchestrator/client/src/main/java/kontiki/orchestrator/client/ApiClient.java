@@ -9,6 +9,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
 import kontiki.orchestrator.client.internal.json.ManagedFieldsStripper;
+import kontiki.orchestrator.client.internal.transport.FailoverTransport;
+import kontiki.orchestrator.client.internal.transport.HttpTransport;
+import kontiki.orchestrator.client.internal.transport.ProgressTracker;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 

@@ -49,11 +49,6 @@ public record Connection(
         authority.pem());
   }
 
-  /** Returns a copy for another API server of the same cluster. */
-  Connection withServer(URI other) {
-    return new Connection(other, authority, certificate, key, token, tokenFile, namespace);
-  }
-
   /** Returns the current bearer token, or null if there is none. */
   public @Nullable String bearer() throws IOException {
     String bearer = tokenFile == null ? token : TextFiles.read(tokenFile).strip();

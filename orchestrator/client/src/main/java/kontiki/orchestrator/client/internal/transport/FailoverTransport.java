@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client;
+package kontiki.orchestrator.client.internal.transport;
 
 import java.io.IOException;
 import java.net.URI;
@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.internal.flowcontrol.SharedConnectionGate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * to a failed server are closed, even if its host vanished without closing the connection, so that
  * watches restart on another server. Thread-safe.
  */
-final class FailoverTransport implements ApiTransport {
+public final class FailoverTransport implements ApiTransport {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverTransport.class);
 
   /** How often the servers are probed. */
@@ -42,7 +44,7 @@ final class FailoverTransport implements ApiTransport {
    * @param knownServers supplies the servers, never an empty list; called repeatedly
    * @param transportFactory creates the transport for a server
    */
-  FailoverTransport(
+  public FailoverTransport(
       Supplier<List<URI>> knownServers, Function<URI, ApiTransport> transportFactory) {
     this.knownServers = knownServers;
     this.transportFactory = transportFactory;
@@ -50,7 +52,7 @@ final class FailoverTransport implements ApiTransport {
   }
 
   /** Starts probing the servers until this transport is closed. */
-  FailoverTransport start() {
+  public FailoverTransport start() {
     probeThread.start();
     return this;
   }
@@ -128,7 +130,7 @@ final class FailoverTransport implements ApiTransport {
   }
 
   /** Selects the first ready server. Must be called by one thread only. */
-  void probeServers() throws InterruptedException {
+  public void probeServers() throws InterruptedException {
     List<URI> servers = knownServers.get();
     URI active = current();
     if (servers.equals(List.of(active))) {

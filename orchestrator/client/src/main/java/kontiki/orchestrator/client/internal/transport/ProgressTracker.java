@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client;
+package kontiki.orchestrator.client.internal.transport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks when a task last got a response from the API server, on its own thread or on one that it
  * started. This distinguishes slow work from hung work. May be read from any thread.
  */
-final class ProgressTracker implements AutoCloseable {
+public final class ProgressTracker implements AutoCloseable {
   private static final InheritableThreadLocal<@Nullable ProgressTracker> CURRENT =
       new InheritableThreadLocal<>();
 
@@ -15,14 +15,14 @@ final class ProgressTracker implements AutoCloseable {
   private ProgressTracker() {}
 
   /** Starts tracking the current thread until the tracker is closed. */
-  static ProgressTracker begin() {
+  public static ProgressTracker begin() {
     ProgressTracker tracker = new ProgressTracker();
     CURRENT.set(tracker);
     return tracker;
   }
 
   /** Records that the current thread got a response. */
-  static void recordResponse() {
+  public static void recordResponse() {
     ProgressTracker tracker = CURRENT.get();
     if (tracker != null) {
       tracker.lastProgressNanos = System.nanoTime();
@@ -32,7 +32,7 @@ final class ProgressTracker implements AutoCloseable {
   /**
    * Returns the {@link System#nanoTime} of the last response, or of the start if there was none.
    */
-  long lastProgressNanos() {
+  public long lastProgressNanos() {
     return lastProgressNanos;
   }
 

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client;
+package kontiki.orchestrator.client.internal.transport;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -6,6 +6,9 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.Connection;
 import kontiki.orchestrator.client.internal.flowcontrol.SharedConnectionGate;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.transport.HttpsClient;
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Sends requests over mutual TLS. Interrupting a waiting caller cancels only that caller's request.
  * Thread-safe.
  */
-final class HttpTransport implements ApiTransport {
+public final class HttpTransport implements ApiTransport {
   private final Connection connection;
   private final TlsIdentity identity;
   private final HttpsClient client;
@@ -37,7 +40,7 @@ final class HttpTransport implements ApiTransport {
    *     manager
    * @throws IllegalArgumentException if the certificates are unusable; the message says why
    */
-  static HttpTransport of(Connection connection, String userAgent) {
+  public static HttpTransport of(Connection connection, String userAgent) {
     try {
       return new HttpTransport(connection, connection.identity(), userAgent);
     } catch (IOException | PkiException e) {
@@ -47,8 +50,17 @@ final class HttpTransport implements ApiTransport {
   }
 
   /** Returns a transport to another API server of the same cluster. */
-  HttpTransport withServer(URI server) {
-    return new HttpTransport(connection.withServer(server), identity, userAgent);
+  public HttpTransport withServer(URI server) {
+    Connection other =
+        new Connection(
+            server,
+            connection.authority(),
+            connection.certificate(),
+            connection.key(),
+            connection.token(),
+            connection.tokenFile(),
+            connection.namespace());
+    return new HttpTransport(other, identity, userAgent);
   }
 
   @Override
