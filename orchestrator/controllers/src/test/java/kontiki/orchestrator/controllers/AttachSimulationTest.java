@@ -21,7 +21,7 @@ import java.util.Objects;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
-import kontiki.orchestrator.client.volume.Attaching;
+import kontiki.orchestrator.client.volume.VolumeAttachments;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -128,7 +128,8 @@ class AttachSimulationTest {
     return all.stream()
         .anyMatch(each ->
             each.getSpec().getNodeName().equals(node)
-                && Attaching.volume(SimulatedStorage.DRIVER, volumeOf(each)).equals(volume)
+                && VolumeAttachments.uniqueVolumeName(SimulatedStorage.DRIVER, volumeOf(each))
+                    .equals(volume)
                 && each.getMetadata().getDeletionTimestamp() == null);
   }
 
@@ -145,7 +146,7 @@ class AttachSimulationTest {
     Pod found = sim.pods().get(pod);
     return !Pods.nodeName(found).isEmpty()
         && isReportedAttached(sim.client.resource(Node.class).get(Pods.nodeName(found)))
-            .contains(Attaching.volume(SimulatedStorage.DRIVER, volume));
+            .contains(VolumeAttachments.uniqueVolumeName(SimulatedStorage.DRIVER, volume));
   }
 
   @ParameterizedTest(name = "seed {0}")

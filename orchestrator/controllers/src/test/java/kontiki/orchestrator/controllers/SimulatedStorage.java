@@ -14,8 +14,8 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.volume.Attaching;
 import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.VolumeAttachments;
 
 /**
  * A fake CSI driver that attaches volumes on request, and nodes that report their volumes in use.
@@ -66,7 +66,7 @@ final class SimulatedStorage {
         for (PersistentVolume volume : all(PersistentVolume.class)) {
           var claim = volume.getSpec().getClaimRef();
           if (claim != null && Claims.of(pod).contains(claim.getName())) {
-            used.add(Attaching.volume(DRIVER, volume.getMetadata().getName()));
+            used.add(VolumeAttachments.uniqueVolumeName(DRIVER, volume.getMetadata().getName()));
           }
         }
       }

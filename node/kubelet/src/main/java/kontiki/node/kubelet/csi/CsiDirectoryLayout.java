@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.node.kubelet.runtime.PodPaths;
-import kontiki.orchestrator.client.volume.Attaching;
+import kontiki.orchestrator.api.value.Sha256;
 
 /** The directory layout of CSI volumes on a node, which matches that of Kubernetes. */
 record CsiDirectoryLayout(Path directory) {
@@ -32,7 +32,7 @@ record CsiDirectoryLayout(Path directory) {
       return new CsiVolumePaths(
           devices().resolve(name).resolve("data"), devices().resolve("staging").resolve(name));
     }
-    Path data = plugin().resolve(PodPaths.element(driver)).resolve(Attaching.sha256(handle));
+    Path data = plugin().resolve(PodPaths.element(driver)).resolve(Sha256.hex(handle));
     return new CsiVolumePaths(data, data.resolve("globalmount"));
   }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.volume.Attaching;
+import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
@@ -107,6 +107,6 @@ record CsiVolumeData(Map<String, String> entries) {
 
   /** Returns the name that identifies the volume in the node status. */
   String uniqueName() {
-    return Attaching.volume(get(DRIVER), get(HANDLE));
+    return VolumeAttachments.uniqueVolumeName(get(DRIVER), get(HANDLE));
   }
 }

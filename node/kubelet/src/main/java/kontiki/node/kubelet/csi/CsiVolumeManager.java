@@ -18,8 +18,8 @@ import kontiki.node.csi.pb.NodeUnpublishVolumeRequest;
 import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
 import kontiki.node.kubelet.volume.Mounter;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.volume.Attaching;
 import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.client.volume.VolumeAttachments;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -117,7 +117,7 @@ public final class CsiVolumeManager {
     }
     String attachment =
         policy.attachRequired() && !volume.isEphemeral()
-            ? Attaching.name(volume.driver(), volume.handle(), deps.node)
+            ? VolumeAttachments.name(volume.driver(), volume.handle(), deps.node)
             : "";
     CsiVolumeData data =
         volume

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import kontiki.orchestrator.client.volume.Attaching;
+import kontiki.orchestrator.api.value.Sha256;
+import kontiki.orchestrator.client.volume.VolumeAttachments;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +77,7 @@ public record CsiVolumeSpec(
     var secret = csi.getNodePublishSecretRef();
     return new CsiVolumeSpec(
         csi.getDriver(),
-        "csi-" + Attaching.sha256(pod.getMetadata().getUid() + podVolume.getName()),
+        "csi-" + Sha256.hex(pod.getMetadata().getUid() + podVolume.getName()),
         podVolume.getName(),
         podVolume.getName(),
         "",
@@ -98,7 +99,7 @@ public record CsiVolumeSpec(
 
   /** Returns the name that identifies the volume in the node status. */
   String uniqueName() {
-    return Attaching.volume(driver, handle);
+    return VolumeAttachments.uniqueVolumeName(driver, handle);
   }
 
   /** Returns whether only one node at a time may write to the volume. */

@@ -21,10 +21,11 @@ import kontiki.node.csi.pb.NodeServiceCapability.RPC.Type;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.volume.LinuxMounter;
+import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
-import kontiki.orchestrator.client.volume.Attaching;
+import kontiki.orchestrator.client.volume.VolumeAttachments;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -211,7 +212,7 @@ class CsiManagerTest {
             FakeNode.container().build(),
             new VolumeBuilder().withName("data").withNewCsi().withDriver(NAME).endCsi().build()));
     Pod pod = kubelet.await("inline", "ready", KubeletUnderTest::ready);
-    String handle = "csi-" + Attaching.sha256(pod.getMetadata().getUid() + "data");
+    String handle = "csi-" + Sha256.hex(pod.getMetadata().getUid() + "data");
     assertThat(driver.published(handle).getVolumeContextMap())
         .containsEntry("csi.storage.k8s.io/ephemeral", "true");
     pods.delete("inline");
@@ -292,7 +293,7 @@ class CsiManagerTest {
 
   /** Simulates the attach/detach controller and the driver's external attacher. */
   private static void attach(String handle, String volume) {
-    String name = Attaching.name(ATTACHED, handle, KubeletUnderTest.NODE);
+    String name = VolumeAttachments.name(ATTACHED, handle, KubeletUnderTest.NODE);
     var _ =
         client
             .resource(VolumeAttachment.class)

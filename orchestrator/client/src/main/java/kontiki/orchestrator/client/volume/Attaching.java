@@ -6,38 +6,27 @@ import java.util.Optional;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
- * Computes the names used to attach a volume to a node. The attach/detach controller and the
- * kubelet must agree on them, and they match Kubernetes'.
+ * The former name of {@link VolumeAttachments}.
+ *
+ * @deprecated use {@link VolumeAttachments}
  */
+@Deprecated
 public final class Attaching {
   private Attaching() {}
 
-  /** Returns the unique volume name used in a node's status. */
   public static String volume(String driver, String handle) {
-    return "kubernetes.io/csi/" + driver + "^" + handle;
+    return VolumeAttachments.uniqueVolumeName(driver, handle);
   }
 
-  /** Returns the name of the VolumeAttachment for a volume and a node. */
   public static String name(String driver, String handle, String node) {
-    return "csi-" + sha256(handle + driver + node);
+    return VolumeAttachments.name(driver, handle, node);
   }
 
-  /** Returns the SHA-256 hash in hexadecimal. */
   public static String sha256(String text) {
     return Sha256.hex(text);
   }
 
-  /**
-   * Returns whether a volume must be attached to a node before it is mounted.
-   *
-   * @param driver the volume's CSIDriver object; without one, attaching is required by default
-   */
   public static boolean isNeeded(PersistentVolume volume, Optional<CSIDriver> driver) {
-    var csi = volume.getSpec().getCsi();
-    return csi != null
-        && !NodeDisk.DRIVER.equals(csi.getDriver())
-        && driver
-            .map(csiDriver -> !Boolean.FALSE.equals(csiDriver.getSpec().getAttachRequired()))
-            .orElse(true);
+    return VolumeAttachments.isRequired(volume, driver);
   }
 }

@@ -31,8 +31,8 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkQueue;
-import kontiki.orchestrator.client.volume.Attaching;
 import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.controllers.ClusterInformers;
 import kontiki.orchestrator.controllers.Controller;
@@ -165,7 +165,7 @@ public final class AttachDetachController extends Controller {
   private Stream<String> volumeHandle(VolumeAttachment attachment) {
     String driver = attachment.getSpec().getAttacher();
     String node = attachment.getSpec().getNodeName();
-    String prefix = Attaching.volume(driver, "");
+    String prefix = VolumeAttachments.uniqueVolumeName(driver, "");
     return nodeStore.get(node).stream()
         .map(Node::getStatus)
         .flatMap(status ->
@@ -176,12 +176,13 @@ public final class AttachDetachController extends Controller {
         .filter(volume -> volume.startsWith(prefix))
         .map(volume -> volume.substring(prefix.length()))
         .filter(handle ->
-            Attaching.name(driver, handle, node).equals(attachment.getMetadata().getName()));
+            VolumeAttachments.name(driver, handle, node)
+                .equals(attachment.getMetadata().getName()));
   }
 
   private boolean isAttachable(PersistentVolume volume) {
     var csi = volume.getSpec().getCsi();
-    return csi != null && Attaching.isNeeded(volume, driverStore.get(csi.getDriver()));
+    return csi != null && VolumeAttachments.isRequired(volume, driverStore.get(csi.getDriver()));
   }
 
   /** Returns the pods that need a volume, grouped by node name. */
@@ -215,7 +216,7 @@ public final class AttachDetachController extends Controller {
     var csi = volume.getSpec().getCsi();
     List<String> modes = AttachPlan.orEmpty(volume.getSpec().getAccessModes());
     return new AttachPlan(
-        Attaching.volume(csi.getDriver(), csi.getVolumeHandle()),
+        VolumeAttachments.uniqueVolumeName(csi.getDriver(), csi.getVolumeHandle()),
         !modes.contains("ReadWriteMany") && !modes.contains("ReadOnlyMany"),
         needed,
         existing,
@@ -301,7 +302,7 @@ public final class AttachDetachController extends Controller {
           attachments.create(
               new VolumeAttachmentBuilder()
                   .withNewMetadata()
-                  .withName(Attaching.name(csi.getDriver(), csi.getVolumeHandle(), node))
+                  .withName(VolumeAttachments.name(csi.getDriver(), csi.getVolumeHandle(), node))
                   .endMetadata()
                   .withNewSpec()
                   .withAttacher(csi.getDriver())

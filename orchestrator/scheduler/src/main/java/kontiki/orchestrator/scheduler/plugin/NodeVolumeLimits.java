@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import kontiki.orchestrator.client.volume.Attaching;
 import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 
@@ -88,7 +88,8 @@ public final class NodeVolumeLimits implements FilterPlugin {
             .map(each -> each.getSpec().getCsi())
             .map(csi ->
                 new CsiVolume(
-                    csi.getDriver(), Attaching.volume(csi.getDriver(), csi.getVolumeHandle())))
+                    csi.getDriver(),
+                    VolumeAttachments.uniqueVolumeName(csi.getDriver(), csi.getVolumeHandle())))
         : storage
             .storageClass(Claims.storageClass(claim))
             .map(StorageClass::getProvisioner)
