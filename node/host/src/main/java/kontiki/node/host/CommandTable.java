@@ -18,12 +18,12 @@ import picocli.CommandLine.Model.CommandSpec;
  * printing the overview or running one command does not load the others. A test checks that each
  * class exists.
  */
-final class CommandTable {
+public final class CommandTable {
 
   private CommandTable() {}
 
   /** A command's help group (empty if hidden), name, description and class name. */
-  record Entry(String group, String name, String description, String className) {
+  public record Entry(String group, String name, String description, String className) {
     private static final String RESTORE = "/kontiki/kvstore/server/RestoreCommand.class";
 
     /**
@@ -32,7 +32,7 @@ final class CommandTable {
      * @param arguments the arguments to be parsed, if known; a large command builds only the
      *     subcommands that they name
      */
-    void addTo(CommandLine line, String... arguments) {
+    public void addTo(CommandLine line, String... arguments) {
       Object command = newInstance();
       line.addSubcommand(
           name,
@@ -87,66 +87,72 @@ final class CommandTable {
 
   static final List<Entry> ENTRIES =
       List.of(
-          new Entry(CLUSTER, "up", "Start a cluster.", "kontiki.node.host.UpCommand"),
+          new Entry(CLUSTER, "up", "Start a cluster.", "kontiki.node.host.command.UpCommand"),
           new Entry(
               CLUSTER,
               "status",
               "Show the status of each component.",
-              "kontiki.node.host.StatusCommand"),
+              "kontiki.node.host.command.StatusCommand"),
           new Entry(
               CLUSTER,
               "doctor",
               "Check the host and the cluster, and suggest fixes.",
-              "kontiki.node.host.DoctorCommand"),
+              "kontiki.node.host.command.DoctorCommand"),
           new Entry(
               CLUSTER,
               "down",
               "Stop the cluster and delete its data.",
-              "kontiki.node.host.DownCommand"),
+              "kontiki.node.host.command.DownCommand"),
           new Entry(
-              CLUSTER, "image", "Load, list and remove images.", "kontiki.node.host.ImageCommand"),
+              CLUSTER,
+              "image",
+              "Load, list and remove images.",
+              "kontiki.node.host.command.ImageCommand"),
           new Entry(
               CLUSTER,
               "registry",
               "Set mirrors, CAs, credentials and a proxy for pulls.",
-              "kontiki.node.host.RegistryCommand"),
+              "kontiki.node.host.command.RegistryCommand"),
           new Entry(
               CLUSTER,
               "backup",
               "Back up the cluster to a file, or restore it.",
-              "kontiki.node.host.BackupCommand"),
+              "kontiki.node.host.command.BackupCommand"),
           new Entry(
               CLUSTER,
               "secrets",
               "Show and rotate the encryption key for Secrets.",
-              "kontiki.node.host.SecretsCommand"),
+              "kontiki.node.host.command.SecretsCommand"),
           new Entry(
               CLUSTER,
               "upgrade",
               "Restart the components on the installed version.",
-              "kontiki.node.host.UpgradeCommand"),
+              "kontiki.node.host.command.UpgradeCommand"),
           new Entry(
               MACHINES,
               "init",
               "Set up a control plane on this host.",
-              "kontiki.node.host.InitCommand"),
+              "kontiki.node.host.kubeadm.InitCommand"),
           new Entry(
-              MACHINES, "join", "Join this host to a cluster.", "kontiki.node.host.JoinCommand"),
+              MACHINES,
+              "join",
+              "Join this host to a cluster.",
+              "kontiki.node.host.kubeadm.JoinCommand"),
           new Entry(
               MACHINES,
               "token",
               "Create, list and delete bootstrap tokens.",
-              "kontiki.node.host.TokenCommand"),
+              "kontiki.node.host.kubeadm.TokenCommand"),
           new Entry(
               MACHINES,
               "config",
               "Print and validate configuration files.",
-              "kontiki.node.host.ConfigCommand"),
+              "kontiki.node.host.kubeadm.ConfigCommand"),
           new Entry(
               MACHINES,
               "reset",
               "Undo 'init' or 'join' on this host.",
-              "kontiki.node.host.ResetCommand"),
+              "kontiki.node.host.kubeadm.ResetCommand"),
           new Entry(
               TOOLS,
               "ctl",
@@ -223,7 +229,7 @@ final class CommandTable {
         && find(name).filter(row -> row.group().equals(COMPONENTS)).isPresent();
   }
 
-  static Optional<Entry> find(String name) {
+  public static Optional<Entry> find(String name) {
     return ENTRIES.stream().filter(row -> row.name().equals(name)).findFirst();
   }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** Formats an exception as one line: {@code error: MESSAGE}. */
-final class ErrorFormatter {
+public final class ErrorFormatter {
 
   private ErrorFormatter() {}
 
@@ -20,7 +20,7 @@ final class ErrorFormatter {
   }
 
   /** Returns the message on one line, without the prefix. */
-  static String text(Throwable failure) {
+  public static String text(Throwable failure) {
     Throwable cause = unwrap(failure);
     String message = cause.getMessage();
     return switch (cause) {

@@ -32,7 +32,7 @@ public final class Main implements Runnable {
 
   private static final String[] VERSION = {"--version"};
 
-  static final int FAILED = 1;
+  public static final int FAILED = 1;
   static final int USAGE_ERROR = 2;
 
   /** Built in code, because reading annotations takes longer than most short commands. */
@@ -64,7 +64,7 @@ public final class Main implements Runnable {
   }
 
   /** Returns the root command line, without subcommands. */
-  static CommandLine newCommandLine() {
+  public static CommandLine newCommandLine() {
     return new CommandLine(new Main().spec);
   }
 

@@ -27,9 +27,9 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
 import kontiki.node.host.plane.EtcdMembership;
-import kontiki.node.host.teardown.DirectoryTrees;
 import kontiki.pki.ca.PkiDirectory;
 
 /**

@@ -13,6 +13,7 @@ import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.host.firewall.IptablesFirewall;
 import kontiki.node.host.outbound.NodeResolvConf;
 import kontiki.node.host.outbound.OutboundAccess;
+import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.supervise.ComponentPhase;
 import kontiki.node.host.supervise.ComponentReport;
 import kontiki.node.host.supervise.ProcessSpec;

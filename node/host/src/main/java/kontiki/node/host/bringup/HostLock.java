@@ -10,7 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 import kontiki.node.host.cluster.DataDirLayout;
-import kontiki.node.host.teardown.DirectoryTrees;
+import kontiki.node.host.machine.DirectoryTrees;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -17,18 +17,19 @@ import java.util.stream.Collectors;
 import kontiki.node.host.cluster.ApiServerList;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.images.BuiltInImageImporter;
+import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.supervise.ComponentLogFile;
 import kontiki.node.host.supervise.ComponentPhase;
 import kontiki.node.host.supervise.ComponentReport;
-import kontiki.node.host.supervise.KubeconfigGenerator;
 import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.host.supervise.SupervisorStateFile;
-import kontiki.node.host.teardown.ConditionPoller;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
@@ -201,7 +202,7 @@ final class ReadinessWaiter {
 
   private boolean areRuntimesHealthy() {
     return spec.localNodes().stream()
-        .map(localNode -> ProcessTopology.runtimeName(localNode.name()))
+        .map(localNode -> ContainerdSetup.componentName(localNode.name()))
         .allMatch(healthyComponents::contains);
   }
 

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.node.cri.CriClient;
 import kontiki.node.cri.CriException;
+import kontiki.node.host.machine.ConditionPoller;
+import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.registry.PrivateFiles;
 import kontiki.node.host.registry.TomlWriter;
-import kontiki.node.host.teardown.ConditionPoller;
-import kontiki.node.host.teardown.DirectoryTrees;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 

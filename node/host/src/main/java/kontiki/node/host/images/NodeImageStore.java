@@ -18,7 +18,7 @@ import kontiki.node.cri.pb.ContainerState;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.host.cluster.DataDirLayout;
-import kontiki.node.host.teardown.ConditionPoller;
+import kontiki.node.host.machine.ConditionPoller;
 
 /**
  * Manages the images in one node's containerd. It reads through the CRI, as the kubelet does, and

@@ -18,7 +18,6 @@ import kontiki.node.host.registry.HttpProxyVariables;
 import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettingsStore;
 import kontiki.node.host.registry.RegistrySync;
-import kontiki.node.host.supervise.ProcessTopology;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +54,7 @@ public final class RuntimeConfigSync {
   private static void keepInheritedProxy(ClusterSpec spec) {
     Optional<ProcessIdentity> oldRuntime =
         new ClusterProcessFinder(spec.id())
-            .component(ProcessTopology.runtimeName(spec.localNodes().getFirst().name()))
+            .component(ContainerdSetup.componentName(spec.localNodes().getFirst().name()))
             .filter(process -> process.variable(ContainerdSetup.CONFIGURATION_HASH).isEmpty());
     Map<String, String> environment = new TreeMap<>();
     for (String name : RegistrySettings.PROXY_VARIABLES) {

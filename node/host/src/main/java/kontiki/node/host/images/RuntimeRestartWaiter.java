@@ -9,7 +9,6 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ContainerdSetup;
-import kontiki.node.host.supervise.ProcessTopology;
 
 /** Waits for the supervisor to restart each containerd whose configuration has changed. */
 public final class RuntimeRestartWaiter {
@@ -29,7 +28,8 @@ public final class RuntimeRestartWaiter {
           throw new IOException(
               "the settings are saved, but containerd on %s has not restarted with them: see %s"
                   .formatted(
-                      place.name(), spec.layout().log(ProcessTopology.runtimeName(place.name()))));
+                      place.name(),
+                      spec.layout().log(ContainerdSetup.componentName(place.name()))));
         }
         Thread.sleep(POLL_INTERVAL);
       }
@@ -42,7 +42,7 @@ public final class RuntimeRestartWaiter {
             ContainerdSetup.environment(spec.layout(), node)
                 .get(ContainerdSetup.CONFIGURATION_HASH));
     return new ClusterProcessFinder(spec.id())
-        .component(ProcessTopology.runtimeName(node))
+        .component(ContainerdSetup.componentName(node))
         .filter(
             process -> process.variable(ContainerdSetup.CONFIGURATION_HASH).equals(expectedHash))
         .isPresent();

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.host.cluster.ComponentArguments;
+import kontiki.node.host.cluster.KubeadmConfigMap;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Resource;

@@ -43,6 +43,11 @@ public final class ContainerdSetup {
 
   private ContainerdSetup() {}
 
+  /** Returns the name under which the supervisor runs a node's containerd. */
+  public static String componentName(String node) {
+    return node + "/containerd";
+  }
+
   /**
    * Generates the certificate of the runtime's streaming server if it is missing. The certificate
    * is long-lived and never renewed, because containerd reads it only at startup and a restart

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import kontiki.node.host.teardown.ConditionPoller;
 
 /**
  * Identifies a process by its PID and start time, so that a reused PID is not mistaken for it.

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.supervise.ComponentLauncher;
-import kontiki.node.host.teardown.ConditionPoller;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 

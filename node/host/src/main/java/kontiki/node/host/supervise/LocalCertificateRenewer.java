@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.UserKubeconfig;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;

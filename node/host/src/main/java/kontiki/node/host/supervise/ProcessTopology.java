@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.EtcdJoinState;
+import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.NetworkDefaults;
@@ -120,11 +121,7 @@ public final class ProcessTopology {
   }
 
   public static String runtimeName(int node) {
-    return runtimeName(NetworkDefaults.nodeName(node));
-  }
-
-  public static String runtimeName(String node) {
-    return node + "/containerd";
+    return ContainerdSetup.componentName(NetworkDefaults.nodeName(node));
   }
 
   private ComponentConfig etcdMember(int number) {
@@ -262,7 +259,7 @@ public final class ProcessTopology {
   }
 
   private ProcessSpec runtimeProcess(String node) {
-    String name = runtimeName(node);
+    String name = ContainerdSetup.componentName(node);
     SortedMap<String, String> settings = ContainerdSetup.environment(layout, node);
     SortedMap<String, String> environment =
         ComponentLauncher.withSettingsHash(

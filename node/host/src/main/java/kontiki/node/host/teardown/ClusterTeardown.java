@@ -18,6 +18,9 @@ import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.firewall.IptablesFirewall;
 import kontiki.node.host.machine.ClusterCgroups;
 import kontiki.node.host.machine.ClusterProcessFinder;
+import kontiki.node.host.machine.ConditionPoller;
+import kontiki.node.host.machine.ContainerdSetup;
+import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.machine.HostMounts;
 import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.ProcessIdentity;
@@ -159,7 +162,7 @@ public final class ClusterTeardown {
               layout.runtimeSocket(place.name()),
               graceLimitSeconds,
               step -> progress.accept(place.name() + ": " + step));
-      if (processes.component(ProcessTopology.runtimeName(place.name())).isPresent()) {
+      if (processes.component(ContainerdSetup.componentName(place.name())).isPresent()) {
         threads.add(Thread.ofVirtual().start(stopper));
       }
       stoppers.add(stopper);

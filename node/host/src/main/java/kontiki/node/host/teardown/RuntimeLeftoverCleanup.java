@@ -16,6 +16,7 @@ import java.util.List;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.machine.DirectoryTrees;
 
 /**
  * Removes the files that killed container runtimes and CNI plugins leave outside the data

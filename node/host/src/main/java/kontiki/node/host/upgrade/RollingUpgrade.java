@@ -12,6 +12,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.Release;
+import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.machine.ConnectionHold;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.plane.EtcdMembership;
@@ -21,7 +22,6 @@ import kontiki.node.host.supervise.ComponentReport;
 import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.host.supervise.SupervisorProcess;
 import kontiki.node.host.supervise.SupervisorStateFile;
-import kontiki.node.host.teardown.ConditionPoller;
 import kontiki.node.host.upgrade.UpgradePlan.RunningProcess;
 import kontiki.pki.ca.PkiDirectory;
 

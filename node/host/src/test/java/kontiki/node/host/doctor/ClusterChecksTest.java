@@ -11,13 +11,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
-import kontiki.node.host.Main;
 import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.pki.ca.PkiCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class ClusterChecksTest {
 
@@ -93,9 +94,9 @@ class ClusterChecksTest {
   @Test
   void detectsExpiredAndInvalidCertificates(@TempDir Path directory) throws IOException {
     Path pki = directory.resolve("pki");
-    PrintWriter quiet = new PrintWriter(new StringWriter());
-    assertThat(Main.run(quiet, quiet, "pki", "init", "--dir", pki.toString(), "--members", "m1"))
-        .isZero();
+    CommandLine command =
+        new CommandLine(new PkiCommand()).setOut(new PrintWriter(new StringWriter()));
+    assertThat(command.execute("init", "--dir", pki.toString(), "--members", "m1")).isZero();
     Instant now = Instant.now();
     assertThat(ClusterChecks.certificates(pki, now).status()).isEqualTo(Status.OK);
     CheckResult expiring = ClusterChecks.certificates(pki, now.plus(Duration.ofDays(340)));

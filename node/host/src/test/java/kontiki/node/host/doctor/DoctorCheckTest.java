@@ -3,22 +3,15 @@ package kontiki.node.host.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import kontiki.node.host.Main;
 import kontiki.node.host.doctor.CheckResult.Status;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class DoctorCheckTest {
 
@@ -90,24 +83,5 @@ class DoctorCheckTest {
   void escapesControlCharacters() {
     assertThat(CheckResult.fail("a\u001b[2J\r\nok b", "c\u0007"))
         .isEqualTo(CheckResult.fail("a?[2J | ok b", "c?"));
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "--url=example.com",
-        "--url=ftp://example.com",
-        "--url=http://user:secret@example.com:99999",
-        "--url=http://-x",
-        "--image=a b",
-        "-o=yaml"
-      })
-  void invalidFlagsAreRejectedBeforeAnyCheck(String flag, @TempDir Path directory) {
-    StringWriter text = new StringWriter();
-    PrintWriter out = new PrintWriter(text, true);
-    // If the flag were accepted, the missing kubeconfig would still stop the run.
-    String kubeconfig = "--kubeconfig=" + directory.resolve("missing");
-    assertThat(Main.run(out, out, "doctor", flag, kubeconfig)).isEqualTo(2);
-    assertThat(text.toString()).contains(" takes ").doesNotContain("secret");
   }
 }

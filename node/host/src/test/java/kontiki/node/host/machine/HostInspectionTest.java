@@ -9,7 +9,6 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import kontiki.node.host.teardown.ConditionPoller;
 import org.junit.jupiter.api.Test;
 
 class HostInspectionTest {

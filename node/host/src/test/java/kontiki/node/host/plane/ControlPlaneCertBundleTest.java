@@ -18,16 +18,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
-import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.pki.ca.AuthorityFiles;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
+import kontiki.pki.ca.PkiCommand;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class ControlPlaneCertBundleTest {
   private static final long SEED = Long.getLong("seed", 7);
@@ -60,17 +61,19 @@ class ControlPlaneCertBundleTest {
     return PkiDirectory.create(directory.resolve("a"), plan, InstantSource.system());
   }
 
-  private static void run(String... words) {
+  private static void pki(String... words) {
     StringWriter output = new StringWriter();
     PrintWriter out = new PrintWriter(output, true);
-    assertThat(Main.run(out, out, words)).as("%s", output).isZero();
+    assertThat(new CommandLine(new PkiCommand()).setOut(out).setErr(out).execute(words))
+        .as("%s", output)
+        .isZero();
   }
 
   @Test
   void includesRevocationsAndNextCa() throws IOException {
     PkiDirectory first = first();
-    run("pki", "revoke", "node", "--serial=a1", "--dir=" + first.root());
-    run("pki", "rotate", "node", "--step", "--dir=" + first.root());
+    pki("revoke", "node", "--serial=a1", "--dir=" + first.root());
+    pki("rotate", "node", "--step", "--dir=" + first.root());
     PkiDirectory second = PkiDirectory.empty(directory.resolve("b"));
     ControlPlaneCertBundle.write(ControlPlaneCertBundle.read(first), second);
     assertThat(AuthorityFiles.read(second, CertificateSet.NODE))
@@ -101,8 +104,7 @@ class ControlPlaneCertBundleTest {
     PkiDirectory first = first();
     Files.delete(first.authorityKey(CertificateSet.NODE));
     assertThatThrownBy(() -> ControlPlaneCertBundle.read(first)).hasMessageContaining("is missing");
-    run(
-        "pki",
+    pki(
         "import",
         "node",
         "--authority=" + first.authority(CertificateSet.NODE),

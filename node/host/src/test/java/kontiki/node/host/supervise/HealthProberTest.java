@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.supervise.HealthProbe.Outcome;
 import kontiki.pki.ca.CertificateSet;

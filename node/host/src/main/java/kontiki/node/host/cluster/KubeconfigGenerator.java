@@ -1,0 +1,196 @@
+package kontiki.node.host.cluster;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Holding;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiDirectory;
+
+/**
+ * Generates a cluster's kubeconfigs. Component kubeconfigs refer to certificate files, so renewed
+ * certificates take effect without a rewrite. The administrator's kubeconfig embeds its
+ * certificates.
+ */
+public final class KubeconfigGenerator {
+
+  /** The name of the context, cluster and user in the administrator's kubeconfig. */
+  public static final String CONTEXT = "kontiki";
+
+  /** The name of the supervisor's kubeconfig on a control plane of a multi-machine cluster. */
+  private static final String SUPERVISOR = "supervisor";
+
+  private final PkiDirectory pki;
+  private final NetworkSpec network;
+  private final String localServer;
+
+  public KubeconfigGenerator(PkiDirectory pki, NetworkSpec network) {
+    this.pki = pki;
+    this.network = network;
+    this.localServer = "https://127.0.0.1:" + network.serverPort();
+  }
+
+  /** Writes the kubeconfigs of all components and of the administrator. */
+  public void write(ClusterSpec spec) throws IOException {
+    DataDirLayout layout = spec.layout();
+    List<String> servers = network.isHostNode() ? urls(ApiServerList.read(spec)) : List.of();
+    for (LocalNode place : spec.localNodes()) {
+      String node = place.name();
+      writeFile(layout.kubeconfig(node + "-kubelet"), kubelet(node), servers);
+      // A joined worker has a single identity, which its proxy also uses to read Services.
+      writeFile(
+          layout.kubeconfig(node + "-proxy"),
+          spec.hasControlPlane()
+              ? text(
+                  network.serverUrl(),
+                  CertificateSet.API_SERVER,
+                  CertificateSet.API_SERVER,
+                  "proxy")
+              : kubelet(node),
+          servers);
+    }
+    if (spec.hasControlPlane()) {
+      List<String> local = replaced(servers, network.serverUrl(), localServer);
+      writeFile(layout.kubeconfig("controllers"), client("controllers"), local);
+      writeFile(layout.kubeconfig("scheduler"), client("scheduler"), local);
+      writeFile(
+          layout.kubeconfig("gateway"),
+          text(
+              network.serverUrl(), CertificateSet.API_SERVER, CertificateSet.API_SERVER, "gateway"),
+          servers);
+      if (network.isHostNode()) {
+        writeFile(layout.kubeconfig(SUPERVISOR), client("admin"), local);
+      }
+      String published = "https://" + network.publicEndpoint();
+      withServerList(admin(), replaced(servers, network.serverUrl(), published))
+          .write(layout.adminKubeconfig());
+    }
+  }
+
+  /**
+   * Returns the kubeconfig that the host itself uses: the supervisor's on a control plane, or the
+   * kubelet's on a worker.
+   */
+  public static Path hostKubeconfig(ClusterSpec spec) {
+    return spec.layout()
+        .kubeconfig(spec.hasControlPlane() ? SUPERVISOR : spec.network().node() + "-kubelet");
+  }
+
+  private static List<String> urls(List<String> servers) {
+    return servers.stream().map(server -> "https://" + server).toList();
+  }
+
+  private static List<String> replaced(List<String> servers, String target, String replacement) {
+    return servers.stream().map(server -> server.equals(target) ? replacement : server).toList();
+  }
+
+  /**
+   * Returns the administrator's self-contained kubeconfig. In a multi-machine cluster it uses the
+   * published endpoint, so users can copy it to another host.
+   */
+  public KubeConfig admin() throws IOException {
+    Holding credentials =
+        Holding.settled(
+            pki.certificate(CertificateSet.API_SERVER, "admin"),
+            pki.key(CertificateSet.API_SERVER, "admin"));
+    return KubeConfig.of(
+        CONTEXT,
+        CONTEXT,
+        network.isHostNode() ? "https://" + network.publicEndpoint() : localServer,
+        Files.readString(pki.authority(CertificateSet.API_SERVER)),
+        credentials.chain().stream().map(Pem::encode).collect(Collectors.joining()),
+        Pem.encode(credentials.key()));
+  }
+
+  /**
+   * Returns an administrator's kubeconfig that refers to the certificate files, so a long-lived
+   * client picks up renewals.
+   */
+  public KubeConfig reloadingAdmin() {
+    return KubeConfig.parse(client("admin"), Path.of("/"));
+  }
+
+  /** Returns a kubeconfig for a local client, given the name of its certificate. */
+  public String client(String name) {
+    return text(localServer, CertificateSet.API_SERVER, CertificateSet.API_SERVER, name);
+  }
+
+  private String kubelet(String node) {
+    return text(
+        network.serverUrl(),
+        CertificateSet.API_SERVER,
+        CertificateSet.API_SERVER_NODE,
+        node + "-client");
+  }
+
+  /** Returns a kubeconfig for probing a kubelet with the API server's certificate. */
+  public String kubeletProbe(String server) {
+    return nodeProbe(server, "apiserver");
+  }
+
+  /** Returns a kubeconfig for probing a joined worker's proxy with the node-to-node certificate. */
+  public String peerProbe(String server, String node) {
+    return text(server, CertificateSet.NODE, CertificateSet.NODE, node);
+  }
+
+  /**
+   * Returns a kubeconfig for probing a joined worker's kubelet with the node's client certificate.
+   */
+  public String selfProbe(String server, String node) {
+    return nodeProbe(server, node + "-client");
+  }
+
+  private String nodeProbe(String server, String client) {
+    return text(server, CertificateSet.API_SERVER_NODE, CertificateSet.API_SERVER_NODE, client);
+  }
+
+  /** Returns a kubeconfig for probing a component with the health check certificate. */
+  public String healthProbe(String server) {
+    return text(server, CertificateSet.NODE, CertificateSet.NODE, PkiDirectory.HEALTH);
+  }
+
+  /** Returns a kubeconfig for probing an etcd member with the API server's certificate. */
+  public String etcdProbe(String server) {
+    return text(server, CertificateSet.STORE_CLIENT, CertificateSet.STORE_CLIENT, "apiserver");
+  }
+
+  private String text(String server, CertificateSet caSet, CertificateSet set, String name) {
+    return """
+    apiVersion: v1
+    kind: Config
+    current-context: kontiki
+    contexts:
+    - name: kontiki
+      context: {cluster: kontiki, user: %s}
+    clusters:
+    - name: kontiki
+      cluster:
+        server: %s
+        certificate-authority: "%s"
+    users:
+    - name: %s
+      user:
+        client-certificate: "%s"
+        client-key: "%s"
+    """
+        .formatted(
+            name,
+            server,
+            pki.authority(caSet),
+            name,
+            pki.certificate(set, name),
+            pki.key(set, name));
+  }
+
+  private static void writeFile(Path file, String text, List<String> servers) throws IOException {
+    withServerList(KubeConfig.parse(text, Path.of("/")), servers).write(file);
+  }
+
+  private static KubeConfig withServerList(KubeConfig config, List<String> servers) {
+    return servers.isEmpty() ? config : config.withServers(servers);
+  }
+}

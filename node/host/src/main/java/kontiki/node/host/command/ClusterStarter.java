@@ -1,0 +1,216 @@
+package kontiki.node.host.command;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import kontiki.node.host.bringup.ClusterBootstrapper;
+import kontiki.node.host.bringup.ClusterReconfigurer;
+import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.firewall.FirewallAdvice;
+import kontiki.node.host.images.RuntimeRestartWaiter;
+import kontiki.node.host.machine.ClusterProcessFinder;
+import kontiki.node.host.machine.ContainerdSetup;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.machine.SystemPackages;
+import kontiki.node.host.machine.SystemdUnit;
+import kontiki.node.host.service.SystemdServiceControl;
+import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.node.host.supervise.SupervisorProcess;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Starts a cluster from its spec. Shared by all commands that start components. */
+public final class ClusterStarter {
+  private final CommandSpec command;
+  private final StepPrinter printer;
+  private final boolean yes;
+  private final boolean runsPreflight;
+  private final boolean enablesService;
+
+  /**
+   * Creates a starter.
+   *
+   * @param command the command whose output streams are used
+   * @param yes whether to install packages without prompting
+   */
+  public ClusterStarter(CommandSpec command, StepPrinter printer, boolean yes) {
+    this(command, printer, yes, true, true);
+  }
+
+  private ClusterStarter(
+      CommandSpec command,
+      StepPrinter printer,
+      boolean yes,
+      boolean runsPreflight,
+      boolean enablesService) {
+    this.enablesService = enablesService;
+    this.command = command;
+    this.printer = printer;
+    this.yes = yes;
+    this.runsPreflight = runsPreflight;
+  }
+
+  /** Returns a copy that runs or skips preflight checks ({@code --skip-phases preflight}). */
+  public ClusterStarter withPreflight(boolean wanted) {
+    return new ClusterStarter(command, printer, yes, wanted, enablesService);
+  }
+
+  /** Returns a copy that does or does not set up the systemd unit. */
+  public ClusterStarter withService(boolean wanted) {
+    return new ClusterStarter(command, printer, yes, runsPreflight, wanted);
+  }
+
+  /**
+   * Starts the cluster. On a host set up by {@code init} or {@code join}, it runs under the systemd
+   * unit.
+   */
+  public void run(ClusterSpec cluster) throws IOException, InterruptedException {
+    if (enablesService && cluster.network().isHostNode()) {
+      enableService(cluster);
+    }
+    new ClusterBootstrapper(cluster, printer).run();
+  }
+
+  /**
+   * If the cluster is already running, applies the settings of {@code wanted} or renews expired
+   * certificates, and returns true.
+   *
+   * @param hasNewRegistries whether registry settings were just saved, which containerd must pick
+   *     up
+   */
+  public boolean updateIfRunning(ClusterSpec wanted, boolean hasNewRegistries)
+      throws IOException, InterruptedException {
+    if (ClusterLocator.supervisor(wanted).isEmpty()) {
+      return false;
+    }
+    ClusterSpec existing = ClusterLocator.find(wanted.dataDirectory()).orElse(wanted);
+    ClusterSpec changed =
+        existing.withOutbound(wanted.outbound()).withArguments(wanted.arguments());
+    if (hasNewRegistries && ClusterReconfigurer.isSupported(existing)
+        || !changed.equals(existing)) {
+      new ClusterReconfigurer(printer).run(existing, changed);
+      for (LocalNode node : changed.localNodes()) {
+        ContainerdSetup.refresh(changed, node.name());
+      }
+      RuntimeRestartWaiter.await(changed);
+      out()
+          .println(
+              "The cluster in " + existing.dataDirectory() + " is running with the new settings.");
+      return true;
+    }
+    boolean isRenewed = new ClusterBootstrapper(existing, printer).renewCertificates();
+    out()
+        .println(
+            "The cluster in "
+                + existing.dataDirectory()
+                + " is already running; "
+                + (isRenewed ? "expired certificates were renewed." : "nothing was changed."));
+    out().println("'" + ProgramName.NAME + " status' shows its components.");
+    return true;
+  }
+
+  public static boolean isRunning(ClusterSpec existing) {
+    return !new ClusterProcessFinder(existing.id()).all().isEmpty();
+  }
+
+  /**
+   * Installs missing packages and runs the preflight checks. Prints the problems and returns false
+   * if they fail.
+   *
+   * @param exists whether the cluster already exists, so that resources on the host may be its own
+   */
+  public boolean runPreflight(ClusterSpec cluster, boolean exists)
+      throws IOException, InterruptedException {
+    if (!runsPreflight) {
+      return true;
+    }
+    if (!installPackages(exists) || reportProblems(problems(cluster, exists))) {
+      return false;
+    }
+    PreflightChecks.warnings().forEach(this::warn);
+    if (exists) {
+      // A full disk must not prevent a restart: the kubelet frees space, and the pods may be
+      // needed.
+      PreflightChecks.resourceProblems(cluster).forEach(this::warn);
+    }
+    FirewallAdvice.internal(cluster).forEach(advice -> warn(advice.text()));
+    FirewallAdvice.external(cluster).forEach(advice -> warn(advice.text()));
+    return true;
+  }
+
+  /** Sets up the systemd unit, and moves a supervisor that runs outside it into it. */
+  public void startAtBoot(ClusterSpec cluster) throws IOException {
+    enableService(cluster);
+    if (ClusterLocator.supervisor(cluster).isPresent()
+        && SystemdServiceControl.isManagedByUnit(cluster.layout())
+        && !SystemdServiceControl.isRunning()) {
+      SupervisorProcess.replace(cluster);
+    }
+  }
+
+  private void enableService(ClusterSpec cluster) {
+    String manualHint = "run '" + ProgramName.NAME + " up' after a reboot";
+    if (!ProgramName.isInstalled() || !SystemdUnit.LOCAL.isAvailable()) {
+      printer.step("starting at boot requires systemd and the installed package: " + manualHint);
+      return;
+    }
+    try {
+      if (SystemdUnit.LOCAL.enable(cluster.layout())) {
+        printer.step("enabled kontiki.service: this node starts at boot");
+      }
+    } catch (IOException failure) {
+      warn("cannot enable kontiki.service (" + failure.getMessage() + "): " + manualHint);
+    }
+  }
+
+  void warn(String warning) {
+    command.commandLine().getErr().println("warning: " + warning);
+  }
+
+  /** Returns the host's preflight problems; none if the cluster's processes are already running. */
+  private static List<String> problems(ClusterSpec cluster, boolean exists) throws IOException {
+    if (exists && isRunning(cluster)) {
+      return List.of();
+    }
+    List<String> problems =
+        exists ? PreflightChecks.kernelProblems(cluster) : PreflightChecks.hostProblems(cluster);
+    problems.addAll(
+        exists ? PreflightChecks.portConflicts(cluster) : PreflightChecks.conflicts(cluster));
+    return problems;
+  }
+
+  /** Installs missing packages, and returns whether all required packages are now present. */
+  private boolean installPackages(boolean exists) throws IOException, InterruptedException {
+    List<String> missing = exists ? SystemPackages.missingToRun() : SystemPackages.missing();
+    if (missing.isEmpty()) {
+      return true;
+    }
+    String names = String.join(" ", missing);
+    if (!SystemPackages.canInstall()) {
+      reportProblems(List.of(SystemPackages.installHint(missing)));
+      return false;
+    }
+    out().println("The cluster requires these distribution packages: " + names);
+    if (!yes && !ConfirmationPrompt.confirm("Install them with apt-get?")) {
+      reportProblems(
+          List.of(
+              "packages are missing: run again with --yes, or 'apt-get install " + names + "'"));
+      return false;
+    }
+    SystemPackages.install(missing);
+    printer.step("installed packages: " + names);
+    return true;
+  }
+
+  /** Prints each problem on its own line, and returns whether there were any. */
+  public boolean reportProblems(List<String> problems) {
+    problems.forEach(problem -> command.commandLine().getErr().println("error: " + problem));
+    return !problems.isEmpty();
+  }
+
+  private PrintWriter out() {
+    return command.commandLine().getOut();
+  }
+}

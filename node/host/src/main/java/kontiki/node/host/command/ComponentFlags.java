@@ -1,0 +1,103 @@
+package kontiki.node.host.command;
+
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ComponentArguments;
+import kontiki.node.host.configuration.ComponentFlagValidator;
+import kontiki.node.host.configuration.ConfigurableComponent;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** A picocli mixin for the extra flags that are passed to this host's components. */
+public final class ComponentFlags {
+  private static final String LABEL = "NAME=VALUE";
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--apiserver-arg",
+      paramLabel = LABEL,
+      description = {
+        "A flag for the API server, such as audit-log-path=/var/log/audit.log. Repeatable.",
+        "It is saved for later starts; NAME- removes it."
+      })
+  private List<String> apiServer = new ArrayList<>();
+
+  @Option(
+      names = "--controllers-arg",
+      paramLabel = LABEL,
+      description = "Like --apiserver-arg, for the controllers.")
+  private List<String> controllers = new ArrayList<>();
+
+  @Option(
+      names = "--scheduler-arg",
+      paramLabel = LABEL,
+      description = "Like --apiserver-arg, for the scheduler.")
+  private List<String> scheduler = new ArrayList<>();
+
+  @Option(
+      names = "--kubelet-arg",
+      paramLabel = LABEL,
+      description = "Like --apiserver-arg, for the kubelet.")
+  private List<String> kubelet = new ArrayList<>();
+
+  @Option(
+      names = "--proxy-arg",
+      paramLabel = LABEL,
+      description = "Like --apiserver-arg, for the proxy.")
+  private List<String> proxy = new ArrayList<>();
+
+  @Option(names = "--etcd-arg", paramLabel = LABEL, description = "Like --apiserver-arg, for etcd.")
+  private List<String> etcd = new ArrayList<>();
+
+  private List<String> flagsFor(ConfigurableComponent component) {
+    return switch (component) {
+      case ETCD -> etcd;
+      case APISERVER -> apiServer;
+      case CONTROLLERS -> controllers;
+      case SCHEDULER -> scheduler;
+      case KUBELET -> kubelet;
+      case PROXY -> proxy;
+    };
+  }
+
+  /**
+   * Returns the spec with these flags merged into its saved flags.
+   *
+   * @throws ParameterException if a component would not start with them
+   */
+  public ClusterSpec applyTo(ClusterSpec cluster) {
+    ComponentArguments arguments = cluster.arguments();
+    boolean isNew = !Files.exists(cluster.layout().spec());
+    for (ConfigurableComponent component : ConfigurableComponent.values()) {
+      // Saved flags are not validated again: a missing file must not stop the node from starting at
+      // boot.
+      if (flagsFor(component).isEmpty()
+          && (!isNew || arguments.of(component.commandName()).isEmpty())) {
+        continue;
+      }
+      try {
+        if (component.isControlPlane() && !cluster.hasControlPlane()) {
+          throw new IllegalArgumentException("this host is not a control plane");
+        }
+        arguments =
+            arguments.with(
+                component.commandName(),
+                flagsFor(component).stream()
+                    .map(flag -> ComponentFlagValidator.normalize(component, flag))
+                    .toList());
+        ComponentFlagValidator.check(component, arguments.of(component.commandName()))
+            .forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
+      } catch (IllegalArgumentException invalid) {
+        throw new ParameterException(
+            spec.commandLine(), component.flag() + ": " + invalid.getMessage(), invalid);
+      }
+    }
+    return cluster.withArguments(arguments);
+  }
+}

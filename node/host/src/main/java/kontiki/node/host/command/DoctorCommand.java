@@ -1,0 +1,118 @@
+package kontiki.node.host.command;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import kontiki.node.host.Main;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.doctor.Doctor;
+import kontiki.node.host.registry.RegistryAddresses;
+import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.orchestrator.client.KubeConfig;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki doctor}: checks the host and the cluster. */
+@Command(
+    name = "doctor",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Check the host and, if a cluster is running, its components, certificates, pod network, DNS"
+          + " and registry. Each problem comes with its cause and a fix.",
+      "It changes no setting. Probe pods run in a temporary namespace.",
+      "The exit code is 1 if a check fails. Warnings do not change it."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  sudo " + ProgramName.IN_HELP + " doctor",
+      "  sudo " + ProgramName.IN_HELP + " doctor --url https://db.example.com:5432",
+      "  sudo " + ProgramName.IN_HELP + " doctor --image registry.example.com/team/app:1.2",
+      "  sudo " + ProgramName.IN_HELP + " doctor -o json"
+    })
+public final class DoctorCommand implements Callable<Integer> {
+
+  private static final int MAX_PORT = 65_535;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
+  private @Nullable Path dataDirectory;
+
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      description =
+          "The server that pods must resolve and connect to (default: the proxy, the registry"
+              + " mirror or Docker Hub).")
+  private @Nullable String url;
+
+  @Option(
+      names = "--image",
+      paramLabel = "IMAGE",
+      description = "Check the registry by pulling this image through the kubelet. It is not run.")
+  private @Nullable String image;
+
+  @Option(
+      names = "--kubeconfig",
+      paramLabel = "FILE",
+      description = "An administrator's credentials, which a worker needs for the probe pods.")
+  private @Nullable Path kubeconfig;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "json",
+      description = "Print JSON.")
+  private @Nullable String output;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (output != null && !output.equals("json")) {
+      throw invalid("-o", output, "json");
+    }
+    if (image != null && !image.matches("[A-Za-z0-9\\[][\\w.:/@\\]-]*")) {
+      throw invalid("--image", image, "an image name such as nginx:1.27");
+    }
+    Optional<URI> target = Optional.ofNullable(url).map(this::target);
+    Doctor.Options options =
+        new Doctor.Options(
+            ClusterLocator.dataDirectory(dataDirectory),
+            kubeconfig == null ? Optional.empty() : Optional.of(KubeConfig.load(kubeconfig)),
+            target,
+            Optional.ofNullable(image));
+    return new Doctor(options).run(spec.commandLine().getOut(), output != null) ? 0 : Main.FAILED;
+  }
+
+  private URI target(String text) {
+    String expected = "a URL such as https://example.com or http://192.0.2.1:8080";
+    URI target;
+    try {
+      target = new URI(text);
+    } catch (URISyntaxException malformed) {
+      throw invalid("--url", text, expected);
+    }
+    if (!text.matches("(?i)https?://.*")
+        || target.getHost() == null
+        || target.getPort() == 0
+        || target.getPort() > MAX_PORT) {
+      throw invalid("--url", text, expected);
+    }
+    return target;
+  }
+
+  private ParameterException invalid(String flag, String value, String expected) {
+    return new ParameterException(
+        spec.commandLine(),
+        flag + " takes " + expected + ", not '" + RegistryAddresses.printable(value) + "'");
+  }
+}

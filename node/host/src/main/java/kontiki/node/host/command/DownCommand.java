@@ -1,0 +1,190 @@
+package kontiki.node.host.command;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import kontiki.node.host.ErrorFormatter;
+import kontiki.node.host.Main;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.KubeconfigGenerator;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.cluster.UserKubeconfig;
+import kontiki.node.host.machine.NodeBridgeNetwork;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.service.SystemdServiceControl;
+import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.node.host.teardown.ClusterTeardown;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki down}: stops the cluster on this host and removes it. */
+@Command(
+    name = "down",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Stop the cluster and remove its processes, namespaces, interfaces, rules, mounts, cgroups,",
+      "files and kubeconfig context. Pods get SIGTERM and their grace period first.",
+      "Also works on a partly created or crashed cluster. Requires root."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  sudo " + ProgramName.IN_HELP + " down",
+      "  sudo "
+          + ProgramName.IN_HELP
+          + " down --keep-data   keep objects, volumes and images for the next 'up'"
+    })
+public final class DownCommand implements Callable<Integer> {
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
+  private @Nullable Path dataDirectory;
+
+  @Option(
+      names = "--keep-data",
+      description = "Keep objects, certificates, volumes and images for the next 'up'.")
+  private boolean keepData;
+
+  @Option(
+      names = "--grace-period",
+      paramLabel = "SECONDS",
+      description =
+          "The longest grace period for any pod; 0 kills pods immediately (default: each pod's own"
+              + " grace period).")
+  private long gracePeriod = Long.MAX_VALUE;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    PrintWriter out = spec.commandLine().getOut();
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    List<String> problems = PreflightChecks.basicProblems(directory);
+    if (!problems.isEmpty()) {
+      problems.forEach(problem -> spec.commandLine().getErr().println("error: " + problem));
+      return Main.FAILED;
+    }
+    if (gracePeriod < 0) {
+      throw new ParameterException(spec.commandLine(), "--grace-period must be 0 or more");
+    }
+    StepPrinter printer = new StepPrinter(out);
+    if (SystemdServiceControl.isInsideUnit() && !unitStopsCluster(directory, printer)) {
+      return 0;
+    }
+    try (HostLock lock = HostLock.acquire()) {
+      assert lock != null;
+      Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+      if (existing.isPresent()) {
+        return tearDown(existing.get(), printer);
+      } else {
+        tearDownWithoutSpec(directory, printer);
+      }
+    }
+    return 0;
+  }
+
+  /** systemd runs this command whenever the supervisor has stopped, also for a restart. */
+  private static boolean unitStopsCluster(Path directory, StepPrinter printer) throws IOException {
+    if (SystemdServiceControl.isHandedOver()) {
+      return false;
+    }
+    SystemdServiceControl.StopReason reason = SystemdServiceControl.stopReason();
+    if (reason == SystemdServiceControl.StopReason.RESTART) {
+      ClusterLocator.find(directory)
+          .ifPresent(one -> new ClusterTeardown(one, printer::step).stopComponents());
+    }
+    return reason == SystemdServiceControl.StopReason.STOP;
+  }
+
+  private int tearDown(ClusterSpec cluster, StepPrinter printer)
+      throws IOException, InterruptedException {
+    if (cluster.network().isHostNode() && !keepData) {
+      throw new IOException(
+          "this host is part of a cluster: 'down --keep-data' stops it until the next 'up', and '"
+              + ProgramName.NAME
+              + " reset' removes it permanently");
+    }
+    SystemdServiceControl.stopUnit();
+    ClusterTeardown teardown = new ClusterTeardown(cluster, printer::step);
+    teardown.run(gracePeriod);
+    boolean isContextRemoved =
+        cluster.kubeconfig().isEmpty() || removeContext(cluster.kubeconfig().get());
+    if (isContextRemoved && cluster.kubeconfig().isPresent()) {
+      printer.step(
+          "context " + KubeconfigGenerator.CONTEXT + " removed from " + cluster.kubeconfig().get());
+    }
+    teardown.removeFiles(keepData);
+    spec.commandLine()
+        .getOut()
+        .println(
+            cluster.network().isHostNode()
+                ? "This node is stopped; '" + ProgramName.NAME + " up' starts it again."
+                : "The cluster is removed.");
+    return isContextRemoved ? 0 : Main.FAILED;
+  }
+
+  /**
+   * Removes the kubeconfig context. A corrupt kubeconfig is reported but does not stop the
+   * teardown.
+   */
+  private boolean removeContext(Path kubeconfig) {
+    try {
+      new UserKubeconfig(kubeconfig).remove(KubeconfigGenerator.CONTEXT);
+      return true;
+    } catch (IOException failure) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "error: cannot remove the context "
+                  + KubeconfigGenerator.CONTEXT
+                  + ": "
+                  + ErrorFormatter.text(failure));
+      return false;
+    }
+  }
+
+  /** Cleans up when there is no cluster spec: removes the node network if Kontiki created it. */
+  private void tearDownWithoutSpec(Path directory, StepPrinter printer)
+      throws IOException, InterruptedException {
+    ClusterLocator.checkDataDirectory(directory);
+    // The resources on this host may belong to a cluster in another data directory.
+    ClusterLocator.checkNoOtherCluster(directory);
+    if (NodeBridgeNetwork.isOwnedByKontiki()) {
+      ClusterSpec placeholder =
+          new ClusterSpec(
+              UUID.randomUUID().toString(),
+              ClusterSpec.localMachineId(),
+              directory,
+              1,
+              NetworkDefaults.MAX_NODES,
+              ProcessMode.UNSPECIFIED,
+              Optional.empty());
+      new ClusterTeardown(placeholder, printer::step).run();
+    } else if (Files.exists(DataDirLayout.ACTIVE_SPEC)) {
+      // An earlier run was interrupted after it had removed the nodes' network.
+      ClusterTeardown.restoreHost(printer::step);
+      printer.step("the host's network settings are restored");
+    } else {
+      spec.commandLine()
+          .getOut()
+          .println("There is no cluster in " + directory + "; nothing to do.");
+    }
+    Files.deleteIfExists(DataDirLayout.ACTIVE_SPEC);
+  }
+}

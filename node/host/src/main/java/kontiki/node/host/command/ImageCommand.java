@@ -1,0 +1,192 @@
+package kontiki.node.host.command;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.images.HostImageStore;
+import kontiki.node.host.images.ProgressBar;
+import kontiki.node.host.images.TaggedImageName;
+import kontiki.node.host.supervise.ClusterLocator;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki image}: manages the images of all nodes on this host. */
+@Command(
+    name = "image",
+    mixinStandardHelpOptions = true,
+    description = "Load, list and remove the images of all nodes on this host. Requires root.",
+    subcommands = {ImageCommand.Load.class, ImageCommand.Ls.class, ImageCommand.Rm.class},
+    footer = {
+      "",
+      "Examples:",
+      "  sudo " + ProgramName.IN_HELP + " image load app.tar",
+      "  sudo " + ProgramName.IN_HELP + " image ls",
+      "  sudo " + ProgramName.IN_HELP + " image rm app:1"
+    })
+public final class ImageCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--data-dir",
+      scope = ScopeType.INHERIT,
+      paramLabel = "DIR",
+      description = "The data directory (default: the running cluster's).")
+  private @Nullable Path dataDirectory;
+
+  public ImageCommand() {}
+
+  @Override
+  public Integer call() {
+    spec.commandLine().usage(spec.commandLine().getOut());
+    return 0;
+  }
+
+  private static HostImageStore open(CommandSpec subcommand) throws IOException {
+    Path directory =
+        ClusterLocator.dataDirectory(
+            ((ImageCommand) subcommand.parent().userObject()).dataDirectory);
+    ClusterSpec cluster =
+        ClusterLocator.find(directory)
+            .orElseThrow(() ->
+                new IOException(
+                    "there is no cluster in %s: start one with '%s up'"
+                        .formatted(directory, ProgramName.NAME)));
+    return HostImageStore.connect(cluster);
+  }
+
+  /** {@code kontiki image load}. */
+  @Command(
+      name = "load",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Load images into all nodes on this host. Pods use a loaded image without pulling it,",
+        "whatever their pull policy, and it is never garbage-collected."
+      },
+      footer = {
+        "",
+        "Examples:",
+        "  sudo " + ProgramName.IN_HELP + " image load app.tar db.tar.gz",
+        "  sudo " + ProgramName.IN_HELP + " image load app:1              from Docker or Podman",
+        "  sudo " + ProgramName.IN_HELP + " image load oci.tar --name app:1",
+        "  podman save app:1 | sudo " + ProgramName.IN_HELP + " image load -"
+      })
+  static final class Load implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(
+        arity = "1..*",
+        paramLabel = "ARCHIVE",
+        description =
+            "Output of 'docker save' or an OCI archive, plain or gzip; '-' for standard input; or"
+                + " the name of an image in the local Docker or Podman.")
+    private List<String> sources = List.of();
+
+    @Option(
+        names = {"--name", "--tag", "-t"},
+        paramLabel = "NAME[:TAG]",
+        description = "Use this name instead of the one in the archive. Repeatable.")
+    private List<String> names = List.of();
+
+    @Override
+    public Integer call() throws IOException {
+      if (!names.isEmpty() && sources.size() > 1) {
+        throw new ParameterException(spec.commandLine(), "--name works with one archive only");
+      }
+      if (sources.contains("-") && isTerminal(0)) {
+        throw new ParameterException(spec.commandLine(), "pipe an archive into 'image load -'");
+      }
+      List<String> full = names.stream().map(TaggedImageName::normalize).toList();
+      PrintWriter err = spec.commandLine().getErr();
+      try (HostImageStore images = open(spec)) {
+        for (String source : sources) {
+          List<String> warnings = new ArrayList<>();
+          List<String> loaded;
+          try (ProgressBar progress = new ProgressBar(err, isTerminal(2))) {
+            loaded = images.load(source, full, System.in, progress, warnings::add);
+          }
+          warnings.forEach(warning -> err.println("warning: " + warning));
+          loaded.forEach(name -> spec.commandLine().getOut().println("Loaded " + name));
+        }
+      }
+      return 0;
+    }
+
+    /** {@link System#console} does not work here: it returns null when the archive is piped in. */
+    private static boolean isTerminal(int descriptor) throws IOException {
+      Path link = Path.of("/proc/self/fd/" + descriptor);
+      return Files.isSymbolicLink(link)
+          && Files.readSymbolicLink(link).toString().matches("/dev/(pts/|tty).*");
+    }
+  }
+
+  /** {@code kontiki image ls}. */
+  @Command(
+      name = "ls",
+      aliases = "list",
+      mixinStandardHelpOptions = true,
+      description = "List the images, and the nodes that have them.")
+  static final class Ls implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() throws IOException {
+      List<HostImageStore.ImageRow> rows;
+      try (HostImageStore images = open(spec)) {
+        rows = images.list();
+      }
+      int width = rows.stream().mapToInt(row -> row.name().length()).max().orElse(1);
+      String format = "%-" + width + "s  %-12s  %10s  %-8s  %s%n";
+      PrintWriter out = spec.commandLine().getOut();
+      out.printf(format, "NAME", "ID", "SIZE", "SOURCE", "NODES");
+      for (HostImageStore.ImageRow row : rows) {
+        String nodes = String.join(",", row.nodes());
+        out.printf(
+            format, row.name(), row.id(), ProgressBar.formatSize(row.bytes()), row.source(), nodes);
+      }
+      out.flush();
+      return 0;
+    }
+  }
+
+  /** {@code kontiki image rm}. */
+  @Command(
+      name = "rm",
+      aliases = "remove",
+      mixinStandardHelpOptions = true,
+      description = "Remove images from all nodes on this host.",
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " image rm app:1 3f57d9401f8d"})
+  static final class Rm implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(arity = "1..*", paramLabel = "IMAGE", description = "A name, or an ID from 'ls'.")
+    private List<String> names = List.of();
+
+    @Option(
+        names = {"-f", "--force"},
+        description = "Also remove an image that is in use. Its containers keep running.")
+    private boolean force;
+
+    @Override
+    public Integer call() throws IOException {
+      try (HostImageStore images = open(spec)) {
+        for (String name : names) {
+          String nodes = String.join(", ", images.remove(name, force));
+          spec.commandLine().getOut().println("Removed " + name + " from " + nodes);
+        }
+      }
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package kontiki.node.host.command;
+
+import java.io.IOException;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.proxy.ProxyMode;
+import kontiki.orchestrator.api.value.IpFamily;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * A picocli mixin for {@code --proxy-mode}, which selects how this host's nodes route Service
+ * traffic.
+ */
+public final class ProxyModeFlag {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--proxy-mode",
+      paramLabel = "MODE",
+      description =
+          "How this host routes Service traffic: nftables, iptables, ipvs or userspace (default:"
+              + " nftables).")
+  private @Nullable String value;
+
+  /**
+   * Validates the flag before anything is changed.
+   *
+   * @throws ParameterException if the mode is invalid; the message suggests alternatives
+   */
+  public void check() {
+    try {
+      if (value != null) {
+        ProxyMode.of(value).check();
+      }
+    } catch (IllegalArgumentException invalid) {
+      throw new ParameterException(spec.commandLine(), invalid.getMessage());
+    }
+  }
+
+  /**
+   * Returns the spec with the selected mode.
+   *
+   * @throws IOException if the cluster is running in another mode, or uses an IP family that this
+   *     mode does not support
+   */
+  public ClusterSpec applyTo(ClusterSpec cluster) throws IOException {
+    if (value == null || ProxyMode.of(value) == cluster.proxyMode()) {
+      return cluster;
+    }
+    if (cluster.network().families().contains(IpFamily.IPV6)) {
+      throw new IOException(
+          "--proxy-mode "
+              + value
+              + " does not support IPv6, which this cluster uses: use nftables");
+    }
+    if (ClusterStarter.isRunning(cluster)) {
+      throw new IOException(
+          "the cluster in "
+              + cluster.dataDirectory()
+              + " is running with --proxy-mode "
+              + cluster.proxyMode().flagValue()
+              + ": stop it with '"
+              + ProgramName.NAME
+              + " down --keep-data' first");
+    }
+    return cluster.withProxyMode(ProxyMode.of(value));
+  }
+}

@@ -1,0 +1,168 @@
+package kontiki.node.host.command;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import kontiki.kvstore.api.KvClient;
+import kontiki.node.host.Main;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.KubeconfigGenerator;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.cluster.SecretEncryptionKeys;
+import kontiki.node.host.plane.ApiServerMonitor;
+import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.secrets.EncryptionKeyRotation;
+import kontiki.node.host.secrets.SecretEncryptionScanner;
+import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki secrets}: manages the key that encrypts Secrets at rest. */
+@Command(
+    name = "secrets",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Secrets are encrypted at rest. These commands show which key is in use, and rotate it",
+      "while the cluster is running."
+    },
+    subcommands = {SecretsCommand.Status.class, SecretsCommand.Rotate.class},
+    footer = {
+      "",
+      "Examples:",
+      "  sudo " + ProgramName.IN_HELP + " secrets status",
+      "  sudo " + ProgramName.IN_HELP + " secrets rotate"
+    })
+public final class SecretsCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  public SecretsCommand() {}
+
+  @Override
+  public Integer call() {
+    spec.commandLine().usage(spec.commandLine().getOut());
+    return 0;
+  }
+
+  /** A picocli mixin that selects the cluster. */
+  static final class DataDirFlag {
+    @Option(
+        names = "--data-dir",
+        paramLabel = "DIR",
+        description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
+    private @Nullable Path dataDirectory;
+
+    ClusterSpec cluster() throws IOException {
+      Path directory = ClusterLocator.dataDirectory(dataDirectory);
+      return ClusterLocator.find(directory)
+          .filter(ClusterSpec::hasControlPlane)
+          .orElseThrow(() -> new IOException("there is no control plane in " + directory));
+    }
+  }
+
+  /** {@code kontiki secrets status}. */
+  @Command(
+      name = "status",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Count the stored Secrets by encryption key. Requires root.",
+        "The exit code is 1 if any Secret is not encrypted."
+      },
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " secrets status"})
+  static final class Status implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private DataDirFlag dataDir = new DataDirFlag();
+
+    @Override
+    public Integer call() throws IOException {
+      ClusterSpec cluster = dataDir.cluster();
+      PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
+      Optional<SecretEncryptionKeys.Key> inUse =
+          SecretEncryptionKeys.read(SecretEncryptionKeys.path(pki.root())).writeKey();
+      PrintWriter out = spec.commandLine().getOut();
+      out.println(
+          inUse
+              .map(key -> "New secrets are encrypted with " + key.name() + ".")
+              .orElse("New secrets are not encrypted."));
+      Map<String, Integer> count;
+      try (KvClient store = EtcdMembership.client(EtcdMembership.servingEndpoints(cluster), pki)) {
+        count = new SecretEncryptionScanner(store).countByKey();
+      }
+      count.forEach((key, secrets) ->
+          out.println(
+              (key.equals(SecretEncryptionScanner.UNENCRYPTED) ? "not encrypted" : key)
+                  + ": "
+                  + secrets));
+      boolean hasUnencrypted = count.containsKey(SecretEncryptionScanner.UNENCRYPTED);
+      if (hasUnencrypted) {
+        out.println("Run '" + ProgramName.NAME + " secrets rotate' to encrypt them all.");
+      }
+      out.flush();
+      return hasUnencrypted ? Main.FAILED : 0;
+    }
+  }
+
+  /** {@code kontiki secrets rotate}. */
+  @Command(
+      name = "rotate",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Re-encrypt all Secrets with a new key, without downtime: add the key to every API server,"
+            + " switch them to it, then rewrite each Secret. Also encrypts the Secrets of a cluster"
+            + " created by an earlier release. Requires root.",
+        "If it is interrupted, run it again to resume."
+      },
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " secrets rotate"})
+  static final class Rotate implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private DataDirFlag dataDir = new DataDirFlag();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+      ClusterSpec cluster = dataDir.cluster();
+      PrintWriter out = spec.commandLine().getOut();
+      PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
+      KubeConfig adminConfig = new KubeconfigGenerator(pki, cluster.network()).admin();
+      try (HostLock lock = HostLock.acquire();
+          KvClient store = EtcdMembership.client(EtcdMembership.servingEndpoints(cluster), pki)) {
+        assert lock != null;
+        String key =
+            new EncryptionKeyRotation(
+                    pki,
+                    adminConfig,
+                    servers(cluster, adminConfig),
+                    new SecretEncryptionScanner(store),
+                    message -> {
+                      out.println(message);
+                      out.flush();
+                    })
+                .run();
+        out.println("All secrets are encrypted with " + key + ".");
+        out.flush();
+      }
+      return 0;
+    }
+
+    private static List<String> servers(ClusterSpec cluster, KubeConfig adminConfig) {
+      if (!cluster.network().isHostNode()) {
+        return List.of("https://127.0.0.1:" + cluster.network().serverPort());
+      }
+      try (ApiClient api = ApiClient.connect(adminConfig)) {
+        return ApiServerMonitor.liveServers(api).stream()
+            .map(server -> "https://" + server)
+            .toList();
+      }
+    }
+  }
+}

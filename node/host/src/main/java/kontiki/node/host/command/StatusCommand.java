@@ -1,0 +1,274 @@
+package kontiki.node.host.command;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import kontiki.node.host.Main;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.cluster.SecretEncryptionKeys;
+import kontiki.node.host.machine.DiskSpaceCheck;
+import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.host.network.ConnectivityCollector;
+import kontiki.node.host.network.ConnectivityReport;
+import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.node.host.supervise.ComponentLogFile;
+import kontiki.node.host.supervise.ComponentPhase;
+import kontiki.node.host.supervise.ComponentReport;
+import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.node.host.supervise.SupervisorStateFile;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki status}: shows the components of the cluster on this host. */
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Show each component's state, uptime, restart count and log file.",
+      "Prints the last error of any unhealthy component, and then exits with code 1.",
+      "Warns before a disk is full.",
+      "On a control plane, also lists the etcd members and how many failures they tolerate.",
+      "With --network, shows the connectivity between nodes and the cause of any failure."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  " + ProgramName.IN_HELP + " status",
+      "  sudo " + ProgramName.IN_HELP + " status --network"
+    })
+public final class StatusCommand implements Callable<Integer> {
+
+  private static final String DEAD = "dead";
+
+  /** A row of the status table. */
+  private record Row(
+      String name,
+      String state,
+      String pid,
+      String uptime,
+      int restarts,
+      Path log,
+      String problem,
+      String lastExit) {
+    boolean isHealthy() {
+      return state.equals(ComponentPhase.RUNNING.label());
+    }
+
+    JsonObject toJson() {
+      return JsonObject.of(
+          "name", name,
+          "state", state,
+          "pid", pid.equals("-") ? null : Long.valueOf(pid),
+          "restarts", restarts,
+          "log", log.toString(),
+          "problem", problem,
+          "lastEnd", lastExit);
+    }
+  }
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
+  private @Nullable Path dataDirectory;
+
+  @Option(names = "--network", description = "Show the connectivity between nodes.")
+  private boolean network;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "json",
+      description = "Print JSON.")
+  private @Nullable String output;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (output != null && !output.equals("json")) {
+      throw new ParameterException(spec.commandLine(), "-o takes json only, not '" + output + "'");
+    }
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    ClusterSpec cluster =
+        ClusterLocator.find(directory)
+            .orElseThrow(() ->
+                new IOException(
+                    "there is no cluster in "
+                        + directory
+                        + ": start one with '"
+                        + ProgramName.NAME
+                        + " up'"));
+    if (network) {
+      ConnectivityReport outlook = new ConnectivityCollector(cluster).collect();
+      printText(output == null ? outlook.text() : json(outlook.toJson()));
+      return outlook.isHealthy() ? 0 : Main.FAILED;
+    }
+    List<Row> rows = rows(cluster);
+    if (output != null) {
+      printText(json(JsonObject.of("components", rows.stream().map(Row::toJson).toList())));
+      return rows.stream().allMatch(Row::isHealthy) ? 0 : Main.FAILED;
+    }
+    print(rows);
+    if (rows.stream().anyMatch(row -> row.name().startsWith("store-") && row.isHealthy())) {
+      printEtcdStatus(cluster);
+    }
+    printDisks(cluster);
+    return rows.stream().allMatch(Row::isHealthy) ? 0 : Main.FAILED;
+  }
+
+  private static String json(JsonObject object) {
+    return new String(Json.writeIndented(object), StandardCharsets.UTF_8);
+  }
+
+  private void printText(String text) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(text.stripTrailing());
+    out.flush();
+  }
+
+  private void printEtcdStatus(ClusterSpec cluster) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println();
+    try {
+      out.println(
+          EtcdMembership.quorumStatus(
+                  NetworkDefaults.etcdEndpoints(cluster.members()),
+                  PkiDirectory.open(cluster.layout().pki()))
+              .text());
+      if (SecretEncryptionKeys.isEncryptionOff(cluster.layout().pki())) {
+        out.println("Warning: " + SecretEncryptionKeys.UNENCRYPTED_HINT + ".");
+      }
+    } catch (IOException | PkiException failure) {
+      out.println("Datastore: " + failure.getMessage());
+    }
+    out.flush();
+  }
+
+  private void printDisks(ClusterSpec cluster) throws IOException {
+    PrintWriter out = spec.commandLine().getOut();
+    DiskSpaceCheck.warnings(cluster).forEach(warning -> out.println("Warning: " + warning + "."));
+    out.flush();
+  }
+
+  private static List<Row> rows(ClusterSpec cluster) throws IOException {
+    DataDirLayout layout = cluster.layout();
+    List<Row> rows = new ArrayList<>();
+    Optional<ProcessIdentity> supervisor =
+        SupervisorStateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive);
+    rows.add(
+        new Row(
+            ProcessTopology.SUPERVISOR,
+            supervisor.isPresent() ? ComponentPhase.RUNNING.label() : DEAD,
+            supervisor.map(one -> Long.toString(one.pid())).orElse("-"),
+            supervisor.map(StatusCommand::uptime).orElse("-"),
+            0,
+            layout.log(ProcessTopology.SUPERVISOR),
+            supervisor.isPresent() ? "" : "not running: '" + ProgramName.NAME + " up' restarts it",
+            ""));
+    for (ComponentReport report : SupervisorStateFile.read(layout.state())) {
+      rows.add(row(report, layout.log(report.processName()), supervisor.isPresent()));
+    }
+    return rows;
+  }
+
+  private static Row row(ComponentReport report, Path log, boolean isSupervised) {
+    Optional<ProcessIdentity> process = report.process().filter(ProcessIdentity::isAlive);
+    String state = report.phase().label();
+    if (report.process().isPresent() && process.isEmpty()) {
+      state = isSupervised ? ComponentPhase.RESTARTING.label() : DEAD;
+    }
+    return new Row(
+        report.name(),
+        state,
+        process.map(one -> Long.toString(one.pid())).orElse("-"),
+        process.map(StatusCommand::uptime).orElse("-"),
+        report.restarts(),
+        log,
+        report.problem(),
+        report.lastExitReason());
+  }
+
+  private static String uptime(ProcessIdentity process) {
+    return ProcessHandle.of(process.pid())
+        .flatMap(handle -> handle.info().startInstant())
+        .map(start -> formatAge(Duration.between(start, Instant.now())))
+        .orElse("-");
+  }
+
+  /** Formats an age as kubectl does, with the two largest units. */
+  static String formatAge(Duration age) {
+    long seconds = Math.max(0, age.toSeconds());
+    if (seconds < 120) {
+      return seconds + "s";
+    }
+    if (seconds < 7200) {
+      return seconds / 60 + "m" + seconds % 60 + "s";
+    }
+    return seconds < 172_800
+        ? seconds / 3600 + "h" + seconds % 3600 / 60 + "m"
+        : seconds / 86_400 + "d" + seconds % 86_400 / 3600 + "h";
+  }
+
+  private void print(List<Row> rows) {
+    PrintWriter out = spec.commandLine().getOut();
+    String format = "%-16s %-11s %-8s %-8s %-8s %s";
+    out.println(format.formatted("COMPONENT", "STATE", "PID", "UPTIME", "RESTARTS", "LOG"));
+    for (Row row : rows) {
+      out.println(
+          format.formatted(
+              row.name(), row.state(), row.pid(), row.uptime(), row.restarts(), row.log()));
+    }
+    rows.stream().filter(row -> !row.isHealthy()).forEach(row -> explain(row, out));
+    printRestarts(rows, out);
+    out.flush();
+  }
+
+  private static void explain(Row row, PrintWriter out) {
+    out.println();
+    out.println(row.name() + ": " + (row.problem().isEmpty() ? row.state() : row.problem()));
+    String last = ComponentLogFile.lastRelevantLine(row.log());
+    if (!last.isEmpty()) {
+      out.println("  " + last);
+    }
+  }
+
+  /** Prints why each restarted process last exited, once for components that share a process. */
+  private static void printRestarts(List<Row> rows, PrintWriter out) {
+    Map<String, List<Row>> restarted =
+        rows.stream()
+            .filter(row -> row.isHealthy() && !row.lastExit().isEmpty())
+            .collect(Collectors.groupingBy(Row::pid, LinkedHashMap::new, Collectors.toList()));
+    if (!restarted.isEmpty()) {
+      out.println();
+    }
+    restarted
+        .values()
+        .forEach(sameProcess -> {
+          String names = sameProcess.stream().map(Row::name).collect(Collectors.joining(", "));
+          Row one = sameProcess.getFirst();
+          out.println(names + ": restarted " + one.uptime() + " ago: " + one.lastExit());
+        });
+  }
+}

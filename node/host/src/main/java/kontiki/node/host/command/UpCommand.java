@@ -1,0 +1,374 @@
+package kontiki.node.host.command;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import kontiki.node.host.Main;
+import kontiki.node.host.bringup.ApiServerTimeoutException;
+import kontiki.node.host.bringup.ClusterBootstrapper;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.IngressConfig;
+import kontiki.node.host.cluster.KubeconfigGenerator;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.cluster.UserKubeconfig;
+import kontiki.node.host.machine.ClusterCgroups;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.service.SystemdServiceControl;
+import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.node.host.supervise.SupervisorProcess;
+import kontiki.node.proxy.network.PodNetworkMode;
+import kontiki.node.proxy.network.PodNetworkModeWatcher;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki up}: starts a cluster on this host. */
+@Command(
+    name = "up",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Start a cluster on this host: etcd, a control plane, and nodes in network namespaces.",
+      "Requires root. Restarts a stopped cluster; on a running one, only applies the given"
+          + " settings."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  sudo " + ProgramName.IN_HELP + " up                        one node, one etcd member",
+      "  sudo " + ProgramName.IN_HELP + " up --nodes 3 --members 3  three of each",
+      "  sudo " + ProgramName.IN_HELP + " up --processes separate   one process per component",
+      "  sudo " + ProgramName.IN_HELP + " up --gateway              serve Ingresses at 10.200.0.11",
+      "  sudo " + ProgramName.IN_HELP + " up --isolated             no outbound network access",
+      "  sudo " + ProgramName.IN_HELP + " up --kubelet-arg system-reserved=memory=1Gi",
+      "  sudo "
+          + ProgramName.IN_HELP
+          + " up --yes                  install missing packages without asking",
+      "",
+      "'"
+          + ProgramName.IN_HELP
+          + " status' shows the components; 'sudo "
+          + ProgramName.IN_HELP
+          + " down' removes the cluster."
+    })
+public final class UpCommand implements Callable<Integer> {
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(names = "--nodes", paramLabel = "N", description = "The number of nodes (default: 1).")
+  private @Nullable Integer nodes;
+
+  @Option(
+      names = "--members",
+      paramLabel = "N",
+      description = "The number of etcd members: 1 or 3 (default: 1).")
+  private @Nullable Integer members;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "The data directory (default: /var/lib/kontiki).")
+  private @Nullable Path dataDirectory;
+
+  @Option(
+      names = "--processes",
+      paramLabel = "MODE",
+      description = {
+        "shared: one process for the control plane and one per node (default).",
+        "separate: one process per component."
+      })
+  private @Nullable String processes;
+
+  @Option(
+      names = "--gateway",
+      description = "Serve Ingresses at the first node's address, 10.200.0.11.")
+  private boolean gateway;
+
+  @Mixin private PodNetworkFlag podNetwork = new PodNetworkFlag();
+  @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
+  @Mixin private IpFamilyFlag ipFamily = new IpFamilyFlag();
+  @Mixin private ComponentFlags components = new ComponentFlags();
+  @Mixin private RegistryFlags registries = new RegistryFlags();
+
+  @Option(
+      names = "--isolated",
+      arity = "0..1",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description = {
+        "Give nodes and pods no route out of this host. An existing cluster keeps its mode;",
+        "--isolated=false gives it outbound access."
+      })
+  private @Nullable Boolean isolated;
+
+  @Option(names = "--yes", description = "Install missing packages without asking.")
+  private boolean yes;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    checkOptions();
+    StepPrinter printer = new StepPrinter(out());
+    ClusterStarter starter = new ClusterStarter(spec, printer, yes);
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    if (starter.reportProblems(PreflightChecks.basicProblems(directory))) {
+      return Main.FAILED;
+    }
+    if (SystemdServiceControl.isInsideUnit() && SystemdServiceControl.isHandedOver()) {
+      ClusterSpec prepared =
+          ClusterLocator.find(directory)
+              .orElseThrow(() -> new IOException("there is no cluster in " + directory));
+      boolean unused = registries.save(prepared);
+      SupervisorProcess.replace(prepared);
+      return 0;
+    }
+    try (HostLock lock = HostLock.acquire()) {
+      assert lock != null;
+      return start(directory, starter, printer);
+    }
+  }
+
+  private void checkOptions() throws IOException {
+    Optional<PodNetworkMode> unusedMode = podNetwork.mode();
+    proxyMode.check();
+    registries.check();
+    NetworkSpec unusedSite = ipFamily.networkSpec();
+    if (nodes != null && (nodes < 1 || nodes > NetworkDefaults.MAX_NODES)) {
+      throw usageError("--nodes " + nodes + ": use 1 to " + NetworkDefaults.MAX_NODES);
+    }
+    if (members != null && members != 1 && members != 3) {
+      throw usageError("--members " + members + ": use 1 or 3");
+    }
+    if (processes != null && !processes.equals("shared") && !processes.equals("separate")) {
+      throw usageError("--processes " + processes + ": use shared or separate");
+    }
+  }
+
+  private ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+
+  private int start(Path directory, ClusterStarter starter, StepPrinter printer)
+      throws IOException, InterruptedException {
+    ClusterLocator.checkDataDirectory(directory);
+    ClusterLocator.checkNoOtherCluster(directory);
+    Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+    if (existing.isPresent()) {
+      checkMatchesExisting(existing.get());
+      ipFamily.check(existing.get());
+    }
+    ClusterSpec cluster =
+        components.applyTo(
+            withIsolation(
+                proxyMode.applyTo(
+                    existing.isPresent()
+                        ? withStartOptions(existing.get())
+                        : newCluster(directory))));
+    if (existing.isPresent() && starter.updateIfRunning(cluster, registries.save(cluster))) {
+      if (SystemdServiceControl.isInsideUnit()) {
+        SupervisorProcess.replace(cluster);
+      }
+      changePodNetwork(cluster);
+      return 0;
+    }
+    if (!cluster.network().isHostNode()) {
+      new UserKubeconfig(UserKubeconfig.locate()).check();
+    }
+    if (!starter.runPreflight(cluster, existing.isPresent())) {
+      return Main.FAILED;
+    }
+    if (existing.isEmpty()) {
+      registries.save(cluster);
+    }
+    printer.step(
+        (existing.isPresent() ? "found" : "starting")
+            + " a cluster in "
+            + directory
+            + ": "
+            + cluster.members()
+            + (cluster.members() == 1 ? " etcd member, " : " etcd members, ")
+            + cluster.nodes()
+            + (cluster.nodes() == 1 ? " node" : " nodes")
+            + " (cgroup "
+            + ClusterCgroups.version().name().toLowerCase(Locale.ROOT)
+            + ")");
+    try {
+      new ClusterBootstrapper(cluster, printer).run(failure -> tolerateInService(failure, starter));
+    } catch (ApiServerTimeoutException timeout) {
+      starter.warn(String.valueOf(timeout.getMessage()));
+      return 0;
+    }
+    if (SystemdServiceControl.isInsideUnit()) {
+      return 0;
+    }
+    changePodNetwork(cluster);
+    if (cluster.network().isHostNode()) {
+      out().println("This host has rejoined its cluster as node " + cluster.network().node() + ".");
+      return 0;
+    }
+    printNextSteps(cluster, printer);
+    return 0;
+  }
+
+  /**
+   * Under systemd, only warns: if this command failed, systemd would stop the supervisor, which is
+   * still retrying.
+   */
+  private static void tolerateInService(IOException failure, ClusterStarter starter)
+      throws IOException {
+    if (!SystemdServiceControl.isInsideUnit()) {
+      throw failure;
+    }
+    starter.warn("not ready yet: " + failure.getMessage());
+  }
+
+  /** Applies {@code --pod-network}. All nodes pick up the change within seconds. */
+  private void changePodNetwork(ClusterSpec cluster) throws IOException {
+    Optional<PodNetworkMode> mode = podNetwork.mode();
+    if (mode.isEmpty()) {
+      return;
+    }
+    PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
+    try (ApiClient api =
+        ApiClient.connect(new KubeconfigGenerator(pki, cluster.network()).reloadingAdmin())) {
+      PodNetworkModeWatcher.write(api, mode.get());
+      out().println("Pod network mode: " + mode.get().flagValue());
+    }
+  }
+
+  private ClusterSpec newCluster(Path directory) throws IOException {
+    ClusterSpec created =
+        new ClusterSpec(
+            UUID.randomUUID().toString(),
+            ClusterSpec.localMachineId(),
+            directory,
+            members == null ? 1 : members,
+            nodes == null ? 1 : nodes,
+            processes == null ? ProcessMode.SHARED : ProcessMode.of(processes),
+            Optional.empty(),
+            ipFamily.networkSpec(),
+            IngressConfig.development(ipFamily.networkSpec().families()),
+            Optional.empty());
+    return (gateway ? created.withGateway() : created).withOutbound(true);
+  }
+
+  private ClusterSpec withIsolation(ClusterSpec cluster) {
+    if (isolated == null) {
+      return cluster;
+    }
+    if (cluster.network().isHostNode()) {
+      throw usageError(
+          "--isolated does not apply to a node set up by 'init' or 'join', which uses the host's"
+              + " network");
+    }
+    return cluster.withOutbound(!isolated);
+  }
+
+  /**
+   * Applies {@code --processes} and {@code --gateway}, which can change only while the cluster is
+   * stopped.
+   */
+  private ClusterSpec withStartOptions(ClusterSpec existing) {
+    if (ClusterStarter.isRunning(existing)) {
+      return existing;
+    }
+    ClusterSpec updated = withProcesses(existing);
+    return gateway ? updated.withGateway() : updated;
+  }
+
+  private ClusterSpec withProcesses(ClusterSpec existing) {
+    if (processes != null) {
+      return existing.withProcesses(ProcessMode.of(processes));
+    }
+    return existing.processes() == ProcessMode.UNSPECIFIED
+        ? existing.withProcesses(ProcessMode.SHARED)
+        : existing;
+  }
+
+  private void checkMatchesExisting(ClusterSpec existing) throws IOException {
+    if (podNetwork.mode().isPresent() && !existing.hasControlPlane()) {
+      throw new IOException(
+          "--pod-network applies to the whole cluster: set it on a control plane");
+    }
+    if (members != null && members != existing.members()
+        || nodes != null && nodes != existing.nodes()) {
+      throw new IOException(
+          "the cluster in "
+              + existing.dataDirectory()
+              + " has --members "
+              + existing.members()
+              + " --nodes "
+              + existing.nodes()
+              + ": remove it with '"
+              + ProgramName.NAME
+              + " "
+              + existing.teardownCommand()
+              + "' before you start another one");
+    }
+    ProcessMode current =
+        existing.processes() == ProcessMode.UNSPECIFIED
+            ? ProcessMode.SEPARATE
+            : existing.processes();
+    if (processes != null
+        && current != ProcessMode.of(processes)
+        && ClusterStarter.isRunning(existing)) {
+      throw new IOException(
+          "the cluster in "
+              + existing.dataDirectory()
+              + " is running with --processes "
+              + current.flagValue().orElse("")
+              + ": stop it with '"
+              + ProgramName.NAME
+              + " down --keep-data' first");
+    }
+    if (gateway && !existing.ingress().gateway() && ClusterStarter.isRunning(existing)) {
+      throw new IOException(
+          "the cluster in "
+              + existing.dataDirectory()
+              + " is running without a gateway: stop it with '"
+              + ProgramName.NAME
+              + " down --keep-data' first");
+    }
+  }
+
+  private void printNextSteps(ClusterSpec cluster, StepPrinter printer) {
+    String ready = cluster.nodes() == 1 ? "node ready" : cluster.nodes() + " nodes ready";
+    out()
+        .println(
+            String.format(Locale.ROOT, "%n%s after %.1f s. Now try:", ready, printer.seconds()));
+    out()
+        .println(
+            """
+              ./kontiki ctl create deployment web --image %s
+              ./kontiki ctl expose deployment web --type NodePort --port 80 --target-port %d
+              ./kontiki ctl get pods,services -o wide
+              curl http://%s:NODEPORT/
+
+            kubectl works too. './kontiki doctor' diagnoses host and network problems.
+            './kontiki status' shows the components; './kontiki down' removes the cluster.\
+            """
+                .formatted(
+                    cluster.outbound() ? "nginx" : "kontiki/kubia",
+                    cluster.outbound() ? 80 : 8080,
+                    IpAddresses.inUrl(cluster.localNodes().getFirst().address()))
+                .replace("./kontiki", ProgramName.NAME));
+  }
+
+  private PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+}

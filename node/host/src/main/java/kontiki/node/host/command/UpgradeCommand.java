@@ -1,0 +1,231 @@
+package kontiki.node.host.command;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import kontiki.node.host.Main;
+import kontiki.node.host.bringup.ClusterBootstrapper;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.phase.CommandPhase;
+import kontiki.node.host.phase.PhaseFlags;
+import kontiki.node.host.phase.PhaseSubcommand;
+import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.node.host.upgrade.RollingUpgrade;
+import kontiki.node.host.upgrade.UpgradePlan;
+import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki upgrade}: restarts this host's components on the installed release. */
+@Command(
+    name = "upgrade",
+    mixinStandardHelpOptions = true,
+    description = {
+      "After a new release is installed, the components keep running the old one. These commands",
+      "show and restart the outdated components on this host. Pods keep running."
+    },
+    subcommands = {UpgradeCommand.Plan.class, UpgradeCommand.Apply.class},
+    footer = {
+      "",
+      "Examples (upgrade one host at a time, control planes first):",
+      "  sudo " + ProgramName.IN_HELP + " upgrade plan",
+      "  sudo " + ProgramName.IN_HELP + " upgrade apply"
+    })
+public final class UpgradeCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  public UpgradeCommand() {}
+
+  @Override
+  public Integer call() {
+    spec.commandLine().usage(spec.commandLine().getOut());
+    return 0;
+  }
+
+  /** A picocli mixin that selects the cluster. */
+  static final class DataDirFlag {
+    @Option(
+        names = "--data-dir",
+        paramLabel = "DIR",
+        description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
+    private @Nullable Path dataDirectory;
+
+    ClusterSpec cluster() throws IOException {
+      Path directory = ClusterLocator.dataDirectory(dataDirectory);
+      ClusterSpec cluster =
+          ClusterLocator.find(directory)
+              .orElseThrow(() -> new IOException("there is no cluster in " + directory));
+      if (ClusterLocator.supervisor(cluster).isEmpty()) {
+        throw new IOException(
+            "the cluster in "
+                + directory
+                + " is not running: '"
+                + ProgramName.NAME
+                + " up' starts it on the installed release");
+      }
+      return cluster;
+    }
+  }
+
+  private static UpgradePlan plan(ClusterSpec cluster) {
+    PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
+    return UpgradePlan.of(cluster, new ProcessTopology(cluster, pki).processes());
+  }
+
+  private static void printUpToDate(UpgradePlan plan, PrintWriter out) {
+    out.println(
+        "All components on this host already run " + plan.installed() + "; nothing was changed.");
+    out.flush();
+  }
+
+  /** {@code kontiki upgrade plan}. */
+  @Command(
+      name = "plan",
+      mixinStandardHelpOptions = true,
+      description =
+          "Show which processes would restart, and the release each one runs. Requires root.",
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " upgrade plan"})
+  static final class Plan implements Callable<Integer> {
+    private static final String FORMAT = "%-16s %-32s %s";
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private DataDirFlag dataDir = new DataDirFlag();
+
+    @Override
+    public Integer call() throws IOException {
+      UpgradePlan plan = plan(dataDir.cluster());
+      PrintWriter out = spec.commandLine().getOut();
+      if (plan.outdated().isEmpty()) {
+        printUpToDate(plan, out);
+        return 0;
+      }
+      out.println(
+          "The installed release is "
+              + plan.installed()
+              + ". These processes will restart, one at a time:");
+      out.println();
+      out.println(FORMAT.formatted("PROCESS", "RUNS", "ROLES"));
+      for (UpgradePlan.RunningProcess part : plan.outdated()) {
+        out.println(
+            FORMAT.formatted(part.name(), part.release(), String.join(", ", part.components())));
+      }
+      out.println();
+      out.println("Pods keep running. To upgrade, run '" + ProgramName.NAME + " upgrade apply'.");
+      out.flush();
+      return 0;
+    }
+  }
+
+  /** {@code kontiki upgrade apply}. */
+  @Command(
+      name = "apply",
+      aliases = "node",
+      subcommands = PhaseSubcommand.class,
+      mixinStandardHelpOptions = true,
+      description = {
+        "Restart the processes that do not run the installed release: the supervisor, then the"
+            + " control plane, then the node components, each after the previous one is healthy.",
+        "Pods keep running, and clients fail over to any other control planes. Requires root."
+      },
+      footer = {
+        "",
+        "Example:",
+        "  sudo " + ProgramName.IN_HELP + " upgrade apply",
+        "",
+        "Running it again changes nothing, or resumes a failed upgrade."
+      })
+  static final class Apply implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private DataDirFlag dataDir = new DataDirFlag();
+
+    @Parameters(
+        arity = "0..1",
+        paramLabel = "VERSION",
+        description = "The version that must be installed (default: any).")
+    private @Nullable String version;
+
+    @Option(
+        names = {"-y", "--yes"},
+        description = "Do not ask before making the API unavailable for a few seconds.")
+    private boolean yes;
+
+    @Mixin private PhaseFlags phases = new PhaseFlags();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+      PrintWriter out = spec.commandLine().getOut();
+      Set<CommandPhase> selected = phases.selected();
+      StepPrinter printer = new StepPrinter(out);
+      ClusterSpec cluster = dataDir.cluster();
+      if (new ClusterStarter(spec, printer, true)
+          .reportProblems(PreflightChecks.basicProblems(cluster.dataDirectory()))) {
+        return Main.FAILED;
+      }
+      try (HostLock lock = HostLock.acquire()) {
+        assert lock != null;
+        UpgradePlan plan = plan(cluster);
+        checkVersion(plan.installed().version());
+        if (plan.outdated().isEmpty()) {
+          printUpToDate(plan, out);
+          return 0;
+        }
+        List<String> otherServers = RollingUpgrade.otherApiServers(cluster);
+        boolean interruptsApi =
+            cluster.hasControlPlane()
+                && otherServers.isEmpty()
+                && selected.contains(CommandPhase.CONTROL_PLANE);
+        if (interruptsApi
+            && !yes
+            && !ConfirmationPrompt.confirm(
+                "The API will be unavailable for a few seconds; pods keep running. Continue?")) {
+          throw new IOException("nothing was changed: confirm the prompt, or use --yes");
+        }
+        PkiDirectory pki = new ClusterBootstrapper(cluster, printer).prepareCredentials();
+        UpgradePlan selectedPlan =
+            plan.limitedTo(
+                selected.contains(CommandPhase.CONTROL_PLANE),
+                selected.contains(CommandPhase.KUBELET));
+        new RollingUpgrade(cluster, pki, printer::step).run(selectedPlan);
+        if (!selectedPlan.outdated().equals(plan.outdated())) {
+          out.println(
+              "'"
+                  + ProgramName.NAME
+                  + " upgrade plan' shows what is left to upgrade on this host.");
+          return 0;
+        }
+        out.println("This host runs " + plan.installed() + ".");
+        if (!otherServers.isEmpty()) {
+          out.println("Upgrade the remaining control planes next, and then the other nodes.");
+        }
+        out.flush();
+      }
+      return 0;
+    }
+
+    private void checkVersion(String installed) {
+      if (version != null && !version.replaceFirst("^v", "").equals(installed)) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "the installed version is "
+                + installed
+                + ", not "
+                + version
+                + ": install that version first");
+      }
+    }
+  }
+}

@@ -1,0 +1,224 @@
+package kontiki.node.host.kubeadm;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import kontiki.node.host.CommandTable;
+import kontiki.node.host.Main;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.configuration.ConfigValueValidator;
+import kontiki.node.host.configuration.KubeadmFile;
+import kontiki.node.host.configuration.KubeadmKind;
+import kontiki.node.host.configuration.TranslatedConfig;
+import kontiki.node.host.machine.NodeAddressDetector;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code kontiki config}: prints and validates kubeadm configuration files for {@code init} and
+ * {@code join}.
+ */
+@Command(
+    name = "config",
+    mixinStandardHelpOptions = true,
+    description = "Print and validate configuration files for 'init' and 'join'.",
+    subcommands = {ConfigCommand.Print.class, ConfigCommand.Validate.class},
+    footer = {
+      "",
+      "Examples:",
+      "  " + ProgramName.IN_HELP + " config print >cluster.yaml",
+      "  " + ProgramName.IN_HELP + " config validate --config cluster.yaml",
+      "  sudo " + ProgramName.IN_HELP + " init --config cluster.yaml"
+    })
+public final class ConfigCommand implements Callable<Integer> {
+  /** The document kinds that each command reads. */
+  static final Map<String, Set<KubeadmKind>> KINDS_BY_COMMAND =
+      Map.of(
+          "init", Set.of(KubeadmKind.INIT, KubeadmKind.CLUSTER), "join", Set.of(KubeadmKind.JOIN));
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  public ConfigCommand() {}
+
+  @Override
+  public Integer call() {
+    spec.commandLine().usage(spec.commandLine().getOut());
+    return 0;
+  }
+
+  /** {@code kontiki config print}. */
+  @Command(
+      name = "print",
+      mixinStandardHelpOptions = true,
+      description = "Print the defaults of 'init' or 'join' as a configuration file to edit.")
+  static final class Print implements Callable<Integer> {
+    private static final String JOIN = "join-defaults";
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(
+        arity = "0..1",
+        defaultValue = "init-defaults",
+        paramLabel = "DEFAULTS",
+        description = "init-defaults or join-defaults (default: ${DEFAULT-VALUE}).")
+    private String what = "";
+
+    @Override
+    public Integer call() throws IOException {
+      if (!what.equals("init-defaults") && !what.equals(JOIN)) {
+        throw new ParameterException(
+            spec.commandLine(), "'" + what + "' is neither init-defaults nor join-defaults");
+      }
+      spec.commandLine().getOut().print(what.equals(JOIN) ? joinDefaults() : initDefaults());
+      spec.commandLine().getOut().flush();
+      return 0;
+    }
+
+    private static String initDefaults() throws IOException {
+      return """
+      apiVersion: kubeadm.k8s.io/v1beta4
+      kind: InitConfiguration
+      # bootstrapTokens: [{token: abcdef.0123456789abcdef, ttl: 24h0m0s}]   # default: a random one
+      localAPIEndpoint:
+        # advertiseAddress: 10.0.0.5   # default: the address of the default route
+        bindPort: %d
+      nodeRegistration:
+        name: %s
+      ---
+      apiVersion: kubeadm.k8s.io/v1beta4
+      kind: ClusterConfiguration
+      # controlPlaneEndpoint: k8s.example.org:6443
+      apiServer:
+        certSANs: []
+      certificateValidityPeriod: 8760h0m0s
+      networking:
+        dnsDomain: %s
+        podSubnet: %s
+        serviceSubnet: %s
+      """
+          .formatted(
+              NetworkDefaults.API_PORT,
+              NodeAddressDetector.hostName(),
+              NetworkDefaults.DOMAIN,
+              NetworkDefaults.POD_CIDR,
+              NetworkDefaults.SERVICE_CIDR);
+    }
+
+    private static String joinDefaults() throws IOException {
+      return """
+      apiVersion: kubeadm.k8s.io/v1beta4
+      kind: JoinConfiguration
+      # Copy these three values from 'token create --print-join-command' on the control plane.
+      discovery:
+        bootstrapToken:
+          apiServerEndpoint: 10.0.0.5:%d
+          token: abcdef.0123456789abcdef
+          caCertHashes: ["sha256:%s"]
+      nodeRegistration:
+        name: %s
+      # controlPlane: {certificateKey: ...}   # printed by 'init phase upload-certs'
+      """
+          .formatted(NetworkDefaults.API_PORT, "0".repeat(64), NodeAddressDetector.hostName());
+    }
+  }
+
+  /** {@code kontiki config validate}. */
+  @Command(
+      name = "validate",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Validate a file without applying it. The exit code is 1 if 'init' or 'join' would reject"
+            + " it,",
+        "or if it has unknown fields."
+      })
+  static final class Validate implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+        names = ConfigFileRunner.FLAG,
+        required = true,
+        paramLabel = "FILE",
+        description = "The file to validate.")
+    private Path file = Path.of("");
+
+    @Override
+    public Integer call() throws IOException {
+      KubeadmFile kubeadmFile = KubeadmFile.read(file);
+      boolean isValid = true;
+      for (String command : List.of("init", "join")) {
+        Set<KubeadmKind> kinds = ConfigCommand.KINDS_BY_COMMAND.getOrDefault(command, Set.of());
+        if (kubeadmFile.documents().keySet().stream().anyMatch(kinds::contains)) {
+          isValid &= check(command, kubeadmFile.translate(kinds));
+        }
+      }
+      return isValid ? 0 : Main.FAILED;
+    }
+
+    private boolean check(String command, TranslatedConfig translation) {
+      Optional<String> error = problem(command, translation);
+      if (error.isPresent()) {
+        spec.commandLine().getErr().println("error: " + error.get());
+        return false;
+      }
+      ConfigFileRunner.warnings(file, translation).forEach(spec.commandLine().getErr()::println);
+      List<String> missing = missingArguments(command, translation);
+      spec.commandLine()
+          .getOut()
+          .println(
+              file
+                  + ": valid for '"
+                  + ProgramName.NAME
+                  + " "
+                  + command
+                  + (missing.isEmpty() ? "'" : " " + String.join(" ", missing) + "'"));
+      return true;
+    }
+
+    /**
+     * Returns the required arguments that the file lacks, which must be given on the command line.
+     */
+    private static List<String> missingArguments(String command, TranslatedConfig translation) {
+      List<String> missing =
+          new ArrayList<>(command.equals("join") ? JoinCommand.REQUIRED_ARGUMENTS : List.of());
+      missing.removeIf(word ->
+          translation.flags().stream()
+              .anyMatch(flag -> flag.name().equals(word.startsWith("--") ? word : "")));
+      return missing;
+    }
+
+    private Optional<String> problem(String command, TranslatedConfig translation) {
+      if (!translation.unknown().isEmpty()) {
+        return Optional.of(ConfigFileRunner.unknownFieldsMessage(file, translation));
+      }
+      CommandLine line = Main.newCommandLine();
+      CommandTable.find(command).orElseThrow().addTo(line);
+      List<String> arguments = new ArrayList<>(List.of(command));
+      translation.flags().forEach(flag -> arguments.addAll(flag.arguments()));
+      try {
+        switch (line.parseArgs(arguments.toArray(String[]::new))
+            .subcommand()
+            .commandSpec()
+            .userObject()) {
+          case InitCommand init -> init.checkArguments();
+          case JoinCommand join -> join.checkValues();
+          default ->
+              throw new IllegalStateException(command + " does not read a configuration file");
+        }
+        return ConfigValueValidator.problem(translation).map(problem -> file + ": " + problem);
+      } catch (ParameterException | IllegalArgumentException invalid) {
+        return Optional.of(file + ": " + invalid.getMessage());
+      }
+    }
+  }
+}

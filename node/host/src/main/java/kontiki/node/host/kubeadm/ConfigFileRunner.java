@@ -1,0 +1,93 @@
+package kontiki.node.host.kubeadm;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import kontiki.node.host.Main;
+import kontiki.node.host.cluster.ComponentArguments;
+import kontiki.node.host.configuration.KubeadmFile;
+import kontiki.node.host.configuration.KubeadmKind;
+import kontiki.node.host.configuration.TranslatedConfig;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/** Re-runs a command that was given {@code --config}, with the file translated into flags. */
+final class ConfigFileRunner {
+  static final String FLAG = "--config";
+
+  private ConfigFileRunner() {}
+
+  /**
+   * Runs the command with the file's settings. Flags on the command line override the file.
+   *
+   * @param kinds the document kinds that the command reads
+   * @return the exit code
+   * @throws IOException if the file is invalid; nothing has been run
+   */
+  static int run(CommandSpec spec, Path file, Set<KubeadmKind> kinds) throws IOException {
+    TranslatedConfig translation = KubeadmFile.read(file).translate(kinds);
+    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter err = spec.commandLine().getErr();
+    warnings(file, translation).forEach(err::println);
+    ParseResult parsed = spec.commandLine().getParseResult();
+    List<String> arguments =
+        without(spec.root().commandLine().getParseResult().originalArgs(), FLAG);
+    for (TranslatedConfig.Flag flag : translation.flags()) {
+      if (!isGiven(flag, parsed)) {
+        arguments.addAll(flag.arguments());
+      }
+    }
+    return Main.run(out, err, arguments.toArray(String[]::new));
+  }
+
+  private static boolean isGiven(TranslatedConfig.Flag flag, ParseResult parsed) {
+    if (flag.name().isEmpty()) {
+      return parsed.hasMatchedPositional(0);
+    }
+    if (!parsed.hasMatchedOption(flag.name())) {
+      return false;
+    }
+    // Component flags are overridden individually, by name.
+    return !flag.name().endsWith("-arg")
+        || parsed.matchedOption(flag.name()).stringValues().stream()
+            .map(ComponentArguments::name)
+            .anyMatch(ComponentArguments.name(flag.value())::equals);
+  }
+
+  /** Returns warnings about the ignored and unknown fields of a file. */
+  static List<String> warnings(Path file, TranslatedConfig translation) {
+    List<String> warnings = new ArrayList<>();
+    if (!translation.ignored().isEmpty()) {
+      warnings.add(
+          "warning: "
+              + file
+              + ": ignoring unsupported fields: "
+              + String.join(", ", translation.ignored()));
+    }
+    if (!translation.unknown().isEmpty()) {
+      warnings.add("warning: " + unknownFieldsMessage(file, translation));
+    }
+    return warnings;
+  }
+
+  static String unknownFieldsMessage(Path file, TranslatedConfig translation) {
+    return file
+        + ": unknown fields (check the spelling): "
+        + String.join(", ", translation.unknown());
+  }
+
+  private static List<String> without(List<String> arguments, String flag) {
+    List<String> remaining = new ArrayList<>();
+    for (int i = 0; i < arguments.size(); i++) {
+      if (arguments.get(i).equals(flag)) {
+        i++;
+      } else if (!arguments.get(i).startsWith(flag + "=")) {
+        remaining.add(arguments.get(i));
+      }
+    }
+    return remaining;
+  }
+}

@@ -1,0 +1,410 @@
+package kontiki.node.host.kubeadm;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import kontiki.node.host.Main;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ApiServerList;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.IngressConfig;
+import kontiki.node.host.cluster.KubeletConfigDirectory;
+import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.command.ClusterStarter;
+import kontiki.node.host.command.ComponentFlags;
+import kontiki.node.host.command.PodNetworkFlag;
+import kontiki.node.host.command.ProxyModeFlag;
+import kontiki.node.host.command.RegistryFlags;
+import kontiki.node.host.configuration.KubeadmFile;
+import kontiki.node.host.machine.NodeAddressDetector;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.phase.InitPhase;
+import kontiki.node.host.phase.InitPhaseFlags;
+import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.node.proxy.network.PodNetworkMode;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.IpFamily;
+import kontiki.orchestrator.client.DurationFlag;
+import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
+import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerAddressPool;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code kontiki init}: sets up this host as the control plane of a cluster that others can join.
+ */
+@Command(
+    name = "init",
+    mixinStandardHelpOptions = true,
+    subcommands = InitPhaseCommand.class,
+    description = {
+      "Set up this host as the control plane and first node of a cluster.",
+      "Prints the command that joins other hosts. Requires root."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  sudo " + ProgramName.IN_HELP + " init",
+      "  sudo "
+          + ProgramName.IN_HELP
+          + " init --apiserver-advertise-address 10.0.0.5 --apiserver-cert-extra-sans"
+          + " k8s.example.org",
+      "  sudo " + ProgramName.IN_HELP + " init --upload-certs      for several control planes",
+      "  sudo " + ProgramName.IN_HELP + " init --config FILE        see 'kontiki config print'",
+      "",
+      "Running it again changes nothing. 'sudo " + ProgramName.IN_HELP + " reset' undoes it."
+    })
+public final class InitCommand implements Callable<Integer> {
+  /** The label that marks a node as a control plane. */
+  static final String CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--apiserver-advertise-address",
+      paramLabel = "ADDRESS",
+      description =
+          "The address at which other nodes reach this host (default: that of the default route).")
+  private @Nullable String address;
+
+  @Option(
+      names = "--apiserver-bind-port",
+      paramLabel = "PORT",
+      description = "The API server's port (default: 6443).")
+  private @Nullable Integer port;
+
+  @Option(
+      names = "--apiserver-cert-extra-sans",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Extra DNS names and IP addresses (SANs) for the API server's certificate.")
+  private @Nullable List<String> extraSans;
+
+  @Option(
+      names = "--control-plane-endpoint",
+      paramLabel = "HOST[:PORT]",
+      description = {
+        "A shared endpoint for the API servers, such as a load balancer. Optional:",
+        "nodes, and kubectl on control planes, fail over between API servers without it."
+      })
+  private @Nullable String endpoint;
+
+  @Option(
+      names = "--upload-certs",
+      description = {
+        "Upload the certificates that other control planes need to join (valid for 2 hours).",
+        "To do this later, run 'init phase upload-certs'."
+      })
+  private boolean uploadCerts;
+
+  @Option(
+      names = "--certificate-key",
+      paramLabel = "KEY",
+      description = "The key for --upload-certs: 64 hexadecimal digits (default: random).")
+  private @Nullable String certificateKey;
+
+  @Option(
+      names = "--pod-network-cidr",
+      paramLabel = "CIDR",
+      description = {
+        "The pod CIDR (default: " + NetworkDefaults.POD_CIDR + "). For dual-stack, add a comma",
+        "and an IPv6 CIDR."
+      })
+  private @Nullable String podCidr;
+
+  @Mixin private NodeIpFlag nodeIp = new NodeIpFlag();
+  @Mixin private PodNetworkFlag podNetwork = new PodNetworkFlag();
+  @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
+  @Mixin private ComponentFlags components = new ComponentFlags();
+  @Mixin private RegistryFlags registries = new RegistryFlags();
+
+  @Option(
+      names = "--service-cidr",
+      paramLabel = "CIDR",
+      description =
+          "The Service CIDR, in the same IP families (default: "
+              + NetworkDefaults.SERVICE_CIDR
+              + ").")
+  private @Nullable String serviceCidr;
+
+  @Option(
+      names = "--service-dns-domain",
+      paramLabel = "NAME",
+      description = "The DNS domain of Services (default: " + NetworkDefaults.DOMAIN + ").")
+  private @Nullable String domain;
+
+  @Option(
+      names = "--load-balancer-pool",
+      paramLabel = "RANGES",
+      description = {
+        "Unused addresses in the nodes' network for LoadBalancer Services, such as",
+        "192.168.1.240-192.168.1.250. For dual-stack, separate two ranges with a comma (default:"
+            + " none)."
+      })
+  private @Nullable String loadBalancerPool;
+
+  @Option(names = "--gateway", description = "Serve Ingresses on ports 80 and 443 of this host.")
+  private boolean gateway;
+
+  @Option(
+      names = "--node-name",
+      paramLabel = "NAME",
+      description = "The node name (default: the host name).")
+  private @Nullable String node;
+
+  @Option(
+      names = "--token",
+      paramLabel = "TOKEN",
+      description = "The bootstrap token for joining nodes (default: random).")
+  private @Nullable String token;
+
+  @Option(
+      names = "--token-ttl",
+      defaultValue = "24h",
+      paramLabel = "DURATION",
+      converter = DurationFlag.class,
+      description = "How long the token is valid; 0s never expires (default: 24h).")
+  private Duration tokenTtl = Duration.ofHours(24);
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "The data directory (default: /var/lib/kontiki).")
+  private @Nullable Path dataDirectory;
+
+  @Option(
+      names = "--certificate-validity-period",
+      paramLabel = "DURATION",
+      converter = DurationFlag.class,
+      description =
+          "How long certificates are valid; they are renewed automatically (default: 1 year).")
+  private @Nullable Duration certificateValidity;
+
+  @Option(
+      names = ConfigFileRunner.FLAG,
+      paramLabel = "FILE",
+      description = "A kubeadm configuration file. Flags override it.")
+  private @Nullable Path config;
+
+  @Option(
+      names = KubeadmFile.KUBELET_FLAG,
+      hidden = true,
+      description = "The KubeletConfiguration from --config.")
+  private String kubeletConfig = "";
+
+  @Mixin private InitPhaseFlags phases = new InitPhaseFlags();
+
+  @Option(names = "--yes", description = "Install missing packages without asking.")
+  private boolean yes;
+
+  public InitCommand() {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (config != null) {
+      return ConfigFileRunner.run(
+          spec, config, Objects.requireNonNull(ConfigCommand.KINDS_BY_COMMAND.get(spec.name())));
+    }
+    checkArguments();
+    registries.check();
+    Set<InitPhase> wanted = phases.selected();
+    StepPrinter printer = new StepPrinter(out());
+    ClusterStarter starter =
+        new ClusterStarter(spec, printer, yes)
+            .withPreflight(wanted.contains(InitPhase.PREFLIGHT))
+            .withService(wanted.contains(InitPhase.SERVICE));
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    if (starter.reportProblems(PreflightChecks.basicProblems(directory))) {
+      return Main.FAILED;
+    }
+    try (HostLock lock = HostLock.acquire()) {
+      assert lock != null;
+      return start(directory, starter, printer, wanted);
+    }
+  }
+
+  /**
+   * Validates the flags without inspecting this host.
+   *
+   * @throws ParameterException or IllegalArgumentException if a flag is invalid
+   */
+  void checkArguments() {
+    if (token != null) {
+      BootstrapToken unused = BootstrapToken.parse(token);
+    }
+    if (loadBalancerPool != null) {
+      LoadBalancerAddressPool unused = LoadBalancerAddressPool.of(loadBalancerPool);
+    }
+    Optional<PodNetworkMode> unusedMode = podNetwork.mode();
+    proxyMode.check();
+    UploadCertsCommand.check(spec, certificateKey);
+    if (endpoint != null && !endpoint.matches(ApiServerList.HOST_PATTERN + "(:[0-9]{1,5})?")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--control-plane-endpoint "
+              + endpoint
+              + " is not HOST:PORT, such as k8s.example.org:6443");
+    }
+  }
+
+  private int start(
+      Path directory, ClusterStarter starter, StepPrinter printer, Set<InitPhase> wanted)
+      throws IOException, InterruptedException {
+    ClusterLocator.checkDataDirectory(directory);
+    ClusterLocator.checkNoOtherCluster(directory);
+    Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+    NetworkSpec network = networkSpec(existing);
+    if (starter.reportProblems(network.problems())) {
+      return Main.FAILED;
+    }
+    ClusterSpec cluster =
+        components.applyTo(
+            proxyMode.applyTo(
+                existing.isPresent() ? existing.get() : newCluster(directory, network)));
+    checkIngressConfig(cluster);
+    boolean hasNewRegistries = registries.save(cluster);
+    InitFinalizer finalizer =
+        new InitFinalizer(
+            out(),
+            new InitFinalizer.Options(
+                token, tokenTtl, uploadCerts, certificateKey, podNetwork.mode(), kubeletConfig),
+            wanted);
+    if (wanted.contains(InitPhase.CONTROL_PLANE) && !ClusterStarter.isRunning(cluster)) {
+      new KubeletConfigDirectory(cluster, network.node()).saveKubeadmConfig(kubeletConfig);
+    }
+    if (phases.single().isPresent()) {
+      InitPhaseRunner runner = new InitPhaseRunner(cluster, existing.isPresent(), starter, printer);
+      return runner.run(phases.single().get(), certificateValidity, finalizer) ? 0 : Main.FAILED;
+    }
+    if (existing.isEmpty() || !starter.updateIfRunning(cluster, hasNewRegistries)) {
+      if (!starter.runPreflight(cluster, existing.isPresent())) {
+        return Main.FAILED;
+      }
+      printer.step(
+          (existing.isPresent() ? "found" : "starting")
+              + " a control plane in "
+              + directory
+              + ": node "
+              + network.node()
+              + " at "
+              + network.address());
+      if (certificateValidity != null && existing.isEmpty()) {
+        InitPhaseRunner.createCertificates(cluster, certificateValidity);
+      }
+      starter.run(cluster);
+    } else if (wanted.contains(InitPhase.SERVICE)) {
+      starter.startAtBoot(cluster);
+    }
+    finalizer.run(cluster, existing.isEmpty());
+    return 0;
+  }
+
+  /**
+   * Returns the network spec from the flags. For an existing cluster, the flags must match its
+   * spec.
+   */
+  private NetworkSpec networkSpec(Optional<ClusterSpec> existing) throws IOException {
+    NetworkSpec previous = existing.map(ClusterSpec::network).orElse(null);
+    if (existing.isPresent()
+        && !(existing.get().hasControlPlane() && existing.get().network().isHostNode())) {
+      throw new IOException(
+          "this host has another cluster in "
+              + existing.get().dataDirectory()
+              + ": remove it with '"
+              + ProgramName.NAME
+              + " "
+              + existing.get().teardownCommand()
+              + "' first");
+    }
+    if (previous == null) {
+      String services = serviceCidr == null ? NetworkDefaults.SERVICE_CIDR : serviceCidr;
+      List<String> addresses =
+          NodeAddressDetector.nodeAddresses(IpFamily.ofAll(services), nodeIp.addresses(address));
+      return new NetworkSpec(
+          node == null ? NodeAddressDetector.hostName() : node,
+          addresses.getFirst(),
+          IpAddresses.withPort(
+              addresses.getFirst(), port == null ? NetworkDefaults.API_PORT : port),
+          extraSans == null ? List.of() : extraSans,
+          podCidr == null ? NetworkDefaults.POD_CIDR : podCidr,
+          services,
+          domain == null ? NetworkDefaults.DOMAIN : domain,
+          endpoint(""),
+          NetworkSpec.secondaryAddress(addresses));
+    }
+    List<String> addresses = nodeIp.addresses(address, previous.addresses());
+    NetworkSpec wanted =
+        new NetworkSpec(
+            node == null ? previous.node() : node,
+            addresses.getFirst(),
+            IpAddresses.withPort(addresses.getFirst(), port == null ? previous.serverPort() : port),
+            extraSans == null ? previous.extraSans() : extraSans,
+            podCidr == null ? previous.podCidr() : podCidr,
+            serviceCidr == null ? previous.serviceCidr() : serviceCidr,
+            domain == null ? previous.domain() : domain,
+            endpoint(previous.endpoint()),
+            NetworkSpec.secondaryAddress(addresses));
+    if (!wanted.equals(previous)) {
+      throw new IOException(
+          "this control plane was created with different flags (see "
+              + existing.get().layout().spec()
+              + "): omit them, or start over with '"
+              + ProgramName.NAME
+              + " reset'");
+    }
+    return previous;
+  }
+
+  private void checkIngressConfig(ClusterSpec existing) throws IOException {
+    IngressConfig ingress = existing.ingress();
+    if (gateway && !ingress.gateway()
+        || loadBalancerPool != null && !loadBalancerPool.equals(ingress.loadBalancerPool())) {
+      throw new IOException(
+          "this control plane was created with different values for --gateway and"
+              + " --load-balancer-pool: omit them, or start over with '"
+              + ProgramName.NAME
+              + " reset'");
+    }
+  }
+
+  private String endpoint(String previous) {
+    if (endpoint == null) {
+      return previous;
+    }
+    return endpoint.matches(".+:[0-9]+") ? endpoint : endpoint + ":" + NetworkDefaults.API_PORT;
+  }
+
+  private ClusterSpec newCluster(Path directory, NetworkSpec network) throws IOException {
+    return new ClusterSpec(
+        UUID.randomUUID().toString(),
+        ClusterSpec.localMachineId(),
+        directory,
+        1,
+        1,
+        ProcessMode.SHARED,
+        Optional.empty(),
+        network,
+        new IngressConfig(gateway, loadBalancerPool == null ? "" : loadBalancerPool),
+        Optional.empty());
+  }
+
+  private PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+}

@@ -1,0 +1,193 @@
+package kontiki.node.host.kubeadm;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Secret;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import kontiki.node.host.cluster.BootstrapResourceWriter;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.KubeletConfigMap;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.join.DiscoveredCluster;
+import kontiki.node.host.join.SharedControlPlaneFlags;
+import kontiki.node.host.phase.InitPhase;
+import kontiki.node.proxy.network.PodNetworkMode;
+import kontiki.node.proxy.network.PodNetworkModeWatcher;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the last phases of {@code init}, which prepare a running cluster for other nodes to join.
+ */
+final class InitFinalizer {
+  /**
+   * The user's options for these phases.
+   *
+   * @param token the bootstrap token; null for a random one
+   * @param tokenTtl zero if the token never expires
+   * @param uploadCerts whether to upload the certificates that additional control planes need
+   * @param certificateKey null for a random key
+   * @param network the pod network mode; empty to leave it unchanged
+   * @param kubeletConfig a KubeletConfiguration for all nodes; empty for none
+   */
+  record Options(
+      @Nullable String token,
+      Duration tokenTtl,
+      boolean uploadCerts,
+      @Nullable String certificateKey,
+      Optional<PodNetworkMode> network,
+      String kubeletConfig) {
+    @Override
+    public String toString() {
+      return "Options[tokenTtl=" + tokenTtl + ", uploadCerts=" + uploadCerts + "]";
+    }
+  }
+
+  private final PrintWriter out;
+  private final Options options;
+  private final Set<InitPhase> phases;
+
+  InitFinalizer(PrintWriter out, Options options, Set<InitPhase> phases) {
+    this.out = out;
+    this.options = options;
+    this.phases = phases;
+  }
+
+  /** Runs the selected phases. All of them are idempotent, except for creating the token. */
+  void run(ClusterSpec cluster, boolean isNew) throws IOException, InterruptedException {
+    Path admin = cluster.layout().adminKubeconfig();
+    try (ApiClient api = ApiClient.connect(KubeConfig.load(admin))) {
+      api.awaitServer();
+      uploadConfigAndMarkNode(cluster, api);
+      String key =
+          options.uploadCerts() && phases.contains(InitPhase.UPLOAD_CERTS)
+              ? UploadCertsCommand.uploadCertificates(cluster, api, options.certificateKey())
+              : "";
+      if (!isNew || !phases.contains(InitPhase.BOOTSTRAP_TOKEN)) {
+        if (!key.isEmpty()) {
+          out.println("Certificate key for joining control planes (valid for 2 hours): " + key);
+        }
+        out.println(
+            "To add nodes, run the command printed by '"
+                + ProgramName.NAME
+                + " token create --print-join-command'.");
+        return;
+      }
+      BootstrapToken token = createToken(api);
+      printNextSteps(
+          admin, phases.contains(InitPhase.SHOW_JOIN_COMMAND) ? joinTarget(cluster) : null, token);
+      if (!key.isEmpty()) {
+        out.println(
+            """
+            To join a host as a control plane, run this on it within 2 hours. Keep the
+            certificate key secret, because it gives full access to the cluster:
+
+            %s
+            """
+                .formatted(joinTarget(cluster).joinCommand(token, key)));
+      }
+    }
+  }
+
+  /** Runs a single phase against a running cluster. */
+  void runSinglePhase(ClusterSpec cluster) throws IOException, InterruptedException {
+    try (ApiClient api = ApiClient.connect(KubeConfig.load(cluster.layout().adminKubeconfig()))) {
+      uploadConfigAndMarkNode(cluster, api);
+      if (phases.contains(InitPhase.BOOTSTRAP_TOKEN)) {
+        out.println(createToken(api).text());
+      }
+      if (phases.contains(InitPhase.SHOW_JOIN_COMMAND)) {
+        out.println(joinTarget(cluster).joinCommand(createToken(api)));
+      }
+    }
+  }
+
+  private void uploadConfigAndMarkNode(ClusterSpec cluster, ApiClient api) throws IOException {
+    NetworkSpec network = cluster.network();
+    if (phases.contains(InitPhase.UPLOAD_CONFIG)) {
+      new BootstrapResourceWriter(api)
+          .write(network, cluster.ingress(), PkiDirectory.open(cluster.layout().pki()));
+      SharedControlPlaneFlags.write(api, cluster.arguments());
+      options.network().ifPresent(mode -> PodNetworkModeWatcher.write(api, mode));
+      if (!options.kubeletConfig().isEmpty()) {
+        KubeletConfigMap.publishCommonConfig(api, options.kubeletConfig());
+      }
+    }
+    if (phases.contains(InitPhase.MARK_CONTROL_PLANE)) {
+      Node unused =
+          api.resource(Node.class)
+              .mergePatch(
+                  network.node(),
+                  Map.of(
+                      "metadata", Map.of("labels", Map.of(InitCommand.CONTROL_PLANE_LABEL, ""))));
+    }
+  }
+
+  private static DiscoveredCluster joinTarget(ClusterSpec cluster) throws IOException {
+    PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
+    return new DiscoveredCluster(
+        cluster.network().publicEndpoint(),
+        Files.readString(pki.authority(CertificateSet.API_SERVER)));
+  }
+
+  private BootstrapToken createToken(ApiClient api) throws IOException {
+    BootstrapToken token = token();
+    Secret unused = TokenCommand.create(api, token);
+    return token;
+  }
+
+  private BootstrapToken token() {
+    Optional<Instant> expiration =
+        options.tokenTtl().isZero()
+            ? Optional.empty()
+            : Optional.of(Instant.now().plus(options.tokenTtl()));
+    List<String> usages = List.of(BootstrapToken.SIGNING, BootstrapToken.AUTHENTICATION);
+    List<String> groups = List.of(BootstrapResourceWriter.BOOTSTRAP_GROUP);
+    String description = "The default bootstrap token generated by 'kontiki init'.";
+    String configured = options.token();
+    if (configured == null) {
+      return TokenCommand.generate(description, usages, groups, expiration);
+    }
+    BootstrapToken parsed = BootstrapToken.parse(configured);
+    return new BootstrapToken(
+        parsed.id(), parsed.secret(), description, usages, groups, expiration);
+  }
+
+  private void printNextSteps(
+      Path admin, @Nullable DiscoveredCluster target, BootstrapToken token) {
+    out.println(
+        """
+
+        The control plane is ready. To use it as a regular user:
+
+          mkdir -p $HOME/.kube
+          sudo cp -i %1$s $HOME/.kube/config
+          sudo chown $(id -u):$(id -g) $HOME/.kube/config
+
+        Or, as root: export KUBECONFIG=%1$s
+        """
+            .formatted(admin));
+    if (target != null) {
+      out.println(
+          """
+          To join other hosts as nodes, run this on each of them as root:
+
+          %s
+          """
+              .formatted(target.joinCommand(token)));
+    }
+  }
+}

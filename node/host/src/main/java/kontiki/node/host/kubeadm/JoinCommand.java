@@ -1,0 +1,415 @@
+package kontiki.node.host.kubeadm;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import kontiki.node.host.Main;
+import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ApiServerList;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.KubeadmConfigMap;
+import kontiki.node.host.cluster.KubeconfigGenerator;
+import kontiki.node.host.cluster.KubeletConfigDirectory;
+import kontiki.node.host.cluster.KubeletConfigMap;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.command.ClusterStarter;
+import kontiki.node.host.command.ComponentFlags;
+import kontiki.node.host.command.ProxyModeFlag;
+import kontiki.node.host.command.RegistryFlags;
+import kontiki.node.host.configuration.KubeadmFile;
+import kontiki.node.host.join.DiscoveredCluster;
+import kontiki.node.host.join.NodeCertificateRequester;
+import kontiki.node.host.join.SharedControlPlaneFlags;
+import kontiki.node.host.join.TokenDiscovery;
+import kontiki.node.host.machine.NodeAddressDetector;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.phase.CommandPhase;
+import kontiki.node.host.phase.PhaseFlags;
+import kontiki.node.host.phase.PhaseSubcommand;
+import kontiki.node.host.plane.ControlPlaneCertBundle;
+import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.IpFamily;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.KeyPin;
+import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki join}: joins this host to a cluster whose control plane runs elsewhere. */
+@Command(
+    name = "join",
+    subcommands = PhaseSubcommand.class,
+    mixinStandardHelpOptions = true,
+    description = {
+      "Join this host to a cluster that was created with '" + ProgramName.IN_HELP + " init'.",
+      "Requires root. Running it again changes nothing and needs no address or token."
+    },
+    footer = {
+      "",
+      "Example, as printed by 'kontiki token create --print-join-command' on the control plane:",
+      "  sudo " + ProgramName.IN_HELP + " join 10.0.0.5:6443 --token abcdef.0123456789abcdef \\",
+      "    --discovery-token-ca-cert-hash sha256:...",
+      "Add --control-plane --certificate-key ... to join as an additional control plane.",
+      "",
+      "'sudo " + ProgramName.IN_HELP + " reset' undoes it."
+    })
+public final class JoinCommand implements Callable<Integer> {
+  /** The arguments that a first join needs, from the command line or a configuration file. */
+  static final List<String> REQUIRED_ARGUMENTS =
+      List.of("HOST:PORT", "--token", "--discovery-token-ca-cert-hash");
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "HOST:PORT",
+      description = "The address of the cluster's API server.")
+  private @Nullable String endpoint;
+
+  @Option(
+      names = "--token",
+      paramLabel = "TOKEN",
+      description = "A bootstrap token created on the control plane.")
+  private @Nullable String token;
+
+  @Option(
+      names = "--discovery-token-ca-cert-hash",
+      paramLabel = "sha256:HASH",
+      description = "The hash of the cluster CA's public key, used to verify the API server.")
+  private List<String> caCertHashes = List.of();
+
+  @Option(
+      names = "--node-name",
+      paramLabel = "NAME",
+      description = "The node name (default: the host name).")
+  private @Nullable String node;
+
+  @Option(
+      names = "--control-plane",
+      description = "Join as a control plane, with an etcd member and an API server.")
+  private boolean controlPlane;
+
+  @Option(
+      names = "--certificate-key",
+      paramLabel = "KEY",
+      description = "The key for --control-plane, as printed by 'init phase upload-certs'.")
+  private @Nullable String certificateKey;
+
+  @Option(
+      names = "--apiserver-advertise-address",
+      paramLabel = "ADDRESS",
+      description =
+          "The address at which other nodes reach this host (default: that of the route to the"
+              + " cluster).")
+  private @Nullable String address;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "The data directory (default: /var/lib/kontiki).")
+  private @Nullable Path dataDirectory;
+
+  @Option(
+      names = ConfigFileRunner.FLAG,
+      paramLabel = "FILE",
+      description = "A kubeadm JoinConfiguration file. Flags override it.")
+  private @Nullable Path config;
+
+  @Option(
+      names = KubeadmFile.KUBELET_FLAG,
+      hidden = true,
+      description = "The KubeletConfiguration from --config.")
+  private String kubeletConfig = "";
+
+  @Mixin private NodeIpFlag nodeIp = new NodeIpFlag();
+  @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
+  @Mixin private ComponentFlags components = new ComponentFlags();
+  @Mixin private RegistryFlags registries = new RegistryFlags();
+  @Mixin private PhaseFlags phases = new PhaseFlags();
+
+  @Option(names = "--yes", description = "Install missing packages without asking.")
+  private boolean yes;
+
+  public JoinCommand() {}
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (config != null) {
+      return ConfigFileRunner.run(
+          spec, config, Objects.requireNonNull(ConfigCommand.KINDS_BY_COMMAND.get(spec.name())));
+    }
+    proxyMode.check();
+    registries.check();
+    if (controlPlane && isSelected(CommandPhase.CERTS) && !isSelected(CommandPhase.START)) {
+      throw usageError(
+          "a control plane gets its certificates while it joins etcd: run all phases of 'join'");
+    }
+    StepPrinter printer = new StepPrinter(out());
+    ClusterStarter starter =
+        new ClusterStarter(spec, printer, yes)
+            .withPreflight(isSelected(CommandPhase.PREFLIGHT))
+            .withService(isSelected(CommandPhase.ENABLE));
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    if (starter.reportProblems(PreflightChecks.basicProblems(directory))) {
+      return Main.FAILED;
+    }
+    try (HostLock lock = HostLock.acquire()) {
+      assert lock != null;
+      ClusterLocator.checkDataDirectory(directory);
+      ClusterLocator.checkNoOtherCluster(directory);
+      Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+      if (existing.isPresent()) {
+        checkMatchesExisting(existing.get());
+      }
+      return existing.isPresent() && ClusterLocator.hasJoined(existing.get())
+          ? resume(components.applyTo(proxyMode.applyTo(existing.get())), starter)
+          : join(directory, starter, printer);
+    }
+  }
+
+  private boolean isSelected(CommandPhase phase) {
+    return phases.selected().contains(phase);
+  }
+
+  private void checkMatchesExisting(ClusterSpec existing) throws IOException {
+    boolean isFirstControlPlane = existing.hasControlPlane() && existing.joined().isEmpty();
+    boolean conflicts =
+        isFirstControlPlane
+            || (controlPlane && !existing.hasControlPlane())
+            || (node != null && !node.equals(existing.network().node()));
+    if (conflicts && (isFirstControlPlane || ClusterLocator.hasJoined(existing))) {
+      throw new IOException(
+          "this host is already "
+              + (existing.network().isHostNode()
+                  ? "node " + existing.network().node() + " of"
+                  : "used by")
+              + " the cluster in "
+              + existing.dataDirectory()
+              + ": run '"
+              + ProgramName.NAME
+              + " "
+              + existing.teardownCommand()
+              + "' first");
+    }
+  }
+
+  private int resume(ClusterSpec existing, ClusterStarter starter)
+      throws IOException, InterruptedException {
+    boolean hasNewRegistries = registries.save(existing);
+    boolean isRunning =
+        isSelected(CommandPhase.START) && starter.updateIfRunning(existing, hasNewRegistries);
+    if (!isRunning && !starter.runPreflight(existing, true)) {
+      return Main.FAILED;
+    }
+    boolean shouldStart = isSelected(CommandPhase.START) && !isRunning;
+    if (shouldStart) {
+      starter.run(existing);
+    }
+    return finish(existing, starter, shouldStart);
+  }
+
+  private int finish(ClusterSpec cluster, ClusterStarter starter, boolean hasStarted)
+      throws IOException {
+    if (hasStarted) {
+      printSummary(cluster);
+    } else if (isSelected(CommandPhase.ENABLE)) {
+      starter.startAtBoot(cluster);
+    }
+    return 0;
+  }
+
+  private int join(Path directory, ClusterStarter starter, StepPrinter printer)
+      throws IOException, InterruptedException {
+    if (!isSelected(CommandPhase.PREFLIGHT) && !isSelected(CommandPhase.CERTS)) {
+      throw new IOException("this host has not joined yet: run 'join phase certs' first");
+    }
+    BootstrapToken secret = checkArguments();
+    String server = Objects.requireNonNull(endpoint);
+    List<String> named = new ArrayList<>(nodeIp.addresses(address));
+    named.add(
+        NodeAddressDetector.sourceAddressFor(
+            IpAddresses.text(InetAddress.getByName(ApiServerList.host(server)))));
+    String name = node == null ? NodeAddressDetector.hostName() : node;
+    DiscoveredCluster target = new TokenDiscovery(server, secret, caCertHashes).discover();
+    printer.step("found the cluster at " + server + "; verified the token and the CA");
+    try (ApiClient api = ApiClient.connect(target.bootstrapKubeconfig(secret, server))) {
+      KubeadmConfigMap settings = KubeadmConfigMap.read(api);
+      NetworkSpec network =
+          networkSpec(name, named, URI.create(api.server()).getAuthority(), settings);
+      if (starter.reportProblems(network.problems())) {
+        return Main.FAILED;
+      }
+      ClusterSpec machine =
+          proxyMode
+              .applyTo(worker(directory, network))
+              .withArguments(SharedControlPlaneFlags.read(api, controlPlane));
+      ClusterSpec planned =
+          components.applyTo(controlPlane ? ControlPlaneJoin.planned(machine, settings) : machine);
+      ClusterSpec cluster = machine.withArguments(planned.arguments());
+      if (!isSelected(CommandPhase.CERTS)) {
+        return starter.runPreflight(planned, false) ? 0 : Main.FAILED;
+      }
+      registries.save(cluster);
+      new KubeletConfigDirectory(cluster, name)
+          .saveKubeadmConfig(
+              kubeletConfig.isEmpty() ? KubeletConfigMap.readCommonConfig(api) : kubeletConfig);
+      if (controlPlane) {
+        String key = Objects.requireNonNull(certificateKey);
+        ClusterSpec joined =
+            new ControlPlaneJoin(starter, printer).run(cluster, settings, api, key);
+        return finish(joined, starter, true);
+      }
+      if (!starter.runPreflight(cluster, false)) {
+        return Main.FAILED;
+      }
+      Files.createDirectories(directory);
+      cluster.write(cluster.layout().spec());
+      requestCertificates(cluster, target, settings, api, printer);
+      if (isSelected(CommandPhase.START)) {
+        starter.run(cluster);
+      }
+      return finish(cluster, starter, isSelected(CommandPhase.START));
+    }
+  }
+
+  private static NetworkSpec networkSpec(
+      String name, List<String> named, String server, KubeadmConfigMap settings)
+      throws IOException {
+    List<String> own =
+        NodeAddressDetector.nodeAddresses(IpFamily.ofAll(settings.serviceCidr()), named);
+    return new NetworkSpec(
+        name,
+        own.getFirst(),
+        server,
+        List.of(),
+        settings.podCidr(),
+        settings.serviceCidr(),
+        settings.domain(),
+        "",
+        NetworkSpec.secondaryAddress(own));
+  }
+
+  private static ClusterSpec worker(Path directory, NetworkSpec network) throws IOException {
+    String id = UUID.randomUUID().toString();
+    return new ClusterSpec(
+        id,
+        ClusterSpec.localMachineId(),
+        directory,
+        0,
+        1,
+        ProcessMode.SHARED,
+        Optional.empty(),
+        network);
+  }
+
+  private BootstrapToken checkArguments() {
+    if (endpoint == null || token == null || caCertHashes.isEmpty()) {
+      throw usageError(
+          String.join(", ", REQUIRED_ARGUMENTS)
+              + " are required: '"
+              + ProgramName.NAME
+              + " token create --print-join-command' on the control plane prints the full command");
+    }
+    checkValues();
+    if (controlPlane != (certificateKey != null)) {
+      throw usageError(
+          "--control-plane and --certificate-key must be used together: "
+              + ControlPlaneCertBundle.NEW_KEY_HINT);
+    }
+    return BootstrapToken.parse(token);
+  }
+
+  /** Validates the format of the arguments that are present. */
+  void checkValues() {
+    if (endpoint != null && !endpoint.matches(ApiServerList.HOST_PATTERN + ":[0-9]{1,5}")) {
+      throw usageError(
+          "'" + endpoint + "' is not HOST:PORT, such as 10.0.0.5:6443 or [fd00::5]:6443");
+    }
+    UploadCertsCommand.check(spec, certificateKey);
+    for (String hash : caCertHashes) {
+      if (!KeyPin.isOne(hash)) {
+        throw usageError(
+            "'" + hash + "' is not a valid hash: expected sha256: and 64 hexadecimal digits");
+      }
+    }
+    try {
+      Optional<BootstrapToken> unused = Optional.ofNullable(token).map(BootstrapToken::parse);
+    } catch (IllegalArgumentException invalid) {
+      throw usageError("--token: " + invalid.getMessage());
+    }
+  }
+
+  private ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+
+  /**
+   * Requests the node's client certificate with the bootstrap token, then its other certificates
+   * with the client certificate.
+   */
+  private static void requestCertificates(
+      ClusterSpec cluster,
+      DiscoveredCluster target,
+      KubeadmConfigMap settings,
+      ApiClient bootstrapClient,
+      StepPrinter printer)
+      throws IOException, InterruptedException {
+    NetworkSpec network = cluster.network();
+    PkiDirectory pki = PkiDirectory.empty(cluster.layout().pki());
+    pki.trust(CertificateSet.API_SERVER, target.caPem());
+    pki.trust(CertificateSet.API_SERVER_NODE, settings.kubeletClientCa());
+    NodeCertificateRequester order =
+        new NodeCertificateRequester(pki, network.node(), printer::step);
+    order.requestClientCertificate(bootstrapClient);
+    new KubeconfigGenerator(pki, network).write(cluster);
+    Path own = cluster.layout().kubeconfig(network.node() + "-kubelet");
+    try (ApiClient api = ApiClient.connect(KubeConfig.load(own))) {
+      order.requestServingCertificate(api, network.addresses());
+      if (!settings.nodeCa().isEmpty()) {
+        pki.trust(CertificateSet.NODE, settings.nodeCa());
+        order.requestNodeToNodeCertificate(api, network.addresses());
+      }
+    }
+    printer.step("certificates are in " + pki.root());
+  }
+
+  private void printSummary(ClusterSpec cluster) {
+    out()
+        .println(
+            "This host is node "
+                + cluster.network().node()
+                + (cluster.hasControlPlane()
+                    ? " and a control plane of the cluster. '"
+                        + ProgramName.NAME
+                        + " status' shows how many failures etcd tolerates."
+                    : " of the cluster at "
+                        + cluster.network().server()
+                        + ". Run 'kubectl get nodes' on the control plane to see it."));
+  }
+
+  private PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+}

@@ -1,0 +1,400 @@
+package kontiki.node.host.kubeadm;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Secret;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import kontiki.node.host.cluster.BootstrapResourceWriter;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.join.DiscoveredCluster;
+import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.orchestrator.cli.KubeconfigOptions;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.DeleteOptions;
+import kontiki.orchestrator.client.DurationFlag;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.orchestrator.client.ListOptions;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
+import kontiki.orchestrator.controllers.bootstrap.ClusterInfo;
+import kontiki.orchestrator.controllers.bootstrap.DetachedSignature;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code kontiki token}: manages bootstrap tokens, with the same interface as {@code kubeadm
+ * token}.
+ */
+@Command(
+    name = "token",
+    mixinStandardHelpOptions = true,
+    description =
+        "Create, list and delete the bootstrap tokens that nodes use to join this cluster.",
+    subcommands = {
+      TokenCommand.Create.class,
+      TokenCommand.ListTokens.class,
+      TokenCommand.Delete.class
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  sudo "
+          + ProgramName.IN_HELP
+          + " token create --print-join-command   run its output on the new node",
+      "  sudo " + ProgramName.IN_HELP + " token list",
+      "  sudo " + ProgramName.IN_HELP + " token delete abcdef"
+    })
+public final class TokenCommand implements Callable<Integer> {
+  private static final String CHARACTERS = "abcdefghijklmnopqrstuvwxyz0123456789";
+  private static final int ID_LENGTH = 6;
+  private static final int SECRET_LENGTH = 16;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  public TokenCommand() {}
+
+  @Override
+  public Integer call() {
+    spec.commandLine().usage(spec.commandLine().getOut());
+    return 0;
+  }
+
+  /** Generates a token with a random ID and secret. */
+  static BootstrapToken generate(
+      String description, List<String> usages, List<String> groups, Optional<Instant> expiration) {
+    SecureRandom random = new SecureRandom();
+    return new BootstrapToken(
+        text(random, ID_LENGTH),
+        text(random, SECRET_LENGTH),
+        description,
+        usages,
+        groups,
+        expiration);
+  }
+
+  private static String text(SecureRandom random, int length) {
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < length; i++) {
+      text.append(CHARACTERS.charAt(random.nextInt(CHARACTERS.length())));
+    }
+    return text.toString();
+  }
+
+  /**
+   * Returns the kubeconfig that the user specified, or else this control plane's admin kubeconfig.
+   */
+  private static KubeConfig config(CommandSpec command, KubeconfigOptions options)
+      throws IOException {
+    String named = System.getenv("KUBECONFIG");
+    boolean isExplicit =
+        named != null && !named.isEmpty()
+            || command.commandLine().getParseResult().hasMatchedOption("--kubeconfig");
+    Optional<Path> local =
+        controlPlane().map(cluster -> cluster.layout().adminKubeconfig()).filter(Files::isReadable);
+    return isExplicit || local.isEmpty() ? options.load() : KubeConfig.load(local.get());
+  }
+
+  /** Returns the running cluster, if this host is one of its control planes. */
+  private static Optional<ClusterSpec> controlPlane() throws IOException {
+    return ClusterLocator.running().filter(ClusterSpec::hasControlPlane);
+  }
+
+  private static Resource<Secret> secrets(ApiClient api) {
+    return api.resource(Secret.class).inNamespace(BootstrapToken.NAMESPACE);
+  }
+
+  /** {@code kontiki token create}. */
+  @Command(
+      name = "create",
+      mixinStandardHelpOptions = true,
+      description = "Create a token and print it.",
+      footer = {
+        "",
+        "Example:",
+        "  sudo " + ProgramName.IN_HELP + " token create --ttl 2h --print-join-command"
+      })
+  static final class Create implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
+
+    @Parameters(
+        arity = "0..1",
+        paramLabel = "TOKEN",
+        description = "The token to create, such as abcdef.0123456789abcdef (default: random).")
+    private @Nullable String token;
+
+    @Option(
+        names = "--ttl",
+        defaultValue = "24h",
+        paramLabel = "DURATION",
+        converter = DurationFlag.class,
+        description = "How long the token is valid; 0s never expires (default: 24h).")
+    private Duration ttl = Duration.ofHours(24);
+
+    @Option(
+        names = "--usages",
+        split = ",",
+        paramLabel = "USAGE",
+        description = "signing, authentication or both (default).")
+    private List<String> usages = List.of(BootstrapToken.SIGNING, BootstrapToken.AUTHENTICATION);
+
+    @Option(
+        names = "--groups",
+        split = ",",
+        paramLabel = "GROUP",
+        description =
+            "Extra groups that the token authenticates as (default: "
+                + BootstrapResourceWriter.BOOTSTRAP_GROUP
+                + ").")
+    private List<String> groups = List.of(BootstrapResourceWriter.BOOTSTRAP_GROUP);
+
+    @Option(
+        names = "--description",
+        paramLabel = "TEXT",
+        description = "A description of how the token is used.")
+    private String description = "";
+
+    @Option(names = "--print-join-command", description = "Print the full join command.")
+    private boolean printCommand;
+
+    @Option(
+        names = "--certificate-key",
+        paramLabel = "KEY",
+        description = {
+          "With --print-join-command: print the command to join as a control plane.",
+          "'init phase upload-certs' prints the key."
+        })
+    private @Nullable String certificateKey;
+
+    @Override
+    public Integer call() throws IOException {
+      check();
+      Optional<Instant> expiry =
+          ttl.isZero() ? Optional.empty() : Optional.of(Instant.now().plus(ttl));
+      BootstrapToken created = generate(description, usages, groups, expiry);
+      if (token != null) {
+        BootstrapToken parsed = BootstrapToken.parse(token);
+        created =
+            new BootstrapToken(parsed.id(), parsed.secret(), description, usages, groups, expiry);
+      }
+      try (ApiClient api = ApiClient.connect(config(spec, kubeconfig))) {
+        String line = printCommand ? command(target(api), created) : created.text();
+        Secret unused = create(api, created);
+        spec.commandLine().getOut().println(line);
+      }
+      return 0;
+    }
+
+    private String command(DiscoveredCluster target, BootstrapToken created) {
+      return certificateKey == null
+          ? target.joinCommand(created)
+          : target.joinCommand(created, certificateKey);
+    }
+
+    private void check() {
+      UploadCertsCommand.check(spec, certificateKey);
+      if (certificateKey != null && !printCommand) {
+        throw new ParameterException(
+            spec.commandLine(), "--certificate-key requires --print-join-command");
+      }
+      for (String usage : usages) {
+        if (!List.of(BootstrapToken.SIGNING, BootstrapToken.AUTHENTICATION).contains(usage)) {
+          throw new ParameterException(
+              spec.commandLine(), "--usages " + usage + ": use signing, authentication or both");
+        }
+      }
+      for (String group : groups) {
+        if (!group.matches("system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]")) {
+          throw new ParameterException(
+              spec.commandLine(),
+              "--groups " + group + ": a bootstrap group must start with system:bootstrappers:");
+        }
+      }
+    }
+
+    private static DiscoveredCluster target(ApiClient api) throws IOException {
+      ConfigMap info =
+          api.resource(ConfigMap.class)
+              .inNamespace(ClusterInfo.NAMESPACE)
+              .find(ClusterInfo.NAME)
+              .orElseThrow(() ->
+                  new IOException(
+                      "nodes cannot join this cluster: create a multi-node cluster with '"
+                          + ProgramName.NAME
+                          + " init'"));
+      DiscoveredCluster target =
+          DiscoveredCluster.of(info.getData().getOrDefault(ClusterInfo.KUBECONFIG, ""));
+      Optional<ClusterSpec> local = controlPlane().filter(one -> one.network().isHostNode());
+      if (local.isPresent()
+          && Files.readString(
+                  PkiDirectory.open(local.get().layout().pki())
+                      .authority(CertificateSet.API_SERVER))
+              .equals(target.caPem())) {
+        // The API server in cluster-info may be down, but the local one is up.
+        return new DiscoveredCluster(local.get().network().publicEndpoint(), target.caPem());
+      }
+      return target;
+    }
+  }
+
+  /** Stores a new token in the cluster. */
+  static Secret create(ApiClient api, BootstrapToken token) throws IOException {
+    try {
+      Secret created = secrets(api).create(token.toSecret());
+      sign(api, token);
+      return created;
+    } catch (ApiException failure) {
+      if (failure.isAlreadyExists()) {
+        throw new IOException(
+            "token " + token.id() + " already exists: delete it, or choose another ID", failure);
+      }
+      throw failure;
+    }
+  }
+
+  /**
+   * Signs cluster-info so that nodes can use the token immediately. The controllers sign it too,
+   * but not while they have no leader, which lasts a minute after a control plane is lost.
+   */
+  private static void sign(ApiClient api, BootstrapToken token) {
+    Resource<ConfigMap> maps = api.resource(ConfigMap.class).inNamespace(ClusterInfo.NAMESPACE);
+    Optional<String> content =
+        maps.find(ClusterInfo.NAME).map(map -> map.getData().get(ClusterInfo.KUBECONFIG));
+    if (content.isPresent() && token.usages().contains(BootstrapToken.SIGNING)) {
+      String signature = DetachedSignature.sign(content.get(), token.id(), token.secret());
+      ConfigMap unused =
+          maps.mergePatch(
+              ClusterInfo.NAME,
+              Map.of("data", Map.of(ClusterInfo.SIGNATURE_PREFIX + token.id(), signature)));
+    }
+  }
+
+  /** {@code kontiki token list}. */
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "List the tokens and their remaining TTL.",
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " token list"})
+  static final class ListTokens implements Callable<Integer> {
+    private static final int COLUMN_GAP = 3;
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
+
+    @Override
+    public Integer call() throws IOException {
+      List<List<String>> lines = new ArrayList<>();
+      lines.add(List.of("TOKEN", "TTL", "EXPIRES", "USAGES", "DESCRIPTION", "EXTRA GROUPS"));
+      try (ApiClient api = ApiClient.connect(config(spec, kubeconfig))) {
+        secrets(api).listAll(ListOptions.fields("type=" + BootstrapToken.TYPE)).items().stream()
+            .flatMap(secret -> BootstrapToken.of(secret).stream())
+            .sorted(Comparator.comparing(BootstrapToken::id))
+            .forEach(one -> lines.add(line(one, Instant.now())));
+      }
+      PrintWriter out = spec.commandLine().getOut();
+      if (lines.size() > 1) {
+        out.print(aligned(lines));
+      }
+      out.flush();
+      return 0;
+    }
+
+    static List<String> line(BootstrapToken token, Instant now) {
+      return List.of(
+          token.text(),
+          token
+              .expiration()
+              .map(expiry -> formatTtl(Duration.between(now, expiry)))
+              .orElse("<forever>"),
+          token.expiration().map(Timestamps::format).orElse("<never>"),
+          orNone(String.join(",", token.usages())),
+          orNone(token.description()),
+          orNone(String.join(",", token.groups())));
+    }
+
+    private static String orNone(String text) {
+      return text.isEmpty() ? "<none>" : text;
+    }
+
+    /** Formats a duration as kubeadm does, with only the largest unit. */
+    static String formatTtl(Duration left) {
+      if (left.isNegative()) {
+        return "<invalid>";
+      }
+      if (left.toSeconds() < 60) {
+        return left.toSeconds() + "s";
+      }
+      if (left.toMinutes() < 60) {
+        return left.toMinutes() + "m";
+      }
+      return left.toHours() < 24 ? left.toHours() + "h" : left.toDays() + "d";
+    }
+
+    private static String aligned(List<List<String>> lines) {
+      StringBuilder text = new StringBuilder();
+      for (List<String> line : lines) {
+        for (int column = 0; column < line.size(); column++) {
+          String cell = line.get(column);
+          int at = column;
+          int width = lines.stream().mapToInt(each -> each.get(at).length()).max().orElse(0);
+          text.append(cell);
+          if (column < line.size() - 1) {
+            text.append(" ".repeat(width - cell.length() + COLUMN_GAP));
+          }
+        }
+        text.append('\n');
+      }
+      return text.toString();
+    }
+  }
+
+  /** {@code kontiki token delete}. */
+  @Command(
+      name = "delete",
+      mixinStandardHelpOptions = true,
+      description = "Delete tokens. Nodes that joined with them are not affected.",
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " token delete abcdef"})
+  static final class Delete implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
+
+    @Parameters(arity = "1..*", paramLabel = "TOKEN", description = "Tokens or token IDs.")
+    private List<String> tokens = List.of();
+
+    @Override
+    public Integer call() throws IOException {
+      try (ApiClient api = ApiClient.connect(config(spec, kubeconfig))) {
+        for (String token : tokens) {
+          String id = token.matches("[a-z0-9]{6}") ? token : BootstrapToken.parse(token).id();
+          if (!secrets(api).deleteIfPresent(BootstrapToken.secretName(id), DeleteOptions.DEFAULT)) {
+            throw new IOException("token " + id + " not found");
+          }
+          spec.commandLine().getOut().println("bootstrap token \"" + id + "\" deleted");
+        }
+      }
+      return 0;
+    }
+  }
+}

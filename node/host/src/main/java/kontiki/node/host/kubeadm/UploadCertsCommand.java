@@ -1,0 +1,138 @@
+package kontiki.node.host.kubeadm;
+
+import io.fabric8.kubernetes.api.model.Secret;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import kontiki.node.host.cluster.BootstrapResourceWriter;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.KubeconfigGenerator;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.plane.ControlPlaneCertBundle;
+import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
+import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code kontiki init phase upload-certs}: uploads the keys that an additional control plane needs,
+ * encrypted and for two hours.
+ */
+@Command(
+    name = "upload-certs",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Let other control planes join for 2 hours: upload the cluster's CA keys, encrypted,",
+      "to the kubeadm-certs Secret, and print the decryption key. Requires root."
+    },
+    footer = {
+      "",
+      "Example that prints the full join command for another control plane:",
+      "  key=$(sudo " + ProgramName.IN_HELP + " init phase upload-certs | tail -n 1)",
+      "  sudo " + ProgramName.IN_HELP + " token create --print-join-command --certificate-key $key"
+    })
+final class UploadCertsCommand implements Callable<Integer> {
+  private static final Duration TTL = Duration.ofHours(2);
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--certificate-key",
+      paramLabel = "KEY",
+      description = "The encryption key: 64 hexadecimal digits (default: random).")
+  private @Nullable String key;
+
+  @Option(
+      names = "--upload-certs",
+      hidden = true,
+      description = "Accepted for compatibility with kubeadm.")
+  boolean upload;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
+  private @Nullable Path dataDirectory;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    check(spec, key);
+    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    ClusterSpec cluster =
+        ClusterLocator.find(directory)
+            .filter(one -> one.hasControlPlane() && one.network().isHostNode())
+            .orElseThrow(() ->
+                new IOException(
+                    "this host is not a control plane created by '"
+                        + ProgramName.NAME
+                        + " init': run this command on one"));
+    PrintWriter out = spec.commandLine().getOut();
+    try (ApiClient api =
+        ApiClient.connect(KubeConfig.load(KubeconfigGenerator.hostKubeconfig(cluster)))) {
+      new BootstrapResourceWriter(api)
+          .write(cluster.network(), cluster.ingress(), PkiDirectory.open(cluster.layout().pki()));
+      String certificateKey = uploadCertificates(cluster, api, key);
+      out.println(
+          "Certificate key for joining control planes (valid for 2 hours; keep it secret):");
+      out.println(certificateKey);
+      out.flush();
+    }
+    return 0;
+  }
+
+  /** Rejects a malformed certificate key. */
+  static void check(CommandSpec command, @Nullable String key) {
+    if (key != null && !ControlPlaneCertBundle.isKey(key)) {
+      throw new ParameterException(
+          command.commandLine(),
+          "--certificate-key must be 64 hexadecimal digits; "
+              + ControlPlaneCertBundle.NEW_KEY_HINT);
+    }
+  }
+
+  /**
+   * Encrypts and uploads the certificates.
+   *
+   * @param requestedKey the encryption key; null for a random one
+   * @return the key used
+   */
+  static String uploadCertificates(
+      ClusterSpec cluster, ApiClient api, @Nullable String requestedKey)
+      throws IOException, InterruptedException {
+    PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
+    NetworkSpec network = cluster.network();
+    try (EtcdMembership members =
+        EtcdMembership.connect(List.of(EtcdMembership.clientUrl(network.address())), pki)) {
+      members.updatePeerUrl(
+          EtcdMembership.peerUrl("127.0.0.1"), EtcdMembership.peerUrl(network.address()));
+    }
+    String key = requestedKey == null ? ControlPlaneCertBundle.newKey() : requestedKey;
+    // This token grants no access. It owns the Secret, which is garbage-collected when the token
+    // expires.
+    BootstrapToken ttlToken =
+        TokenCommand.generate(
+            "Proxy for managing TTL for the kubeadm-certs secret",
+            List.of(),
+            List.of(),
+            Optional.of(Instant.now().plus(TTL)));
+    Secret owner = TokenCommand.create(api, ttlToken);
+    new BootstrapResourceWriter(api)
+        .uploadCertificates(
+            ControlPlaneCertBundle.encrypt(ControlPlaneCertBundle.read(pki), key), owner);
+    return key;
+  }
+}

@@ -1,0 +1,63 @@
+package kontiki.node.host.machine;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import kontiki.node.kubelet.files.TreeDeleter;
+
+/** Deletes and inspects directory trees. */
+public final class DirectoryTrees {
+  private static final int MAX_LAYOUT_DEPTH = 12;
+
+  private DirectoryTrees() {}
+
+  /** Deletes a tree without following links. Fails if anything is mounted in it. */
+  public static void delete(Path root) throws IOException {
+    if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    if (!HostMounts.below(root).isEmpty()) {
+      throw new IOException(
+          HostMounts.below(root).getFirst() + " is still mounted: nothing was deleted in " + root);
+    }
+    TreeDeleter.delete(root);
+  }
+
+  /** Deletes the contents of a directory, except for one subtree at any depth. */
+  public static void deleteAllExcept(Path preserved, Path root) throws IOException {
+    if (!Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    try (DirectoryStream<Path> content = Files.newDirectoryStream(root)) {
+      for (Path child : content) {
+        if (!preserved.startsWith(child)) {
+          delete(child);
+        } else if (!preserved.equals(child)) {
+          deleteAllExcept(preserved, child);
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns whether the tree contains anything but directories, which may be mount points for node
+   * disks.
+   */
+  public static boolean containsFile(Path root) throws IOException {
+    // Only volumes are nested deeper, and their paths can be too long to open.
+    try (Stream<Path> all = Files.walk(root, MAX_LAYOUT_DEPTH)) {
+      return all.anyMatch(path ->
+          !Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+              || path.getNameCount() - root.getNameCount() == MAX_LAYOUT_DEPTH);
+    }
+  }
+
+  public static boolean isEmpty(Path directory) throws IOException {
+    try (DirectoryStream<Path> content = Files.newDirectoryStream(directory)) {
+      return !content.iterator().hasNext();
+    }
+  }
+}

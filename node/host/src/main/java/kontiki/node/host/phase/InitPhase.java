@@ -1,0 +1,60 @@
+package kontiki.node.host.phase;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The phases of {@code init} in execution order, named as in kubeadm. */
+public enum InitPhase {
+  PREFLIGHT(true),
+  /**
+   * Keeps existing files, so there is no need to skip it. The same holds for the next two phases.
+   */
+  CERTS(false),
+  KUBECONFIG(false),
+  CONTROL_PLANE(false),
+  SERVICE(true),
+  UPLOAD_CONFIG(true),
+  UPLOAD_CERTS(true),
+  MARK_CONTROL_PLANE(true),
+  BOOTSTRAP_TOKEN(true),
+  SHOW_JOIN_COMMAND(true);
+
+  /** kubeadm phases that Kontiki performs as part of other phases, or does not need. */
+  private static final Set<String> KUBEADM_ONLY =
+      Set.of("etcd", "kubelet-start", "wait-control-plane", "kubelet-finalize", "addon");
+
+  private final boolean isOptional;
+
+  InitPhase(boolean isOptional) {
+    this.isOptional = isOptional;
+  }
+
+  /** Returns whether the phase can be skipped. */
+  boolean isOptional() {
+    return isOptional;
+  }
+
+  /** Returns the name used on the command line. */
+  public String phaseName() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  static Optional<InitPhase> find(String name) {
+    return Arrays.stream(values()).filter(phase -> phase.phaseName().equals(name)).findFirst();
+  }
+
+  /** Returns whether this is a kubeadm phase or sub-phase that has no counterpart here. */
+  static boolean isKubeadmOnly(String name) {
+    return KUBEADM_ONLY.contains(name.replaceFirst("/.*", ""));
+  }
+
+  static String optionalNames() {
+    return Arrays.stream(values())
+        .filter(InitPhase::isOptional)
+        .map(InitPhase::phaseName)
+        .collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,136 @@
+package kontiki.node.host.supervise;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.machine.ClusterProcessFinder;
+import kontiki.node.host.machine.DirectoryTrees;
+import kontiki.node.host.machine.NodeBridgeNetwork;
+import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.pki.ca.CertificateSet;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the cluster on this host and validates data directories. */
+public final class ClusterLocator {
+
+  private ClusterLocator() {}
+
+  /** Returns the given data directory, or else the running cluster's, or else the default. */
+  public static Path dataDirectory(@Nullable Path given) throws IOException {
+    if (given != null) {
+      return given.toAbsolutePath().normalize();
+    }
+    return running().map(ClusterSpec::dataDirectory).orElse(DataDirLayout.DEFAULT_ROOT);
+  }
+
+  /** Returns the cluster that currently has processes or a network on this host. */
+  public static Optional<ClusterSpec> running() throws IOException {
+    return ClusterSpec.read(DataDirLayout.ACTIVE_SPEC).filter(ClusterLocator::isPresent);
+  }
+
+  /** Throws if a cluster with a different data directory is running on this host. */
+  public static void checkNoOtherCluster(Path directory) throws IOException {
+    checkNoOtherCluster(directory, running());
+  }
+
+  static void checkNoOtherCluster(Path directory, Optional<ClusterSpec> running)
+      throws IOException {
+    if (running.isPresent() && !running.get().dataDirectory().equals(directory)) {
+      throw new IOException(
+          "the cluster on this host is in "
+              + running.get().dataDirectory()
+              + ", not in "
+              + directory
+              + ": '"
+              + ProgramName.NAME
+              + " "
+              + running.get().teardownCommand()
+              + " --data-dir "
+              + running.get().dataDirectory()
+              + "' removes it; nothing was changed");
+    }
+  }
+
+  private static boolean isPresent(ClusterSpec spec) {
+    return NodeBridgeNetwork.isPresent(spec)
+        || !new ClusterProcessFinder(spec.id()).all().isEmpty();
+  }
+
+  /**
+   * Returns the cluster with this data directory, even if it is still running after its files were
+   * deleted.
+   */
+  public static Optional<ClusterSpec> find(Path directory) throws IOException {
+    Optional<ClusterSpec> saved = ClusterSpec.read(new DataDirLayout(directory).spec());
+    if (saved.isPresent()) {
+      return saved;
+    }
+    return running().filter(spec -> spec.dataDirectory().equals(directory));
+  }
+
+  /** Throws unless the directory is a cluster's data directory or can become one. */
+  public static void checkDataDirectory(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      return;
+    }
+    if (!Files.isDirectory(directory)) {
+      throw new IOException(directory + " is not a directory: choose another one with --data-dir");
+    }
+    Optional<ClusterSpec> spec = ClusterSpec.read(new DataDirLayout(directory).spec());
+    if (spec.isEmpty() && hasForeignFiles(directory)) {
+      throw new IOException(
+          directory
+              + " is not empty and is not a Kontiki data directory: nothing was changed; choose"
+              + " another one with --data-dir");
+    }
+    if (spec.isPresent() && !spec.get().machineId().equals(ClusterSpec.localMachineId())) {
+      throw new IOException(
+          directory + " belongs to a cluster on another host: choose another one with --data-dir");
+    }
+    if (spec.isPresent() && !spec.get().dataDirectory().equals(directory)) {
+      throw new IOException(
+          directory
+              + " was created as "
+              + spec.get().dataDirectory()
+              + " and its files refer to that path: move it back");
+    }
+  }
+
+  /** Ignores imported CAs and node settings, which may exist before the cluster does. */
+  private static boolean hasForeignFiles(Path directory) throws IOException {
+    Path pki = new DataDirLayout(directory).pki();
+    boolean isOurs =
+        Arrays.stream(CertificateSet.values())
+            .anyMatch(set -> Files.isDirectory(pki.resolve(set.directory())));
+    try (DirectoryStream<Path> content = Files.newDirectoryStream(directory)) {
+      for (Path each : content) {
+        boolean isUserProvided =
+            (isOurs && each.equals(pki))
+                || each.equals(new DataDirLayout(directory).nodeSettings());
+        if (!isUserProvided && DirectoryTrees.containsFile(each)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether a joining host has received all its certificates from the cluster. */
+  public static boolean hasJoined(ClusterSpec spec) {
+    return Files.exists(
+        spec.layout()
+            .pki()
+            .resolve(CertificateSet.API_SERVER_NODE.directory())
+            .resolve(spec.network().node() + ".crt"));
+  }
+
+  public static Optional<ProcessIdentity> supervisor(ClusterSpec spec) {
+    return new ClusterProcessFinder(spec.id()).component(ProcessTopology.SUPERVISOR);
+  }
+}

@@ -1,0 +1,165 @@
+package kontiki.node.host.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ComponentArguments;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.configuration.ComponentFlagValidator;
+import kontiki.node.host.configuration.ConfigurableComponent;
+import kontiki.node.host.supervise.ProcessSpec;
+import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.pki.ca.PkiDirectory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.ParameterException;
+
+class ComponentFlagsTest {
+  @TempDir Path directory;
+
+  @Command
+  private static final class Up {
+    @Mixin ComponentFlags flags = new ComponentFlags();
+  }
+
+  private ClusterSpec cluster() {
+    return new ClusterSpec("i", "m", directory, 1, 1, ProcessMode.SEPARATE, Optional.empty());
+  }
+
+  private static ClusterSpec choose(ClusterSpec cluster, String... words) {
+    return CommandLine.populateCommand(new Up(), words).flags.applyTo(cluster);
+  }
+
+  private List<String> command(ClusterSpec cluster, String process) {
+    return new ProcessTopology(cluster, PkiDirectory.empty(directory.resolve("pki")))
+        .processes().stream()
+            .filter(one -> one.name().equals(process))
+            .findFirst()
+            .orElseThrow()
+            .command();
+  }
+
+  @Test
+  void flagReplacesDefaultAndPersists() throws IOException {
+    choose(
+            cluster(),
+            "--apiserver-arg=--service-node-port-range=80-32767",
+            "--etcd-arg",
+            "quota-backend-bytes=4000000000")
+        .write(cluster().layout().spec());
+    ClusterSpec stored = ClusterSpec.read(cluster().layout().spec()).orElseThrow();
+    assertThat(command(stored, "apiserver"))
+        .filteredOn(word -> word.contains("node-port-range"))
+        .containsExactly("--service-node-port-range=80-32767");
+    assertThat(command(stored, "store-m1")).contains("--quota-backend-bytes=4000000000");
+    assertThat(stored.outbound()).isFalse();
+  }
+
+  @Test
+  void laterFlagsChangeOrRemoveEarlierOnes() {
+    ClusterSpec first =
+        choose(
+            cluster(), "--kubelet-arg=pod-max-pids=100", "--kubelet-arg=container-log-max-files=3");
+    assertThat(choose(first, "--kubelet-arg=pod-max-pids=100")).isEqualTo(first);
+    assertThat(choose(first, "--kubelet-arg=pod-max-pids=200").arguments().of("kubelet"))
+        .containsExactly("container-log-max-files=3", "pod-max-pids=200");
+    assertThat(
+            choose(first, "--kubelet-arg=pod-max-pids-", "--kubelet-arg=container-log-max-files-"))
+        .isEqualTo(cluster());
+  }
+
+  @Test
+  void resolvesRelativePathAgainstWorkingDirectory() {
+    assertThat(
+            ComponentFlagValidator.normalize(
+                ConfigurableComponent.APISERVER, "audit-log-path=audit.log"))
+        .isEqualTo("audit-log-path=" + Path.of("audit.log").toAbsolutePath());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --apiserver-arg=no-such=1                       | there is no flag --no-such
+          --apiserver-arg=secure-port=1                   | Kontiki sets --secure-port itself
+          --apiserver-arg=oidc-issuer-url=https://a.test  | --oidc-client-id must be specified together
+          --apiserver-arg=token-auth-file=/no/such        | there is no file /no/such
+          --apiserver-arg=authorization-mode=Open         | is not one of Node, RBAC
+          --etcd-arg=no-such=1                            | unknown flag --no-such
+          --controllers-arg=concurrent-syncs=many         | is not an int
+          --scheduler-arg=config=/no/such                 | there is no file
+          --kubelet-arg=eviction-hard=memory              | write NAME<VALUE
+          --proxy-arg=@/etc/passwd                        | use NAME=VALUE
+          --proxy-arg=cleanup                             | Kontiki sets --cleanup itself
+          """)
+  void rejectsFlagsThatWouldPreventStartup(String flag, String message) {
+    assertThatThrownBy(() -> choose(cluster(), flag))
+        .isInstanceOf(ParameterException.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void rejectsInvalidAuditPolicy() throws IOException {
+    Path policy =
+        Files.writeString(directory.resolve("audit.yaml"), "kind: Policy\nrules: [{level: All}]\n");
+    assertThatThrownBy(() ->
+            choose(
+                cluster(),
+                "--apiserver-arg=audit-policy-file=" + policy,
+                "--apiserver-arg=audit-log-path=-"))
+        .isInstanceOf(ParameterException.class)
+        .hasMessageContaining(policy.toString());
+  }
+
+  @Test
+  void workerRejectsControlPlaneFlags() {
+    ClusterSpec worker =
+        new ClusterSpec("i", "m", directory, 0, 1, ProcessMode.SHARED, Optional.empty());
+    assertThatThrownBy(() -> choose(worker, "--apiserver-arg=anonymous-auth=false"))
+        .hasMessageContaining("not a control plane");
+  }
+
+  /** A flag that is added to the topology must be reserved, or be listed here as safe to change. */
+  @Test
+  void onlyTuningFlagsCanBeOverridden() {
+    List<String> replaceable = new ArrayList<>();
+    for (ProcessSpec process :
+        new ProcessTopology(cluster(), PkiDirectory.empty(directory.resolve("pki"))).processes()) {
+      for (ConfigurableComponent role : ConfigurableComponent.values()) {
+        process.command().stream()
+            .dropWhile(word -> !word.equals(role.commandName()))
+            .skip(1)
+            .map(ComponentArguments::name)
+            .filter(name -> !role.isReserved(name))
+            .forEach(replaceable::add);
+      }
+    }
+    assertThat(replaceable)
+        .containsOnly(
+            "etcd-compaction-interval",
+            "service-account-issuer",
+            "service-node-port-range",
+            "requestheader-allowed-names",
+            "enable-bootstrap-token-auth",
+            "node-disk-class",
+            "leader-elect-lease-duration",
+            "leader-elect-renew-deadline",
+            "leader-elect-retry-period",
+            "horizontal-pod-autoscaler-sync-period",
+            "cluster-dns",
+            "upstream-dns");
+  }
+}
