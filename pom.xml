@@ -76,6 +76,13 @@
       <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-cluster</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-machine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-supervisor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-bootstrap</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-maintenance</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-doctor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-host</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>chaos</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
@@ -316,6 +323,15 @@
   </build>
 
   <profiles>
+    <!-- Modules that hold only tests. The quick build leaves them out. -->
+    <profile>
+      <id>test-modules</id>
+      <activation><property><name>!quick</name></property></activation>
+      <modules>
+        <module>tests/conformance</module>
+        <module>tests/integration</module>
+      </modules>
+    </profile>
     <!-- Where Maven itself runs on a JDK that fits, javac runs inside its process and stays warm: half
          the processor time. .mvn/jvm.config opens to the checks what they need of javac. -->
     <profile>

@@ -11,6 +11,12 @@
     <module>kubelet</module>
     <module>proxy</module>
     <module>gateway</module>
+    <module>cluster</module>
+    <module>machine</module>
+    <module>supervisor</module>
+    <module>bootstrap</module>
+    <module>maintenance</module>
+    <module>doctor</module>
     <module>host</module>
   </modules>
 </project>

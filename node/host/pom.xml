@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>node</artifactId><version>0.1.0</version></parent>
   <artifactId>node-host</artifactId>
-  <name>Node: host, the executable</name>
+  <name>Node: the kontiki executable</name>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>
@@ -21,8 +21,13 @@
     <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-gateway</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-cluster</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-machine</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-supervisor</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-bootstrap</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-maintenance</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-doctor</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>chaos</artifactId></dependency>
-    <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-toml</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
@@ -65,15 +70,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <!-- Not in the quick build, which would fetch it all the same. -->
-    <profile>
-      <id>tests</id>
-      <activation><property><name>!quick</name></property></activation>
-      <dependencies>
-        <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-        <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -117,7 +117,7 @@ final class MemberProcessImage {
     }
     List<String> bare =
         new ArrayList<>(
-            List.of(executable(), ROOT.resolve("node/host/src/main/package/Bare.java").toString()));
+            List.of(executable(), ROOT.resolve("node/packaging/JarStripper.java").toString()));
     jars().forEach(jar -> bare.add(jar.toString()));
     if (new ProcessBuilder(bare).inheritIO().start().waitFor() != 0) {
       throw new IOException("the members' jars cannot be stripped");

@@ -1,0 +1,207 @@
+package kontiki.integration.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.AccessTarget;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Enforces the style rules that can be checked automatically. */
+class StyleTest {
+  /** Packages and classes that may open a TCP listener, and why. */
+  private static final Set<String> LISTENERS =
+      Set.of(
+          // The shared server. All product listeners are created here, so none can be plaintext.
+          "kontiki.pki.transport",
+          // Resolvers in pods support only plaintext DNS: docs/decisions/0012-cluster-dns.md.
+          "kontiki.node.proxy.dns.DnsTcpServer",
+          // Accepts connections that the kernel redirects to loopback:
+          // docs/decisions/0020-userspace-proxy.md.
+          "kontiki.node.proxy.relay.TcpRelay",
+          // Accepts external traffic, with and without TLS: docs/decisions/0018-gateway.md.
+          "kontiki.node.gateway.wire.GatewayServer",
+          // The local ports of 'ctl port-forward' carry the user's own protocol, on loopback by
+          // default.
+          "kontiki.orchestrator.cli.stream.PortForwarder",
+          // The Unix socket of the fake container runtime used while recording AOT caches.
+          "kontiki.node.host.record.FakeCriServer",
+          // A byte-level proxy between members, on loopback, that cuts and delays their traffic.
+          "kontiki.chaos.fault",
+          // The endpoints of that proxy, on loopback and in the containers' network.
+          "kontiki.chaos.container");
+
+  /** The reviewed suppressions. Nothing else may be suppressed. */
+  private static final Set<String> REVIEWED_SUPPRESSIONS = Set.of();
+
+  private static final Pattern SLEEP =
+      Pattern.compile("Thread\\.sleep|TimeUnit\\.[A-Z]+\\.sleep|LockSupport\\.park");
+  private static final Pattern MOCKS = Pattern.compile("org\\.mockito|easymock|powermock|jmockit");
+
+  @Test
+  void noTestSleepsOrMocks() throws IOException {
+    List<String> wrong = new ArrayList<>();
+    for (ModuleGraph.Module module : ModuleGraph.ALL_MODULES) {
+      for (Path file : ModuleGraph.javaFiles(module.testSources())) {
+        if (file.endsWith("StyleTest.java")) {
+          continue;
+        }
+        String text = Files.readString(file);
+        if (SLEEP.matcher(text).find() || MOCKS.matcher(text).find()) {
+          wrong.add(ModuleGraph.ROOT.relativize(file).toString());
+        }
+      }
+    }
+    assertThat(wrong).as("tests that sleep (wait for a condition) or mock").isEmpty();
+  }
+
+  @Test
+  void allSuppressionsAreReviewed() throws IOException {
+    List<String> wrong = new ArrayList<>();
+    for (ModuleGraph.Module module : ModuleGraph.MODULES) {
+      for (Path file : ModuleGraph.javaFiles(module.sources())) {
+        String name = ModuleGraph.ROOT.relativize(file).toString();
+        if (Files.readString(file).contains("@SuppressWarnings")
+            && !REVIEWED_SUPPRESSIONS.contains(name)) {
+          wrong.add(name);
+        }
+      }
+    }
+    assertThat(wrong).as("suppressions that are not in the reviewed list").isEmpty();
+  }
+
+  @Test
+  void replicatedCodeNeverIteratesInHashOrder() {
+    assertThat(
+            accesses(
+                "kvstore/mvcc",
+                target ->
+                    Set.of("java.util.HashMap", "java.util.HashSet")
+                            .contains(target.getOwner().getName())
+                        || (Set.of("java.util.Map", "java.util.Set")
+                                .contains(target.getOwner().getName())
+                            && Set.of("of", "ofEntries", "copyOf").contains(target.getName()))))
+        .isEmpty();
+  }
+
+  @Test
+  void pureModulesHaveNoClockRandomnessThreadOrSocket() {
+    for (String pure : List.of("kvstore/mvcc", "orchestrator/api")) {
+      assertThat(accesses(pure, StyleTest::isEffect)).as("effects in %s", pure).isEmpty();
+    }
+  }
+
+  @Test
+  void onlyTheTransportOpensTcpListeners() {
+    Set<String> listeners =
+        Set.of(
+            "java.net.ServerSocket",
+            "java.nio.channels.ServerSocketChannel",
+            "java.nio.channels.AsynchronousServerSocketChannel",
+            "javax.net.ServerSocketFactory",
+            "javax.net.ssl.SSLServerSocketFactory",
+            "com.sun.net.httpserver.HttpServer",
+            "io.netty.bootstrap.ServerBootstrap",
+            "io.grpc.netty.NettyServerBuilder");
+    assertThat(
+            accesses(
+                target -> listeners.contains(target.getOwner().getName()),
+                one -> LISTENERS.stream().noneMatch(allowed -> ModuleGraph.isIn(one, allowed))))
+        .isEmpty();
+  }
+
+  /**
+   * Plaintext ports and unverified peers must be explicit choices, made by the datastore's
+   * operator.
+   */
+  @Test
+  void onlyTheStoreAllowsPlaintextOrUnverifiedPeers() {
+    Set<String> without = Set.of("listenPlain", "believing");
+    assertThat(
+            accesses(
+                target ->
+                    without.contains(target.getName())
+                        && ModuleGraph.isIn(target.getOwner().getName(), "kontiki.pki.transport"),
+                one ->
+                    !one.startsWith("kontiki.kvstore.server.ClientListeners")
+                        // External load balancers call health check node ports without TLS, as
+                        // Kubernetes specifies.
+                        && !one.startsWith("kontiki.node.proxy.ServiceHealthServer")
+                        // Enabled by --insecure-skip-tls-verify.
+                        && !one.equals("kontiki.kvstore.cli.ConnectionConfig")
+                        && !one.startsWith("kontiki.kvstore.server.MemberCertificates")))
+        .isEmpty();
+  }
+
+  @Test
+  void onlyOneClassParsesCertificateSubjects() {
+    assertThat(
+            accesses(
+                target ->
+                    target.getOwner().getName().startsWith("javax.naming.ldap.")
+                        || target.getName().equals("getRDNs"),
+                one -> true))
+        .as("use CertificateSubject")
+        .isEmpty();
+  }
+
+  @Test
+  void userRegexesAreSizeCheckedBeforeCompiling() {
+    assertThat(
+            accesses(
+                target ->
+                    target.getOwner().getName().equals("com.google.re2j.Pattern")
+                        && target.getName().equals("compile"),
+                one -> !one.equals("kontiki.orchestrator.api.value.RegularExpressions")))
+        .as("use RegularExpressions.compile")
+        .isEmpty();
+  }
+
+  /** Returns the forbidden accesses in the classes of all modules. */
+  private static List<String> accesses(
+      Predicate<AccessTarget> forbidden, Predicate<String> isForbiddenTo) {
+    return ModuleGraph.MODULES.stream()
+        .flatMap(module -> ModuleClassFiles.of(module).stream())
+        .filter(one -> isForbiddenTo.test(one.getName()))
+        .flatMap(one -> one.getAccessesFromSelf().stream())
+        .filter(access -> forbidden.test(access.getTarget()))
+        .map(JavaAccess::getDescription)
+        .toList();
+  }
+
+  private static boolean isEffect(AccessTarget target) {
+    String owner = target.getOwner().getName();
+    String name = target.getName();
+    return switch (owner) {
+      case "java.lang.System" -> name.equals("currentTimeMillis") || name.equals("nanoTime");
+      case "java.lang.Math" -> name.equals("random");
+      case "java.time.Instant", "java.time.LocalDateTime", "java.time.ZonedDateTime" ->
+          name.equals("now");
+      case "java.util.UUID" -> name.equals("randomUUID");
+      case "java.lang.Thread" -> !name.equals("currentThread") && !name.equals("interrupt");
+      default ->
+          owner.equals("java.util.Random")
+              || owner.equals("java.security.SecureRandom")
+              || owner.equals("java.util.concurrent.ThreadLocalRandom")
+              || owner.equals("java.util.concurrent.Executors")
+              || owner.startsWith("java.net.Socket")
+              || owner.equals("java.io.FileOutputStream")
+              || owner.equals("java.io.FileInputStream");
+    };
+  }
+
+  private static List<String> accesses(String directory, Predicate<AccessTarget> forbidden) {
+    return ModuleClassFiles.of(directory).stream()
+        .flatMap(one -> one.getAccessesFromSelf().stream())
+        .filter(access -> forbidden.test(access.getTarget()))
+        .map(JavaAccess::getDescription)
+        .toList();
+  }
+}

@@ -1,0 +1,186 @@
+package kontiki.integration.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509CRL;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import kontiki.node.host.Main;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.plane.ControlPlaneCertBundle;
+import kontiki.node.host.supervise.LocalCertificateRenewer;
+import kontiki.node.host.trust.CaSyncLoop;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Resource;
+import kontiki.pki.ca.AuthorityFiles;
+import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.ClusterPlan;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.Renewal;
+import kontiki.pki.ca.Revocations;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests that changes made by {@code kontiki pki} on one control plane reach the others through a
+ * real API server.
+ */
+@ExtendWith(SharedControlPlaneExtension.class)
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class CaSyncTest {
+  /** A set that no component of the test control plane uses. */
+  private static final CertificateSet SET = CertificateSet.NODE;
+
+  private static final InstantSource CLOCK = InstantSource.system();
+
+  /** A control plane's certificates, and the supervisor tasks that maintain them. */
+  private record ControlPlaneHost(
+      PkiDirectory pki, LocalCertificateRenewer renewer, CaSyncLoop watch) {
+    static ControlPlaneHost of(String name, Path directory, PkiDirectory pki) {
+      NetworkSpec network =
+          new NetworkSpec(
+              name,
+              "10.9.9.9",
+              "10.9.9.9:6443",
+              List.of(),
+              "10.244.0.0/16",
+              "10.96.0.0/16",
+              "cluster.local");
+      ClusterSpec spec =
+          new ClusterSpec("i", "m", directory, 1, 1, ProcessMode.SHARED, Optional.empty(), network);
+      LocalCertificateRenewer renewer = new LocalCertificateRenewer(spec.layout(), pki, CLOCK);
+      return new ControlPlaneHost(pki, renewer, new CaSyncLoop(spec, pki, renewer, CLOCK));
+    }
+
+    void run(String... arguments) {
+      StringWriter output = new StringWriter();
+      PrintWriter out = new PrintWriter(output, true);
+      String[] words = new String[arguments.length + 3];
+      words[0] = "pki";
+      System.arraycopy(arguments, 0, words, 1, arguments.length);
+      words[words.length - 2] = "--dir";
+      words[words.length - 1] = pki.root().toString();
+      assertThat(Main.run(out, out, words)).as(output.toString()).isZero();
+    }
+
+    /** Runs the supervisor's periodic work. */
+    void sync(ApiClient api) throws IOException {
+      watch.syncOnce(api);
+      renewer.tick(CLOCK.instant());
+      watch.syncOnce(api);
+    }
+
+    String digest() {
+      return AuthorityFiles.read(pki, SET).digest();
+    }
+
+    List<X509CRL> revoked() throws IOException {
+      Path lists = Revocations.beside(pki.authority(SET));
+      return Revocations.parse(Files.readAllBytes(lists), lists.toString());
+    }
+  }
+
+  @TempDir Path directory;
+  private ControlPlaneHost first;
+  private ControlPlaneHost second;
+
+  /** The second control plane starts with the files that {@code join --control-plane} provides. */
+  @BeforeEach
+  void setUp(TestControlPlane cluster) throws Exception {
+    first = ControlPlaneHost.of("first", directory.resolve("first"), cluster.pki());
+    Path root = Files.createDirectories(directory.resolve("second")).resolve("pki");
+    ControlPlaneCertBundle.write(
+        ControlPlaneCertBundle.read(cluster.pki()), PkiDirectory.empty(root));
+    ClusterPlan plan = ClusterPlan.of(List.of(), List.of(), List.of());
+    second =
+        ControlPlaneHost.of(
+            "second", directory.resolve("second"), PkiDirectory.create(root, plan, CLOCK));
+    try (ApiClient api = cluster.admin()) {
+      for (String name : List.of("first", "second")) {
+        if (api.resource(Node.class).find(name).isEmpty()) {
+          Node unused =
+              api.resource(Node.class)
+                  .create(new NodeBuilder().withNewMetadata().withName(name).endMetadata().build());
+        }
+      }
+      first.sync(api);
+      second.sync(api);
+    }
+    assertThat(second.digest()).isEqualTo(first.digest());
+  }
+
+  private static String annotation(ApiClient api, String node) {
+    return annotation(api, node, "kontiki.io/authorities");
+  }
+
+  private static String annotation(ApiClient api, String node, String annotation) {
+    return api.resource(Node.class).get(node).getMetadata().getAnnotations().get(annotation);
+  }
+
+  @Test
+  void newCaReachesOtherControlPlane(TestControlPlane cluster) throws Exception {
+    String old = Files.readString(first.pki.authority(SET));
+    try (ApiClient api = cluster.admin()) {
+      Resource<Secret> secrets = api.resource(Secret.class).inNamespace("kube-system");
+      Map<String, String> earlier = secrets.get("kontiki-authorities").getData();
+      for (int phase = 0; phase < 3; phase++) {
+        first.run("rotate", SET.directory(), "--step");
+        assertThat(second.digest()).isNotEqualTo(first.digest());
+        first.sync(api);
+        second.sync(api);
+        assertThat(second.digest()).isEqualTo(first.digest());
+        assertThat(new Renewal(second.pki, CLOCK).outdated()).isEmpty();
+        assertThat(annotation(api, "second"))
+            .contains(SET.directory() + "=")
+            .isEqualTo(annotation(api, "first"));
+        assertThat(annotation(api, "second", CertificateEnds.ANNOTATION))
+            .isEqualTo(CertificateEnds.of(second.pki).text());
+        second.run("verify");
+      }
+      // Simulates a datastore that was restored from a backup.
+      String present = first.digest();
+      Secret unused = secrets.mergePatch("kontiki-authorities", Map.of("data", earlier));
+      second.sync(api);
+      first.sync(api);
+      assertThat(first.digest()).isEqualTo(second.digest()).isEqualTo(present);
+    }
+    assertThat(Files.readString(second.pki.authority(SET))).doesNotContain(old);
+    assertThat(second.pki.root().resolve("node/next/ca.key")).doesNotExist();
+  }
+
+  /** Both change at the same time, and neither change is lost. */
+  @Test
+  void revocationReachesAllControlPlanes(TestControlPlane cluster) throws Exception {
+    first.run("revoke", SET.directory(), "--serial", "a1");
+    second.run("revoke", SET.directory(), "--serial", "b2");
+    try (ApiClient api = cluster.admin()) {
+      first.sync(api);
+      second.sync(api);
+      first.sync(api);
+    }
+    assertThat(first.digest()).isEqualTo(second.digest());
+    for (String serial : List.of("a1", "b2")) {
+      BigInteger number = new BigInteger(serial, 16);
+      assertThat(first.revoked())
+          .anyMatch(list -> list.getRevokedCertificate(number) != null, serial);
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package kontiki.integration.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import kontiki.kvstore.api.pb.Member;
+import kontiki.node.host.cluster.CertificatePlanner;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.EtcdJoinState;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.machine.ConditionPoller;
+import kontiki.node.host.plane.ControlPlaneCertBundle;
+import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.pki.ca.PkiDirectory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests adding and removing etcd members with the flags that control planes use. Each host is
+ * simulated by a loopback address.
+ */
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class EtcdMembershipChangeTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  @TempDir private Path directory;
+
+  private ClusterSpec machine(int number) throws IOException {
+    String address = "127.0.9." + number;
+    Path data = Files.createDirectories(directory.resolve("n" + number));
+    return new ClusterSpec(
+        "id" + number,
+        "m",
+        data,
+        1,
+        1,
+        ProcessMode.SEPARATE,
+        Optional.empty(),
+        new NetworkSpec(
+            "n" + number,
+            address,
+            address + ":6443",
+            List.of(),
+            "10.244.0.0/16",
+            "10.96.0.0/16",
+            "cluster.local"));
+  }
+
+  /** Starts the process of an etcd member as the supervisor would. */
+  static ComponentProcess start(ClusterSpec spec, PkiDirectory pki) throws IOException {
+    List<String> command = new ProcessTopology(spec, pki).processes().getFirst().command();
+    // The simulated hosts all share 127.0.0.1.
+    List<String> arguments =
+        command.subList(command.indexOf("etcd"), command.size()).stream()
+            .map(word -> word.replace("=https://127.0.0.1:2379,", "="))
+            .toList();
+    return ComponentProcess.start(spec.dataDirectory(), "info", arguments);
+  }
+
+  private static void awaitServing(ComponentProcess member) throws InterruptedException {
+    awaitServing(member, "127.0.9.");
+  }
+
+  static void awaitServing(ComponentProcess member, String address) throws InterruptedException {
+    String line = member.line(each -> each.contains("listening address="));
+    assertThat(line).contains(address);
+  }
+
+  private PkiDirectory certificates(ClusterSpec spec, PkiDirectory first) throws IOException {
+    PkiDirectory own = PkiDirectory.empty(spec.layout().pki());
+    ControlPlaneCertBundle.write(ControlPlaneCertBundle.read(first), own);
+    return PkiDirectory.create(own.root(), CertificatePlanner.plan(spec), InstantSource.system());
+  }
+
+  private static String peer(ClusterSpec spec) {
+    return EtcdMembership.peerUrl(spec.network().address());
+  }
+
+  private static List<String> client(ClusterSpec spec) {
+    return List.of(EtcdMembership.clientUrl(spec.network().address()));
+  }
+
+  private static long voters(List<Member> members) {
+    return members.stream().filter(EtcdMembership::isVoter).count();
+  }
+
+  @Test
+  void joinsKeepQuorumAndAnyMemberCanLeave() throws Exception {
+    ClusterSpec one = machine(1);
+    PkiDirectory pki =
+        PkiDirectory.create(
+            one.layout().pki(), CertificatePlanner.plan(one), InstantSource.system());
+    try (ComponentProcess first = start(one, pki)) {
+      awaitServing(first);
+      ClusterSpec two = machine(2);
+      PkiDirectory pkiOfTwo = certificates(two, pki);
+      try (EtcdMembership members = EtcdMembership.connect(client(one), pkiOfTwo)) {
+        String all = members.addLearner("n2", peer(two));
+        // Members are ordered by their IDs, which are random.
+        assertThat(all.split(",")).containsExactlyInAnyOrder("m1=" + peer(one), "n2=" + peer(two));
+        Optional<String> through = members.soleVoterUrl();
+        assertThat(through).contains(client(one).getFirst());
+        two = two.withJoined(new EtcdJoinState(all, through));
+        try (ComponentProcess second = start(two, pkiOfTwo)) {
+          awaitServing(second);
+          assertThat(members.promoteWhenReady(peer(two))).as("two would both be needed").isFalse();
+        }
+        // The member is down, and the datastore still serves requests.
+        assertThat(voters(members.all())).isOne();
+      }
+      try (ComponentProcess second = start(two, pkiOfTwo)) {
+        third(one, pki, two);
+        awaitServing(second);
+      }
+    }
+  }
+
+  private void third(ClusterSpec one, PkiDirectory pki, ClusterSpec two) throws Exception {
+    ClusterSpec three = machine(3);
+    PkiDirectory pkiOfThree = certificates(three, pki);
+    String all;
+    try (EtcdMembership members = EtcdMembership.connect(client(one), pkiOfThree)) {
+      all = members.addLearner("n3", peer(three));
+      assertThat(all).contains("n2=" + peer(two), "n3=" + peer(three));
+      assertThat(voters(members.all())).isEqualTo(2);
+      assertThat(members.soleVoterUrl()).isEmpty();
+    }
+    three = three.withJoined(new EtcdJoinState(all, Optional.empty()));
+    try (ComponentProcess third = start(three, pkiOfThree)) {
+      awaitServing(third);
+      try (EtcdMembership members = EtcdMembership.connect(client(one), pkiOfThree)) {
+        assertThat(members.promoteWhenReady(peer(three))).isTrue();
+        assertThat(voters(members.all())).isEqualTo(3);
+      }
+      assertThat(EtcdMembership.quorumStatus(client(three), pkiOfThree).text())
+          .startsWith("Datastore: 3 members, ")
+          .contains("m1", "n2", "n3")
+          .endsWith("It survives the loss of 1.");
+      // The first host leaves, and a permanently lost host is replaced.
+      try (EtcdMembership members = EtcdMembership.connect(client(three), pkiOfThree)) {
+        assertThat(members.leave(peer(one))).isTrue();
+        assertThat(members.all()).extracting(Member::getName).containsExactlyInAnyOrder("n2", "n3");
+      }
+      List<String> left = client(two);
+      assertThat(
+              ConditionPoller.until(
+                  TIMEOUT,
+                  () -> {
+                    try {
+                      return EtcdMembership.listMembers(left, pkiOfThree).size() == 2;
+                    } catch (IOException notYet) {
+                      return false;
+                    }
+                  }))
+          .isTrue();
+    }
+  }
+
+  @Test
+  void reportsUnreachableMember() throws IOException {
+    ClusterSpec one = machine(7);
+    PkiDirectory pki =
+        PkiDirectory.create(
+            one.layout().pki(), CertificatePlanner.plan(one), InstantSource.system());
+    assertThatThrownBy(() -> EtcdMembership.connect(client(one), pki))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("no etcd member responds at https://127.0.9.7:2379");
+  }
+}

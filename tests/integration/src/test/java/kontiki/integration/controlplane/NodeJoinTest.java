@@ -1,0 +1,253 @@
+package kontiki.integration.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import kontiki.node.host.Main;
+import kontiki.node.host.cluster.BootstrapResourceWriter;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.IngressConfig;
+import kontiki.node.host.cluster.KubeadmConfigMap;
+import kontiki.node.host.cluster.KubeconfigGenerator;
+import kontiki.node.host.cluster.KubeletConfigMap;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.join.CsrCertificateRenewer;
+import kontiki.node.host.join.DiscoveredCluster;
+import kontiki.node.host.join.NodeCertificateRequester;
+import kontiki.node.host.join.TokenDiscovery;
+import kontiki.node.host.machine.ConditionPoller;
+import kontiki.node.host.plane.ControlPlaneCertBundle;
+import kontiki.node.host.supervise.LocalCertificateRenewer;
+import kontiki.node.host.trust.CaSyncLoop;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.DeleteOptions;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.orchestrator.client.ListOptions;
+import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.Revocations;
+import kontiki.pki.ca.SignedText;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests joining with a bootstrap token and renewing the node's certificates, against real
+ * components.
+ */
+@ExtendWith(SharedControlPlaneExtension.class)
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class NodeJoinTest {
+  private static final CertificateSet NODES = CertificateSet.API_SERVER_NODE;
+
+  @TempDir Path directory;
+
+  private static String run(String... arguments) {
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    int code = Main.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
+    assertThat(code).as(err.toString()).isZero();
+    return out.toString().strip();
+  }
+
+  private static NetworkSpec site(String server) {
+    return new NetworkSpec(
+        "n1", "10.9.9.1", server, List.of(), "10.244.0.0/16", "10.96.0.0/16", "cluster.local");
+  }
+
+  @Test
+  void tokenGrantsOnlyNodeIdentity(TestControlPlane cluster) throws Exception {
+    String admin = cluster.adminKubeconfig().toString();
+    String server = KubeConfig.load(cluster.adminKubeconfig()).connection().server().getAuthority();
+    try (ApiClient api = cluster.admin()) {
+      new BootstrapResourceWriter(api).write(site(server), IngressConfig.NONE, cluster.pki());
+      KubeletConfigMap.publishCommonConfig(api, "for all");
+      new BootstrapResourceWriter(api).write(site(server), IngressConfig.NONE, cluster.pki());
+    }
+    String[] words =
+        run("token", "create", "--print-join-command", "--kubeconfig", admin).split(" ");
+    assertThat(words).startsWith("./kontiki", "join", server, "--token").hasSize(7);
+    BootstrapToken token = BootstrapToken.parse(words[4]);
+    List<String> pins = List.of(words[6]);
+    assertThat(run("token", "list", "--kubeconfig", admin))
+        .containsPattern(token.text() + "   23h   \\S+Z   authentication,signing   <none> ")
+        .endsWith(BootstrapResourceWriter.BOOTSTRAP_GROUP);
+
+    BootstrapToken mistyped = BootstrapToken.parse(token.id() + ".aaaaaaaaaaaaaaaa");
+    assertThatThrownBy(() -> new TokenDiscovery(server, mistyped, pins).discover())
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("is not signed with this token");
+    List<String> others = List.of("sha256:" + "0".repeat(64));
+    assertThatThrownBy(() -> new TokenDiscovery(server, token, others).discover())
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("does not match --discovery-token-ca-cert-hash");
+
+    DiscoveredCluster target = new TokenDiscovery(server, token, pins).discover();
+    ClusterSpec spec =
+        new ClusterSpec(
+            "i", "m", directory, 0, 1, ProcessMode.SHARED, Optional.empty(), site(server));
+    PkiDirectory own = PkiDirectory.empty(spec.layout().pki());
+    NodeCertificateRequester order = new NodeCertificateRequester(own, "n1", _ -> {});
+    own.trust(CertificateSet.API_SERVER, target.caPem());
+    try (ApiClient newcomer = ApiClient.connect(target.bootstrapKubeconfig(token, server))) {
+      KubeadmConfigMap settings = KubeadmConfigMap.read(newcomer);
+      assertThat(settings.podCidr()).isEqualTo("10.244.0.0/16");
+      assertThat(KubeletConfigMap.readCommonConfig(newcomer)).isEqualTo("for all");
+      own.trust(NODES, settings.kubeletClientCa());
+      own.trust(CertificateSet.NODE, settings.nodeCa());
+      order.requestClientCertificate(newcomer);
+    }
+    new KubeconfigGenerator(own, spec.network()).write(spec);
+    Path kubeconfig = spec.layout().kubeconfig("n1-kubelet");
+    try (ApiClient node = ApiClient.connect(KubeConfig.load(kubeconfig))) {
+      order.requestServingCertificate(node, List.of("10.9.9.1"));
+      order.requestNodeToNodeCertificate(node, List.of("10.9.9.1"));
+      assertThat(signer(own, cluster)).as("other nodes know it by its name").isEqualTo("n1");
+      assertThat(node.resource(Service.class).list(ListOptions.ALL).items()).isNotEmpty();
+      assertThatThrownBy(() -> node.resource(Secret.class).list(ListOptions.ALL))
+          .isInstanceOf(ApiException.class)
+          .matches(refusal -> ((ApiException) refusal).isForbidden());
+      assertReceivesRevocations(cluster, spec, own, node);
+    }
+    assertRenews(own, kubeconfig);
+    assertThat(run("token", "delete", token.id(), "--kubeconfig", admin))
+        .isEqualTo("bootstrap token \"" + token.id() + "\" deleted");
+  }
+
+  private static String signer(PkiDirectory own, TestControlPlane cluster) throws IOException {
+    CertificateSet set = CertificateSet.NODE;
+    String signature = SignedText.sign("text", own.certificate(set, "n1"), own.key(set, "n1"));
+    return SignedText.signer("text", signature, cluster.pki().authority(set), Instant.now());
+  }
+
+  /** Upload the certificates as {@code init phase upload-certs} does. */
+  @Test
+  void additionalControlPlaneGetsEncryptedCas(TestControlPlane cluster) throws Exception {
+    String server = KubeConfig.load(cluster.adminKubeconfig()).connection().server().getAuthority();
+    String key = ControlPlaneCertBundle.newKey();
+    String[] words;
+    Secret owner;
+    try (ApiClient api = cluster.admin()) {
+      new BootstrapResourceWriter(api).write(site(server), IngressConfig.NONE, cluster.pki());
+      owner =
+          api.resource(Secret.class)
+              .inNamespace("kube-system")
+              .create(
+                  new BootstrapToken(
+                          "clocks",
+                          "0123456789abcdef",
+                          "",
+                          List.of(),
+                          List.of(),
+                          Optional.of(Instant.now().plus(Duration.ofHours(2))))
+                      .toSecret());
+      new BootstrapResourceWriter(api)
+          .uploadCertificates(
+              ControlPlaneCertBundle.encrypt(ControlPlaneCertBundle.read(cluster.pki()), key),
+              owner);
+      words =
+          run(
+                  "token",
+                  "create",
+                  "--print-join-command",
+                  "--certificate-key",
+                  key,
+                  "--kubeconfig",
+                  cluster.adminKubeconfig().toString())
+              .split(" ");
+    }
+    assertThat(words).endsWith("--control-plane", "--certificate-key", key);
+    BootstrapToken token = BootstrapToken.parse(words[4]);
+    DiscoveredCluster target = new TokenDiscovery(server, token, List.of(words[6])).discover();
+    try (ApiClient newcomer = ApiClient.connect(target.bootstrapKubeconfig(token, server));
+        ApiClient admin = cluster.admin()) {
+      Resource<Secret> secrets = newcomer.resource(Secret.class).inNamespace("kube-system");
+      Secret shared = secrets.get(BootstrapResourceWriter.CERTS_SECRET);
+      assertThat(ControlPlaneCertBundle.decrypt(shared.getData(), key))
+          .containsAllEntriesOf(ControlPlaneCertBundle.read(cluster.pki()));
+      assertThatThrownBy(() -> secrets.get(owner.getMetadata().getName()))
+          .isInstanceOf(ApiException.class);
+      // The Secret is owned by a token, and is deleted when that token expires.
+      boolean unused =
+          admin
+              .resource(Secret.class)
+              .inNamespace("kube-system")
+              .deleteIfPresent(owner.getMetadata().getName(), DeleteOptions.DEFAULT);
+      assertThat(
+              ConditionPoller.until(
+                  Duration.ofMinutes(2),
+                  () -> secrets.find(BootstrapResourceWriter.CERTS_SECRET).isEmpty()))
+          .isTrue();
+    }
+  }
+
+  /**
+   * Asserts that the node learns of revocations from the ConfigMap that the control plane
+   * publishes.
+   */
+  private static void assertReceivesRevocations(
+      TestControlPlane cluster, ClusterSpec spec, PkiDirectory own, ApiClient node)
+      throws Exception {
+    InstantSource clock = InstantSource.system();
+    List<CertificateSet> sets = List.of(NODES, CertificateSet.NODE);
+    String root = cluster.pki().root().toString();
+    for (CertificateSet set : sets) {
+      run("pki", "revoke", set.directory(), "--serial", "5", "--dir", root);
+    }
+    ClusterSpec plane =
+        new ClusterSpec(
+            "i",
+            "m",
+            spec.dataDirectory(),
+            1,
+            1,
+            ProcessMode.SHARED,
+            Optional.empty(),
+            spec.network());
+    LocalCertificateRenewer keeper =
+        new LocalCertificateRenewer(plane.layout(), cluster.pki(), clock);
+    try (ApiClient admin = cluster.admin()) {
+      new CaSyncLoop(plane, cluster.pki(), keeper, clock).syncOnce(admin);
+    }
+    new CaSyncLoop(spec, own, keeper, clock).syncOnce(node);
+    for (CertificateSet set : sets) {
+      assertThat(Revocations.beside(own.authority(set)))
+          .hasSameTextualContentAs(Revocations.beside(cluster.pki().authority(set)));
+      assertThat(own.authorityKey(set)).doesNotExist();
+    }
+  }
+
+  /** Asserts that the node renews with its current certificate after two thirds of its lifetime. */
+  private static void assertRenews(PkiDirectory own, Path kubeconfig) throws IOException {
+    Instant due = Instant.now().plus(Duration.ofDays(250));
+    String client = Files.readString(own.key(NODES, "n1-client"));
+    String serving = Files.readString(own.key(NODES, "n1"));
+    String among = Files.readString(own.key(CertificateSet.NODE, "n1"));
+    InstantSource clock = InstantSource.fixed(due);
+    CsrCertificateRenewer renewal =
+        new CsrCertificateRenewer(kubeconfig, own, "n1", List.of("10.9.9.1"), clock);
+    renewal.tick(due.plus(Duration.ofHours(2)));
+    assertThat(ConditionPoller.until(Duration.ofMinutes(2), () -> !renewal.isRenewing())).isTrue();
+    assertThat(own.key(NODES, "n1-client")).content().isNotEqualTo(client);
+    assertThat(own.key(NODES, "n1")).content().isNotEqualTo(serving);
+    assertThat(own.key(CertificateSet.NODE, "n1")).content().isNotEqualTo(among);
+  }
+}

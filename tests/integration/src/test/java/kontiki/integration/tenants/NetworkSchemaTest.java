@@ -1,0 +1,51 @@
+package kontiki.integration.tenants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** No field of a Service, an Ingress or a NetworkPolicy is silently ignored. */
+class NetworkSchemaTest {
+  private static final String REGISTRY =
+      "orchestrator/apiserver/src/main/java/kontiki/orchestrator/apiserver/registry/";
+
+  @Test
+  void service() throws IOException {
+    SchemaCoverage coverage =
+        new SchemaCoverage("v1", "Service")
+            .readBy("node/proxy", "node/gateway", "orchestrator/controllers")
+            .implementedIn(REGISTRY + "ServiceFamilies.java", "ServiceSpec.ipFamilyPolicy")
+            .implementedIn(
+                REGISTRY + "ServiceStrategy.java", "ServiceSpec.allocateLoadBalancerNodePorts");
+    assertThat(coverage.ignoredFields()).isEmpty();
+  }
+
+  @Test
+  void ingress() {
+    SchemaCoverage coverage =
+        new SchemaCoverage("networking.k8s.io/v1", "Ingress")
+            .readBy("node/gateway")
+            .warnedOf(
+                "IngressBackend.resource",
+                "{'rules':[{'http':{'paths':[{'backend':{'resource':{'kind':'Bucket'}}}]}}]}");
+    assertThat(coverage.ignoredFields()).isEmpty();
+  }
+
+  @Test
+  void networkPolicy() {
+    SchemaCoverage coverage =
+        new SchemaCoverage("networking.k8s.io/v1", "NetworkPolicy")
+            .readBy("node/proxy", "orchestrator/client");
+    assertThat(coverage.ignoredFields()).isEmpty();
+  }
+
+  @Test
+  void detectsFieldThatNoComponentReads() {
+    assertThat(
+            new SchemaCoverage("networking.k8s.io/v1", "Ingress")
+                .readBy("node/proxy")
+                .ignoredFields())
+        .contains("IngressSpec.tls");
+  }
+}

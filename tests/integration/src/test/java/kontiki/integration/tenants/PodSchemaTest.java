@@ -1,0 +1,109 @@
+package kontiki.integration.tenants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** No field of a Pod's spec is silently ignored. */
+class PodSchemaTest {
+  private static final String API = "orchestrator/api/src/main/java/kontiki/orchestrator/api/";
+  private static final String ADMISSION =
+      "orchestrator/apiserver/src/main/java/kontiki/orchestrator/apiserver/admission/";
+  private static final List<String> VOLUME_TYPES =
+      List.of(
+          "awsElasticBlockStore",
+          "azureDisk",
+          "azureFile",
+          "cephfs",
+          "cinder",
+          "fc",
+          "flexVolume",
+          "flocker",
+          "gcePersistentDisk",
+          "gitRepo",
+          "glusterfs",
+          "iscsi",
+          "photonPersistentDisk",
+          "portworxVolume",
+          "quobyte",
+          "rbd",
+          "scaleIO",
+          "vsphereVolume");
+
+  private final SchemaCoverage coverage = new SchemaCoverage("v1", "Pod");
+
+  @Test
+  void everyFieldIsImplementedOrReported() throws IOException {
+    coverage.readBy(
+        "node/kubelet",
+        "orchestrator/scheduler",
+        "orchestrator/client",
+        "orchestrator/controllers");
+    handledByTheApiServer();
+    warnedOf();
+
+    assertThat(coverage.ignoredFields()).isEmpty();
+  }
+
+  private void handledByTheApiServer() throws IOException {
+    coverage
+        .implementedIn(
+            ADMISSION + "ServiceAccountAdmission.java", "PodSpec.automountServiceAccountToken")
+        .implementedIn(API + "defaults/PodDefaults.java", "PodSpec.serviceAccount")
+        // Validation rejects these.
+        .implementedIn(
+            API + "validation/ContainerValidation.java",
+            "EphemeralContainer.lifecycle",
+            "EphemeralContainer.livenessProbe",
+            "EphemeralContainer.ports",
+            "EphemeralContainer.readinessProbe",
+            "EphemeralContainer.resizePolicy",
+            "EphemeralContainer.resources",
+            "EphemeralContainer.restartPolicy",
+            "EphemeralContainer.startupProbe")
+        // Its warning spells it storageOS, as Kubernetes does.
+        .implementedIn(API + "validation/PodWarnings.java", "Volume.storageos");
+  }
+
+  private void warnedOf() {
+    VOLUME_TYPES.forEach(
+        type -> coverage.warnedOf("Volume." + type, "{'volumes':[{'" + type + "':{}}]}"));
+    String windows = "'securityContext':{'windowsOptions':{'runAsUserName':'a'}}";
+    String rules = "[{'restartPolicyRules':[{'action':'Restart'}]}]";
+    coverage
+        .warnedOf("Container.restartPolicyRules", "{'containers':" + rules + "}")
+        .warnedOf("EphemeralContainer.restartPolicyRules", "{'ephemeralContainers':" + rules + "}")
+        .warnedOf("Lifecycle.stopSignal", "{'containers':[{'lifecycle':{'stopSignal':'SIGHUP'}}]}")
+        .warnedOf(
+            "LifecycleHandler.tcpSocket",
+            "{'containers':[{'lifecycle':{'preStop':{'tcpSocket':{'port':1}}}}]}")
+        .warnedOf(
+            "PodSecurityContext.seLinuxChangePolicy",
+            "{'securityContext':{'seLinuxChangePolicy':'MountOption'}}")
+        .warnedOf("PodSecurityContext.windowsOptions", "{" + windows + "}")
+        .warnedOf("SecurityContext.windowsOptions", "{'containers':[{" + windows + "}]}")
+        .warnedOf(
+            "ObjectFieldSelector.apiVersion",
+            "{'containers':[{'env':[{'valueFrom':{'fieldRef':{'apiVersion':'v2'}}}]}]}")
+        .warnedOf(
+            "PersistentVolumeClaimTemplate.metadata",
+            "{'volumes':[{'ephemeral':{'volumeClaimTemplate':{'metadata':{'name':'a'}}}}]}")
+        .warnedOf("PodSpec.hostUsers", "{'hostUsers':false}")
+        .warnedOf("PodSpec.resourceClaims", "{'resourceClaims':[{'name':'a'}]}")
+        .warnedOf("PodSpec.schedulingGroup", "{'schedulingGroup':{'podGroupName':'a'}}")
+        .warnedOf(
+            "ResourceRequirements.claims",
+            "{'containers':[{'resources':{'claims':[{'name':'a'}]}}]}")
+        .warnedOf(
+            "VolumeProjection.clusterTrustBundle",
+            "{'volumes':[{'projected':{'sources':[{'clusterTrustBundle':{'path':'a'}}]}}]}")
+        .warnedOf(
+            "VolumeProjection.podCertificate",
+            "{'volumes':[{'projected':{'sources':[{'podCertificate':{'keyPath':'a'}}]}}]}")
+        .warnedOf(
+            "VolumeResourceRequirements.limits",
+            "{'volumes':[{'ephemeral':{'volumeClaimTemplate':{'spec':{'resources':{'limits':{'storage':'1'}}}}}}]}");
+  }
+}
