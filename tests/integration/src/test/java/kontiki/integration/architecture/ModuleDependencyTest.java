@@ -6,6 +6,11 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import java.util.ArrayList;
 import java.util.List;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -19,7 +24,7 @@ class ModuleDependencyTest {
 
   @ParameterizedTest
   @MethodSource("modules")
-  void modulesImportOnlyAllowedPackages(ModuleGraph.Module module) {
+  void modulesImportOnlyAllowedModules(ModuleGraph.Module module) {
     List<String> wrong = new ArrayList<>();
     for (JavaClass origin : ModuleClassFiles.of(module)) {
       for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
@@ -36,20 +41,25 @@ class ModuleDependencyTest {
   @MethodSource("modules")
   void modulesStayInTheirOwnPackage(ModuleGraph.Module module) {
     assertThat(ModuleClassFiles.of(module))
-        .allMatch(one -> ModuleGraph.isIn(one.getPackageName(), module.rootPackage()));
+        .allSatisfy(one -> assertThat(ModuleGraph.ownerOf(one.getPackageName())).as(one.getName()).contains(module));
+  }
+
+  @Test
+  void everyMavenModuleIsInTheGraph() throws IOException {
+    try (Stream<Path> sources = Files.find(ModuleGraph.ROOT, 3, (path, _) -> path.endsWith("src") && Files.exists(path.resolveSibling("pom.xml")))) {
+      assertThat(sources.map(path -> ModuleGraph.ROOT.relativize(path.getParent()).toString()))
+          .containsExactlyInAnyOrderElementsOf(ModuleGraph.ALL_MODULES.stream().map(ModuleGraph.Module::directory).toList());
+    }
   }
 
   private static boolean mayImport(ModuleGraph.Module module, JavaClass origin, String target) {
-    if (ModuleGraph.isIn(target, module.rootPackage())) {
-      return true;
-    }
-    if (ModuleGraph.isIn(target, "kontiki.chaos") && !module.directory().equals("tests/chaos")) {
+    ModuleGraph.Module owner = ModuleGraph.ownerOf(target).orElseThrow();
+    if (owner.directory().equals("tests/chaos") && !owner.equals(module)) {
       return origin.getName().startsWith("kontiki.node.host.Main");
     }
-    if (module.directory().equals("orchestrator/apiserver")
-        && ModuleGraph.isIn(target, "kontiki.kvstore.api")) {
+    if (module.directory().equals("orchestrator/apiserver") && owner.directory().equals("kvstore/api")) {
       return ModuleGraph.isIn(origin.getPackageName(), "kontiki.orchestrator.apiserver.storage");
     }
-    return module.mayImport().stream().anyMatch(allowed -> ModuleGraph.isIn(target, allowed));
+    return module.mayImport(owner);
   }
 }

@@ -6,34 +6,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The project's modules and the packages that each may import. Any other dependency is an error. To
+ * The project's modules and the modules that each may import. Any other dependency is an error. To
  * add one, first write a record in docs/decisions.
  */
 final class ModuleGraph {
   /** The repository root. */
   static final Path ROOT = Path.of(System.getProperty("kontiki.root"));
 
-  private static final Set<String> PKI = Set.of("kontiki.pki.ca", "kontiki.pki.transport");
-  private static final Set<String> ORCHESTRATOR_CLIENT =
-      Set.of("kontiki.orchestrator.api", "kontiki.orchestrator.client");
-
   /**
    * One module.
    *
    * @param directory the directory below the root, for example {@code pki/ca}
-   * @param mayImport the packages of other modules that its classes may use
+   * @param packages the Java packages that it owns, with their subpackages
+   * @param mayImport the directories of the other modules that its classes may use
    */
-  record Module(String directory, Set<String> mayImport) {
-    /** Returns the package that matches the directory: {@code pki/ca} is {@code kontiki.pki.ca}. */
-    String rootPackage() {
-      return directory.equals("tests/chaos")
-          ? "kontiki.chaos"
-          : "kontiki." + directory.replace('/', '.');
+  record Module(String directory, Set<String> packages, Set<String> mayImport) {
+    boolean mayImport(Module other) {
+      return equals(other) || mayImport.contains(ALL) || mayImport.contains(other.directory());
     }
 
     Path classes() {
@@ -49,48 +44,71 @@ final class ModuleGraph {
     }
   }
 
+  private static final String PKI = "pki/ca pki/transport ";
+  private static final String CLIENT = "orchestrator/api orchestrator/client ";
+  private static final String ALL = "*";
+
+  /** The modules that have main code. */
   static final List<Module> MODULES =
       List.of(
-          new Module("pki/ca", Set.of()),
-          new Module("pki/transport", Set.of("kontiki.pki.ca")),
-          new Module("kvstore/api", Set.of()),
-          new Module("kvstore/mvcc", Set.of("kontiki.kvstore.api")),
-          new Module("kvstore/server", plus(PKI, "kontiki.kvstore.api", "kontiki.kvstore.mvcc")),
-          new Module("kvstore/cli", plus(PKI, "kontiki.kvstore.api")),
-          new Module(
-              "kvstore/junit",
-              plus(PKI, "kontiki.kvstore.api", "kontiki.kvstore.mvcc", "kontiki.kvstore.server")),
-          new Module("orchestrator/api", Set.of()),
-          new Module("orchestrator/client", plus(PKI, "kontiki.orchestrator.api")),
-          new Module(
-              "orchestrator/apiserver",
-              plus(PKI, "kontiki.orchestrator.api", "kontiki.kvstore.api")),
-          new Module("orchestrator/controllers", plus(ORCHESTRATOR_CLIENT, "kontiki.pki.ca")),
-          new Module("orchestrator/scheduler", ORCHESTRATOR_CLIENT),
-          new Module(
-              "orchestrator/cli",
-              plus(PKI, "kontiki.orchestrator.api", "kontiki.orchestrator.client")),
-          new Module("node/cri", Set.of()),
-          new Module("node/csi", Set.of("kontiki.node.cri")),
-          new Module(
-              "node/kubelet",
-              plus(
-                  PKI,
-                  "kontiki.node.cri",
-                  "kontiki.node.csi",
-                  "kontiki.orchestrator.api",
-                  "kontiki.orchestrator.client")),
-          new Module(
-              "node/proxy", plus(PKI, "kontiki.orchestrator.api", "kontiki.orchestrator.client")),
-          new Module(
-              "node/gateway", plus(PKI, "kontiki.orchestrator.api", "kontiki.orchestrator.client")),
-          new Module("node/host", Set.of("kontiki")),
-          new Module("tests/chaos", Set.of("kontiki")));
+          module("pki/ca", ""),
+          module("pki/transport", "pki/ca"),
+          module("kvstore/api", ""),
+          module("kvstore/mvcc", "kvstore/api"),
+          module("kvstore/server", PKI + "kvstore/api kvstore/mvcc"),
+          module("kvstore/cli", PKI + "kvstore/api"),
+          module("kvstore/junit", PKI + "kvstore/api kvstore/mvcc kvstore/server"),
+          module("orchestrator/api", ""),
+          module("orchestrator/client", PKI + "orchestrator/api"),
+          module("orchestrator/apiserver", PKI + "orchestrator/api kvstore/api"),
+          module("orchestrator/controllers", CLIENT + "pki/ca"),
+          module("orchestrator/scheduler", CLIENT),
+          module("orchestrator/cli", PKI + CLIENT),
+          module("node/cri", ""),
+          module("node/csi", "node/cri"),
+          module("node/kubelet", PKI + CLIENT + "node/cri node/csi"),
+          module("node/proxy", PKI + CLIENT),
+          module("node/gateway", PKI + CLIENT),
+hostModule("node/cluster", "cluster", PKI + CLIENT + "kvstore/api orchestrator/controllers node/kubelet node/proxy"),
+hostModule("node/machine", "machine firewall outbound images registry service", PKI + CLIENT + "node/cri node/kubelet node/proxy node/cluster"),
+hostModule("node/supervisor", "supervise", PKI + CLIENT + "node/cri node/kubelet node/cluster node/machine"),
+hostModule("node/bootstrap", "bringup teardown join plane", PKI + CLIENT + "kvstore/api orchestrator/controllers node/cri node/kubelet node/proxy node/cluster node/machine node/supervisor"),
+hostModule("node/maintenance", "backup secrets trust upgrade", PKI + CLIENT + "kvstore/api kvstore/cli node/cluster node/machine node/supervisor node/bootstrap"),
+hostModule("node/doctor", "doctor network", PKI + CLIENT + "node/cri node/kubelet node/proxy node/cluster node/machine node/supervisor"),
+          module("node/host", ALL),
+          new Module("tests/chaos", Set.of("kontiki.chaos"), words(ALL)));
+
+  /** All modules, including those that have only tests. */
+  static final List<Module> ALL_MODULES =
+      Stream.concat(
+              MODULES.stream(),
+              Stream.of(module("tests/conformance", ALL), module("tests/integration", ALL)))
+          .toList();
 
   private ModuleGraph() {}
 
-  private static Set<String> plus(Set<String> some, String... more) {
-    return Stream.concat(some.stream(), Stream.of(more)).collect(Collectors.toSet());
+  /** Returns a module whose package matches its directory: {@code kontiki.pki.ca} in pki/ca. */
+  private static Module module(String directory, String mayImport) {
+    return new Module(directory, Set.of("kontiki." + directory.replace('/', '.')), words(mayImport));
+  }
+
+  /** Returns a module that owns subpackages of {@code kontiki.node.host}: see decision 0026. */
+  private static Module hostModule(String directory, String subpackages, String mayImport) {
+    Set<String> packages =
+        words(subpackages).stream().map(name -> "kontiki.node.host." + name).collect(Collectors.toSet());
+    return new Module(directory, packages, words(mayImport));
+  }
+
+  private static Set<String> words(String text) {
+    return Set.of(text.split(" "));
+  }
+
+  /** Returns the module that owns a package. The longest matching package name wins. */
+  static Optional<Module> ownerOf(String packageName) {
+    Optional<Module> owner =
+        MODULES.stream().filter(module -> module.packages().contains(packageName)).findFirst();
+    int dot = packageName.lastIndexOf('.');
+    return owner.isPresent() || dot < 0 ? owner : ownerOf(packageName.substring(0, dot));
   }
 
   /** Returns whether {@code packageName} is {@code root} or one of its subpackages. */

@@ -1,4 +1,6 @@
-package kontiki.node.host;
+package kontiki.integration.controlplane;
+
+import kontiki.node.host.Main;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
