@@ -10,6 +10,7 @@
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-cluster</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-machine</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

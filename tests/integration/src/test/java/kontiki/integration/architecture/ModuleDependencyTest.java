@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
-import java.util.ArrayList;
-import java.util.List;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,14 +41,22 @@ class ModuleDependencyTest {
   @MethodSource("modules")
   void modulesStayInTheirOwnPackage(ModuleGraph.Module module) {
     assertThat(ModuleClassFiles.of(module))
-        .allSatisfy(one -> assertThat(ModuleGraph.ownerOf(one.getPackageName())).as(one.getName()).contains(module));
+        .allSatisfy(one ->
+            assertThat(ModuleGraph.ownerOf(one.getPackageName()))
+                .as(one.getName())
+                .contains(module));
   }
 
   @Test
   void everyMavenModuleIsInTheGraph() throws IOException {
-    try (Stream<Path> sources = Files.find(ModuleGraph.ROOT, 3, (path, _) -> path.endsWith("src") && Files.exists(path.resolveSibling("pom.xml")))) {
+    try (Stream<Path> sources =
+        Files.find(
+            ModuleGraph.ROOT,
+            3,
+            (path, _) -> path.endsWith("src") && Files.exists(path.resolveSibling("pom.xml")))) {
       assertThat(sources.map(path -> ModuleGraph.ROOT.relativize(path.getParent()).toString()))
-          .containsExactlyInAnyOrderElementsOf(ModuleGraph.ALL_MODULES.stream().map(ModuleGraph.Module::directory).toList());
+          .containsExactlyInAnyOrderElementsOf(
+              ModuleGraph.ALL_MODULES.stream().map(ModuleGraph.Module::directory).toList());
     }
   }
 
@@ -57,7 +65,8 @@ class ModuleDependencyTest {
     if (owner.directory().equals("tests/chaos") && !owner.equals(module)) {
       return origin.getName().startsWith("kontiki.node.host.Main");
     }
-    if (module.directory().equals("orchestrator/apiserver") && owner.directory().equals("kvstore/api")) {
+    if (module.directory().equals("orchestrator/apiserver")
+        && owner.directory().equals("kvstore/api")) {
       return ModuleGraph.isIn(origin.getPackageName(), "kontiki.orchestrator.apiserver.storage");
     }
     return module.mayImport(owner);

@@ -69,12 +69,38 @@ final class ModuleGraph {
           module("node/kubelet", PKI + CLIENT + "node/cri node/csi"),
           module("node/proxy", PKI + CLIENT),
           module("node/gateway", PKI + CLIENT),
-hostModule("node/cluster", "cluster", PKI + CLIENT + "kvstore/api orchestrator/controllers node/kubelet node/proxy"),
-hostModule("node/machine", "machine firewall outbound images registry service", PKI + CLIENT + "node/cri node/kubelet node/proxy node/cluster"),
-hostModule("node/supervisor", "supervise", PKI + CLIENT + "node/cri node/kubelet node/cluster node/machine"),
-hostModule("node/bootstrap", "bringup teardown join plane", PKI + CLIENT + "kvstore/api orchestrator/controllers node/cri node/kubelet node/proxy node/cluster node/machine node/supervisor"),
-hostModule("node/maintenance", "backup secrets trust upgrade", PKI + CLIENT + "kvstore/api kvstore/cli node/cluster node/machine node/supervisor node/bootstrap"),
-hostModule("node/doctor", "doctor network", PKI + CLIENT + "node/cri node/kubelet node/proxy node/cluster node/machine node/supervisor"),
+          hostModule(
+              "node/cluster",
+              "cluster",
+              PKI + CLIENT + "kvstore/api orchestrator/controllers node/kubelet node/proxy"),
+          hostModule(
+              "node/machine",
+              "machine firewall outbound images registry service",
+              PKI + CLIENT + "node/cri node/kubelet node/proxy node/cluster"),
+          hostModule(
+              "node/supervisor",
+              "supervise",
+              PKI + CLIENT + "node/cri node/kubelet node/proxy node/cluster node/machine"),
+          hostModule(
+              "node/bootstrap",
+              "bringup teardown join plane",
+              PKI
+                  + CLIENT
+                  + "kvstore/api orchestrator/controllers node/cri node/kubelet node/proxy"
+                  + " node/cluster node/machine node/supervisor"),
+          hostModule(
+              "node/maintenance",
+              "backup secrets trust upgrade",
+              PKI
+                  + CLIENT
+                  + "kvstore/api kvstore/cli node/cluster node/machine node/supervisor"
+                  + " node/bootstrap"),
+          hostModule(
+              "node/doctor",
+              "doctor network",
+              PKI
+                  + CLIENT
+                  + "node/cri node/kubelet node/proxy node/cluster node/machine node/supervisor"),
           module("node/host", ALL),
           new Module("tests/chaos", Set.of("kontiki.chaos"), words(ALL)));
 
@@ -89,13 +115,16 @@ hostModule("node/doctor", "doctor network", PKI + CLIENT + "node/cri node/kubele
 
   /** Returns a module whose package matches its directory: {@code kontiki.pki.ca} in pki/ca. */
   private static Module module(String directory, String mayImport) {
-    return new Module(directory, Set.of("kontiki." + directory.replace('/', '.')), words(mayImport));
+    return new Module(
+        directory, Set.of("kontiki." + directory.replace('/', '.')), words(mayImport));
   }
 
   /** Returns a module that owns subpackages of {@code kontiki.node.host}: see decision 0026. */
   private static Module hostModule(String directory, String subpackages, String mayImport) {
     Set<String> packages =
-        words(subpackages).stream().map(name -> "kontiki.node.host." + name).collect(Collectors.toSet());
+        words(subpackages).stream()
+            .map(name -> "kontiki.node.host." + name)
+            .collect(Collectors.toSet());
     return new Module(directory, packages, words(mayImport));
   }
 

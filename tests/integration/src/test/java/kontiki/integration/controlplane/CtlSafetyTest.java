@@ -1,7 +1,5 @@
 package kontiki.integration.controlplane;
 
-import kontiki.node.host.Main;
-
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -21,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import kontiki.node.host.Main;
 import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.TestApiServer;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;

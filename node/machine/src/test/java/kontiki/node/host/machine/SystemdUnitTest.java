@@ -27,7 +27,9 @@ class SystemdUnitTest {
     assertThat(service.isAvailable()).isFalse();
     assertThatThrownBy(() -> service.enable(layout)).isInstanceOf(IOException.class);
 
-    Files.copy(Path.of(System.getProperty("kontiki.root"), "node/packaging/kontiki.service"), units.resolve("kontiki.service"));
+    Files.copy(
+        Path.of(System.getProperty("kontiki.root"), "node/packaging/kontiki.service"),
+        units.resolve("kontiki.service"));
     assertThat(service.isAvailable()).isTrue();
     assertThat(service.enable(layout)).isTrue();
     assertThat(service.enable(layout)).isFalse();
