@@ -41,9 +41,11 @@
               </artifactSet>
               <relocations>
                 <relocation><pattern>com.google.</pattern><shadedPattern>kontiki.inside.com.google.</shadedPattern></relocation>
+                <relocation><pattern>com.nimbusds.</pattern><shadedPattern>kontiki.inside.com.nimbusds.</shadedPattern></relocation>
                 <relocation><pattern>io.grpc.</pattern><shadedPattern>kontiki.inside.io.grpc.</shadedPattern></relocation>
                 <relocation><pattern>io.netty.</pattern><shadedPattern>kontiki.inside.io.netty.</shadedPattern></relocation>
                 <relocation><pattern>io.perfmark.</pattern><shadedPattern>kontiki.inside.io.perfmark.</shadedPattern></relocation>
+                <relocation><pattern>io.prometheus.</pattern><shadedPattern>kontiki.inside.io.prometheus.</shadedPattern></relocation>
                 <relocation><pattern>org.apache.ratis.</pattern><shadedPattern>kontiki.inside.org.apache.ratis.</shadedPattern></relocation>
                 <relocation><pattern>org.bouncycastle.</pattern><shadedPattern>kontiki.inside.org.bouncycastle.</shadedPattern></relocation>
                 <relocation><pattern>org.snakeyaml.</pattern><shadedPattern>kontiki.inside.org.snakeyaml.</shadedPattern></relocation>

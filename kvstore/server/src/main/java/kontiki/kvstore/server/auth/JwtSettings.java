@@ -1,18 +1,33 @@
 package kontiki.kvstore.server.auth;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSSigner;
+import com.nimbusds.jose.JWSVerifier;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.crypto.MACVerifier;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.crypto.opts.AllowWeakRSAKey;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.Key;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.EdECPrivateKey;
+import java.security.interfaces.EdECPublicKey;
 import java.security.interfaces.RSAPrivateCrtKey;
+import java.security.interfaces.RSAPrivateKey;
+import java.security.interfaces.RSAPublicKey;
 import java.security.spec.ECPoint;
 import java.security.spec.ECPublicKeySpec;
 import java.security.spec.RSAPublicKeySpec;
@@ -20,6 +35,8 @@ import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import kontiki.kvstore.server.DurationFlags;
 import kontiki.kvstore.server.StartException;
@@ -33,10 +50,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The algorithm and keys that sign and verify JWTs.
  *
- * @param signingKey null if this member only verifies tokens
+ * @param signer null if this member only verifies tokens
  */
 record JwtSettings(
-    JwtSigningMethod method, @Nullable Key signingKey, Key verificationKey, Duration ttl) {
+    JWSAlgorithm method, @Nullable JWSSigner signer, JWSVerifier verifier, Duration ttl) {
+  private static final List<String> METHODS =
+      List.of(
+          "HS256 HS384 HS512 RS256 RS384 RS512 PS256 PS384 PS512 ES256 ES384 ES512 EdDSA"
+              .split(" "));
+
+  /** The smallest block size of the HMAC hashes, and the longest secret that Nimbus requires. */
+  private static final int HMAC_BLOCK_BYTES = 64;
+
   private static final byte[] ED25519_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
   private static final byte[] PROBE = {1, 2, 3, 4};
 
@@ -47,14 +72,10 @@ record JwtSettings(
   static JwtSettings parse(String flag) {
     TreeMap<String, String> options = options(flag);
     String name = options.remove("sign-method");
-    JwtSigningMethod method = JwtSigningMethod.forName(name == null ? "" : name);
-    if (method == null) {
-      throw invalidFlag(
-          "sign-method must be one of "
-              + Arrays.toString(JwtSigningMethod.values())
-              + ", not "
-              + name);
+    if (name == null || !METHODS.contains(name)) {
+      throw invalidFlag("sign-method must be one of " + METHODS + ", not " + name);
     }
+    JWSAlgorithm method = JWSAlgorithm.parse(name);
     String ttl = options.remove("ttl");
     String privateFile = options.remove("priv-key");
     String publicFile = options.remove("pub-key");
@@ -66,29 +87,31 @@ record JwtSettings(
     }
     Duration lifetime =
         ttl == null ? Duration.ofMinutes(5) : DurationFlags.parse("--auth-token: ttl", ttl);
-    if (method.isSymmetric()) {
-      return symmetric(method, privateFile, publicFile, lifetime);
-    }
     try {
+      if (JWSAlgorithm.Family.HMAC_SHA.contains(method)) {
+        return symmetric(method, privateFile, publicFile, lifetime);
+      }
       PrivateKey signingKey =
           privateFile == null ? null : Pem.privateKey(read(privateFile), privateFile);
       PublicKey verificationKey =
           publicFile != null
               ? publicKey(read(publicFile), publicFile)
               : derivePublicKey(signingKey, privateFile);
-      JwtSettings settings = new JwtSettings(method, signingKey, verificationKey, lifetime);
+      JwtSettings settings =
+          new JwtSettings(method, signer(signingKey), verifier(method, verificationKey), lifetime);
       settings.validateKeys();
       return settings;
     } catch (PkiException e) {
       throw invalidFlag(String.valueOf(e.getMessage()));
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException | JOSEException e) {
       throw invalidFlag("the key cannot be used with " + method + ": " + e.getMessage());
     }
   }
 
   /** As in etcd, the key is the whole file, including any trailing newline. */
   private static JwtSettings symmetric(
-      JwtSigningMethod method, @Nullable String file, @Nullable String publicFile, Duration ttl) {
+      JWSAlgorithm method, @Nullable String file, @Nullable String publicFile, Duration ttl)
+      throws JOSEException {
     if (file == null || publicFile != null) {
       throw invalidFlag(method + " uses a single secret key: set priv-key=FILE and no pub-key");
     }
@@ -101,8 +124,34 @@ record JwtSettings(
     if (bytes.length == 0) {
       throw invalidFlag(file + " is empty");
     }
-    Key key = method.secret(bytes);
-    return new JwtSettings(method, key, key, ttl);
+    // etcd accepts short secrets and Nimbus does not. HMAC itself pads a key with zeros to the
+    // block size, so padding it here gives the same signatures.
+    byte[] secret = Arrays.copyOf(bytes, Math.max(bytes.length, HMAC_BLOCK_BYTES));
+    return new JwtSettings(method, new MACSigner(secret), new MACVerifier(secret), ttl);
+  }
+
+  /** As in etcd, RSA keys may be shorter than 2048 bits. */
+  private static @Nullable JWSSigner signer(@Nullable PrivateKey key) throws JOSEException {
+    return switch (key) {
+      case null -> null;
+      case RSAPrivateKey rsa -> new RSASSASigner(rsa, Set.of(AllowWeakRSAKey.getInstance()));
+      case ECPrivateKey ec -> new ECDSASigner(ec);
+      default -> new Ed25519Provider(key);
+    };
+  }
+
+  private static JWSVerifier verifier(JWSAlgorithm method, PublicKey key) throws JOSEException {
+    JWSVerifier verifier =
+        switch (key) {
+          case RSAPublicKey rsa -> new RSASSAVerifier(rsa);
+          case ECPublicKey ec -> new ECDSAVerifier(ec);
+          case EdECPublicKey ed -> new Ed25519Provider(ed);
+          default -> null;
+        };
+    if (verifier == null || !verifier.supportedJWSAlgorithms().contains(method)) {
+      throw invalidFlag(method + " needs a key of the matching type, not " + key.getAlgorithm());
+    }
+    return verifier;
   }
 
   /** As in etcd, a certificate is accepted in place of its public key. */
@@ -132,17 +181,10 @@ record JwtSettings(
     }
   }
 
-  /**
-   * Fails at startup rather than at the first login if the keys do not match each other or the
-   * method.
-   */
-  private void validateKeys() throws GeneralSecurityException {
-    if (!method.accepts(verificationKey)) {
-      throw invalidFlag(
-          method + " needs a key of the matching type, not " + verificationKey.getAlgorithm());
-    }
-    if (signingKey != null
-        && !method.verify(verificationKey, PROBE, method.sign(signingKey, PROBE))) {
+  /** Fails at startup rather than at the first login if the keys do not match each other. */
+  private void validateKeys() throws JOSEException {
+    JWSHeader header = new JWSHeader(method);
+    if (signer != null && !verifier.verify(header, PROBE, signer.sign(header, PROBE))) {
       throw invalidFlag("priv-key and pub-key are not a pair");
     }
   }

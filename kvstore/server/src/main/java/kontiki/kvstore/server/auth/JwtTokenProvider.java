@@ -1,23 +1,20 @@
 package kontiki.kvstore.server.auth;
 
-import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import java.text.ParseException;
+import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Base64;
-import java.util.TreeMap;
+import java.util.Date;
+import java.util.regex.Pattern;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.mvcc.AuthState;
 import kontiki.kvstore.mvcc.Identity;
 import kontiki.kvstore.mvcc.RefusedException;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /**
  * Issues and verifies JWTs (RFC 7519). Any member with the public key can verify them, and they
@@ -28,7 +25,8 @@ public final class JwtTokenProvider implements TokenProvider {
   /** Longer tokens cannot have been issued by this store. */
   static final int MAX_CHARACTERS = 8 << 10;
 
-  private static final JsonFactory JSON = new JsonFactory();
+  /** Nimbus would skip characters that are not Base64 instead of rejecting the token. */
+  private static final Pattern COMPACT_FORM = Pattern.compile("[\\w=-]+\\.[\\w=-]+\\.[\\w=-]+");
 
   private final JwtSettings settings;
   private final InstantSource clock;
@@ -44,96 +42,55 @@ public final class JwtTokenProvider implements TokenProvider {
    * @throws RefusedException if this member has no signing key
    */
   public String sign(String user, long authRevision) {
-    if (settings.signingKey() == null) {
+    if (settings.signer() == null) {
       throw new RefusedException(EtcdError.VERIFY_ONLY);
     }
-    long expiry = clock.instant().plus(settings.ttl()).getEpochSecond();
-    String signed =
-        encodePart("{\"alg\":\"" + settings.method() + "\",\"typ\":\"JWT\"}")
-            + "."
-            + encodePart(claims(user, authRevision, expiry));
+    SignedJWT token =
+        new SignedJWT(
+            new JWSHeader.Builder(settings.method()).type(JOSEObjectType.JWT).build(),
+            new JWTClaimsSet.Builder()
+                .expirationTime(Date.from(clock.instant().plus(settings.ttl())))
+                .claim("revision", authRevision)
+                .claim("username", user)
+                .build());
     try {
-      byte[] signature =
-          settings.method().sign(settings.signingKey(), signed.getBytes(StandardCharsets.US_ASCII));
-      return signed + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(signature);
-    } catch (GeneralSecurityException e) {
+      token.sign(settings.signer());
+    } catch (JOSEException e) {
       throw new IllegalStateException("failed to sign the token", e);
     }
+    return token.serialize();
   }
 
   @Override
   public @Nullable Identity verify(String token, AuthState auth) {
-    String[] parts = token.split("\\.", -1);
-    if (parts.length != 3 || token.length() > MAX_CHARACTERS) {
+    if (token.length() > MAX_CHARACTERS || !COMPACT_FORM.matcher(token).matches()) {
       return null;
     }
     try {
-      Base64.Decoder base64 = Base64.getUrlDecoder();
-      TreeMap<String, Object> header = parseObject(base64.decode(parts[0]));
-      byte[] signed = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII);
-      // Always use the configured algorithm, never the one that the token specifies.
-      if (!settings.method().name().equals(header.get("alg"))
-          || !settings
-              .method()
-              .verify(settings.verificationKey(), signed, base64.decode(parts[2]))) {
-        return null;
-      }
-      return identity(parseObject(base64.decode(parts[1])));
-    } catch (IllegalArgumentException | JacksonException | GeneralSecurityException e) {
+      SignedJWT parsed = SignedJWT.parse(token);
+      // A verifier supports a family of algorithms. Accept only the configured one.
+      return settings.method().equals(parsed.getHeader().getAlgorithm())
+              && parsed.verify(settings.verifier())
+          ? identity(parsed.getJWTClaimsSet())
+          : null;
+    } catch (ParseException | JOSEException | RuntimeException e) {
+      // Nimbus throws unchecked exceptions for some malformed headers, such as JSON null.
       return null;
     }
   }
 
-  private @Nullable Identity identity(TreeMap<String, Object> claims) {
-    double now = clock.millis() / 1000.0;
-    boolean notYetValid = claims.get("nbf") instanceof Double notBefore && now < notBefore;
-    boolean expired = claims.get("exp") instanceof Double expiry && now >= expiry;
+  private @Nullable Identity identity(JWTClaimsSet claims) {
+    Instant now = clock.instant();
+    boolean notYetValid =
+        claims.getNotBeforeTime() instanceof Date from && now.isBefore(from.toInstant());
+    boolean expired =
+        claims.getExpirationTime() instanceof Date until && !now.isBefore(until.toInstant());
     if (!notYetValid
         && !expired
-        && claims.get("username") instanceof String user
-        && claims.get("revision") instanceof Double revision) {
+        && claims.getClaim("username") instanceof String user
+        && claims.getClaim("revision") instanceof Number revision) {
       return new Identity(user, revision.longValue());
     }
     return null;
-  }
-
-  /** Returns the string and number properties of a JSON object, skipping all others. */
-  private static TreeMap<String, Object> parseObject(byte[] json) {
-    TreeMap<String, Object> properties = new TreeMap<>();
-    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
-      if (parser.nextToken() != JsonToken.START_OBJECT) {
-        throw new IllegalArgumentException("not a JSON object");
-      }
-      while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
-        String name = parser.currentName();
-        JsonToken value = parser.nextToken();
-        if (value == JsonToken.VALUE_STRING) {
-          properties.put(name, parser.getString());
-        } else if (value.isNumeric()) {
-          properties.put(name, parser.getDoubleValue());
-        } else {
-          parser.skipChildren();
-        }
-      }
-    }
-    return properties;
-  }
-
-  private static String claims(String user, long authRevision, long expiry) {
-    var text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
-      json.writeStartObject();
-      json.writeNumberProperty("exp", expiry);
-      json.writeNumberProperty("revision", authRevision);
-      json.writeStringProperty("username", user);
-      json.writeEndObject();
-    }
-    return text.toString();
-  }
-
-  private static String encodePart(String json) {
-    return Base64.getUrlEncoder()
-        .withoutPadding()
-        .encodeToString(json.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -33,6 +33,7 @@ class JwtTokenProviderTest {
   @ParameterizedTest
   @CsvSource({
     "RS256, RSA, rsa_keygen_bits:2048",
+    "RS384, RSA, rsa_keygen_bits:1024",
     "RS512, RSA, rsa_keygen_bits:2048",
     "PS256, RSA, rsa_keygen_bits:2048",
     "PS384, RSA, rsa_keygen_bits:2048",
@@ -143,6 +144,10 @@ class JwtTokenProviderTest {
             parts[0] + "." + root + "." + parts[2],
             part("{\"alg\":\"none\"}") + "." + root + ".",
             part("{\"alg\":\"HS256\"}") + "." + root + "." + parts[2],
+            part("null") + "." + root + "." + parts[2],
+            part("{\"alg\":null}") + "." + root + "." + parts[2],
+            part("{\"alg\":\"ES256\",\"jwk\":{}}") + "." + root + "." + parts[2],
+            token + "!",
             parts[0] + "." + parts[1],
             parts[0] + "." + parts[1] + ".x",
             "..",
@@ -152,6 +157,14 @@ class JwtTokenProviderTest {
       assertThat(tokens.verify(forged, AuthState.INITIAL)).as(forged).isNull();
     }
     assertThat(tokens.verify(token, AuthState.INITIAL)).isEqualTo(new Identity("ann", 3));
+  }
+
+  @Test
+  void rejectsOtherAlgorithmWithSameKey() throws IOException {
+    Files.writeString(file("a.secret"), "wild card");
+    String token = tokens("sign-method=HS512,priv-key=" + file("a.secret")).sign("ann", 3);
+    JwtTokenProvider pinned = tokens("sign-method=HS256,priv-key=" + file("a.secret"));
+    assertThat(pinned.verify(token, AuthState.INITIAL)).isNull();
   }
 
   @Test

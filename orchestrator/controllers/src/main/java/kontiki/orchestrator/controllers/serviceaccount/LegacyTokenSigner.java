@@ -1,17 +1,23 @@
 package kontiki.orchestrator.controllers.serviceaccount;
 
-import java.nio.charset.StandardCharsets;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSSigner;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.crypto.opts.AllowWeakRSAKey;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.interfaces.ECPrivateKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import kontiki.orchestrator.client.Json;
+import java.util.Set;
 
 /**
  * Signs the tokens in Secrets of type {@code kubernetes.io/service-account-token}: non-expiring
@@ -28,7 +34,7 @@ public final class LegacyTokenSigner {
   }
 
   /**
-   * Creates a signer from a PEM-encoded PKCS #8 private key, RSA or P-256.
+   * Creates a signer from a PEM-encoded PKCS #8 private key, RSA or EC.
    *
    * @throws IllegalArgumentException if the text contains no such key
    */
@@ -56,30 +62,28 @@ public final class LegacyTokenSigner {
 
   /** Returns a token for a ServiceAccount, bound to the Secret that holds it. */
   String sign(String namespace, String account, String accountUid, String secret) {
-    boolean elliptic = key instanceof ECPrivateKey;
-    Map<String, Object> header = new LinkedHashMap<>();
-    header.put("alg", elliptic ? "ES256" : "RS256");
-    header.put("typ", "JWT");
-    Map<String, Object> claims = new LinkedHashMap<>();
-    claims.put("iss", ISSUER);
-    claims.put(PREFIX + "namespace", namespace);
-    claims.put(PREFIX + "secret.name", secret);
-    claims.put(PREFIX + "service-account.name", account);
-    claims.put(PREFIX + "service-account.uid", accountUid);
-    claims.put("sub", "system:serviceaccount:" + namespace + ":" + account);
-    String signed = encode(Json.write(header)) + "." + encode(Json.write(claims));
+    JWTClaimsSet claims =
+        new JWTClaimsSet.Builder()
+            .issuer(ISSUER)
+            .subject("system:serviceaccount:" + namespace + ":" + account)
+            .claim(PREFIX + "namespace", namespace)
+            .claim(PREFIX + "secret.name", secret)
+            .claim(PREFIX + "service-account.name", account)
+            .claim(PREFIX + "service-account.uid", accountUid)
+            .build();
     try {
-      Signature signature =
-          Signature.getInstance(elliptic ? "SHA256withECDSAinP1363Format" : "SHA256withRSA");
-      signature.initSign(key);
-      signature.update(signed.getBytes(StandardCharsets.US_ASCII));
-      return signed + "." + encode(signature.sign());
-    } catch (GeneralSecurityException e) {
+      JWSSigner signer =
+          key instanceof ECPrivateKey ec
+              ? new ECDSASigner(ec)
+              : new RSASSASigner(key, Set.of(AllowWeakRSAKey.getInstance()));
+      JWSAlgorithm algorithm =
+          signer instanceof ECDSASigner ec ? ec.supportedECDSAAlgorithm() : JWSAlgorithm.RS256;
+      SignedJWT token =
+          new SignedJWT(new JWSHeader.Builder(algorithm).type(JOSEObjectType.JWT).build(), claims);
+      token.sign(signer);
+      return token.serialize();
+    } catch (JOSEException e) {
       throw new IllegalStateException("cannot sign with the service-account key", e);
     }
-  }
-
-  private static String encode(byte[] bytes) {
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 }
