@@ -84,5 +84,5 @@ lists_all() {
     says 'delta +delta +.* node$' in_machine alpha "$kontiki" pki list &&
     in_machine alpha "$kontiki" pki list --warn 30d &&
     fails 'warning: apiserver-node/delta of delta expires on' in_machine alpha "$kontiki" pki list --warn 2y &&
-    says 'end_timestamp_seconds.machine="delta",set="apiserver-node",name="delta"' kubectl_on_alpha get --raw /metrics
+    says 'end_timestamp_seconds.machine="delta",name="delta",set="apiserver-node"' kubectl_on_alpha get --raw /metrics
 }

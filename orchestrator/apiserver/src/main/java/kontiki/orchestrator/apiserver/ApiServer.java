@@ -196,9 +196,9 @@ public final class ApiServer implements AutoCloseable {
     this.flowLoop = new FlowControlLoop(flowControl, maintenance);
     RequestMetrics metrics =
         new RequestMetrics()
-            .with(flowControl::metrics)
-            .with(audit::metrics)
-            .with(new CertificateMetrics(registry.cache("nodes"))::text);
+            .with(flowControl::writeMetrics)
+            .with(audit::writeMetrics)
+            .with(new CertificateMetrics(registry.cache("nodes"))::write);
     ApiServerHealthChecks health = health();
     InetSocketAddress first = configuration.listen().getFirst();
     String advertised =
@@ -218,7 +218,7 @@ public final class ApiServer implements AutoCloseable {
                 configuration.authorization(),
                 authorizers ->
                     authorizer.replace(access.authorizerChain(authorizers, policy, rbac)));
-    metrics.with(configReloader::metrics);
+    metrics.with(configReloader::writeMetrics);
     String keysUri = configuration.accounts().jwksUri();
     NonResourceRoutes paths =
         new NonResourceRoutes(

@@ -83,7 +83,7 @@ class NodePermissionsTest {
     assertThat(admin.text("/metrics").lines())
         .filteredOn(line -> line.startsWith("kontiki_certificate_end_timestamp_seconds"))
         .containsExactly(
-            "kontiki_certificate_end_timestamp_seconds{machine=\"kn1\",set=\"node\",name=\"a\"}"
+            "kontiki_certificate_end_timestamp_seconds{machine=\"kn1\",name=\"a\",set=\"node\"}"
                 + " 1829451600");
   }
 

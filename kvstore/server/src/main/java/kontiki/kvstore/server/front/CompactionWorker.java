@@ -13,7 +13,7 @@ import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.server.failpoint.Failpoint;
 import kontiki.kvstore.server.failpoint.Failpoints;
-import kontiki.kvstore.server.telemetry.Histogram;
+import kontiki.pki.transport.internal.metrics.Histogram;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,9 +2,12 @@ package kontiki.kvstore.server.metrics;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
-import kontiki.kvstore.server.telemetry.Histogram;
+import kontiki.pki.transport.internal.metrics.Histogram;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,16 +16,12 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcMethodMetrics {
   private static final Status.Code[] CODES = Status.Code.values();
 
-  final LongAdder started = new LongAdder();
-  final LongAdder received = new LongAdder();
-  final LongAdder sent = new LongAdder();
-  final LongAdder[] handled = new LongAdder[CODES.length];
-
-  /** Uses the default buckets of the Prometheus clients. */
-  final Histogram handling =
-      Histogram.seconds(0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10);
-
-  final String labels;
+  private final LongAdder started = new LongAdder();
+  private final LongAdder received = new LongAdder();
+  private final LongAdder sent = new LongAdder();
+  private final LongAdder[] handled = new LongAdder[CODES.length];
+  private final Histogram handling = Histogram.defaultSeconds();
+  private final MethodDescriptor<?, ?> method;
   private final @Nullable Histogram operationDuration;
 
   /**
@@ -30,14 +29,7 @@ public final class GrpcMethodMetrics {
    */
   GrpcMethodMetrics(MethodDescriptor<?, ?> method, @Nullable Histogram operationDuration) {
     this.operationDuration = operationDuration;
-    this.labels =
-        "grpc_method=\""
-            + method.getBareMethodName()
-            + "\",grpc_service=\""
-            + method.getServiceName()
-            + "\",grpc_type=\""
-            + type(method.getType())
-            + '"';
+    this.method = method;
     for (int i = 0; i < handled.length; i++) {
       handled[i] = new LongAdder();
     }
@@ -63,9 +55,35 @@ public final class GrpcMethodMetrics {
     }
   }
 
-  /** Returns the labels for {@code handled[i]}. */
-  String labels(int i) {
-    return "grpc_code=\"" + goName(CODES[i]) + "\"," + labels;
+  boolean isInProgress() {
+    long completed = Arrays.stream(handled).mapToLong(LongAdder::sum).sum();
+    return started.sum() > completed;
+  }
+
+  void write(MetricsWriter out) {
+    String[] labels = {
+      "grpc_method", String.valueOf(method.getBareMethodName()),
+      "grpc_service", String.valueOf(method.getServiceName()),
+      "grpc_type", type(method.getType())
+    };
+    out.counter("grpc_server_started_total", "Number of RPCs started.", started.sum(), labels);
+    out.counter(
+        "grpc_server_msg_received_total",
+        "Number of gRPC messages received.",
+        received.sum(),
+        labels);
+    out.counter("grpc_server_msg_sent_total", "Number of gRPC messages sent.", sent.sum(), labels);
+    out.histogram(
+        "grpc_server_handling_seconds",
+        "Time from the start of an RPC to its completion.",
+        handling,
+        labels);
+    Family completed =
+        out.counter("grpc_server_handled_total", "Number of RPCs completed, by status code.");
+    for (Status.Code code : CODES) {
+      completed.sample(
+          handled[code.ordinal()].sum(), MetricsWriter.concat(labels, "grpc_code", goName(code)));
+    }
   }
 
   private static String type(MethodDescriptor.MethodType type) {

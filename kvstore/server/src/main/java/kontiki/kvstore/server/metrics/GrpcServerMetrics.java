@@ -3,15 +3,12 @@ package kontiki.kvstore.server.metrics;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import java.util.Collection;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
-import kontiki.kvstore.server.telemetry.Histogram;
-import kontiki.kvstore.server.telemetry.PrometheusTextWriter;
+import kontiki.pki.transport.internal.metrics.Histogram;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /**
  * Counts and times the gRPC requests of clients. Each method is exported with zero values before
@@ -61,34 +58,8 @@ public final class GrpcServerMetrics {
     sentBytes.add(bytes);
   }
 
-  void write(PrometheusTextWriter out) {
-    Collection<GrpcMethodMetrics> all = new TreeMap<>(meters).values();
-    count(out, all, "grpc_server_started_total", "Number of RPCs started.", meter -> meter.started);
-    count(
-        out,
-        all,
-        "grpc_server_msg_received_total",
-        "Number of gRPC messages received.",
-        meter -> meter.received);
-    count(
-        out,
-        all,
-        "grpc_server_msg_sent_total",
-        "Number of gRPC messages sent.",
-        meter -> meter.sent);
-    out.family("grpc_server_handled_total", "counter", "Number of RPCs completed, by status code.");
-    for (GrpcMethodMetrics meter : all) {
-      for (int i = 0; i < meter.handled.length; i++) {
-        out.sample("grpc_server_handled_total", meter.labels(i), meter.handled[i].sum());
-      }
-    }
-    out.family(
-        "grpc_server_handling_seconds",
-        "histogram",
-        "Time from the start of an RPC to its completion.");
-    for (GrpcMethodMetrics meter : all) {
-      out.samples("grpc_server_handling_seconds", meter.labels, meter.handling);
-    }
+  void write(MetricsWriter out) {
+    meters.values().forEach(meter -> meter.write(out));
     out.counter(
         "etcd_network_client_grpc_received_bytes_total",
         "Message bytes received from gRPC clients.",
@@ -100,16 +71,11 @@ public final class GrpcServerMetrics {
     maintenance(out);
   }
 
-  private void maintenance(PrometheusTextWriter out) {
-    GrpcMethodMetrics defragment = of(MaintenanceGrpc.getDefragmentMethod());
-    long completed = 0;
-    for (LongAdder handled : defragment.handled) {
-      completed += handled.sum();
-    }
+  private void maintenance(MetricsWriter out) {
     out.gauge(
         "etcd_disk_defrag_inflight",
         "Whether a defragmentation is in progress.",
-        defragment.started.sum() > completed ? 1 : 0);
+        of(MaintenanceGrpc.getDefragmentMethod()).isInProgress() ? 1 : 0);
     out.histogram(
         "etcd_disk_backend_defrag_duration_seconds",
         "Duration of defragmentation.",
@@ -121,15 +87,5 @@ public final class GrpcServerMetrics {
         "etcd_mvcc_hash_rev_duration_seconds",
         "Duration of hashing the key history.",
         hashRevision);
-  }
-
-  private static void count(
-      PrometheusTextWriter out,
-      Collection<GrpcMethodMetrics> meters,
-      String name,
-      String help,
-      Function<GrpcMethodMetrics, LongAdder> counter) {
-    out.family(name, "counter", help);
-    meters.forEach(meter -> out.sample(name, meter.labels, counter.apply(meter).sum()));
   }
 }

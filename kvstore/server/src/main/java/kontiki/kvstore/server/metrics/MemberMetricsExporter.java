@@ -12,8 +12,10 @@ import kontiki.kvstore.server.lease.Lessor;
 import kontiki.kvstore.server.peer.PeerTraffic;
 import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.RaftStatus;
-import kontiki.kvstore.server.telemetry.PrometheusTextWriter;
 import kontiki.kvstore.server.watch.WatchHub;
+import kontiki.pki.transport.internal.metrics.MetricNumbers;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /** Renders all Prometheus metrics of a member. Thread-safe. */
 public final class MemberMetricsExporter {
@@ -43,7 +45,7 @@ public final class MemberMetricsExporter {
 
   /** Returns the metrics in the Prometheus text format. */
   public String text() {
-    PrometheusTextWriter out = new PrometheusTextWriter();
+    MetricsWriter out = new MetricsWriter();
     server(out);
     proposals(out);
     disk(out);
@@ -58,10 +60,10 @@ public final class MemberMetricsExporter {
     traffic(out);
     sources.rpcs.write(out);
     JvmProcessMetrics.write(out);
-    return out.toString();
+    return MetricNumbers.withPlainValues(MetricNumbers.withGoBounds(out.text()));
   }
 
-  private void server(PrometheusTextWriter out) {
+  private void server(MetricsWriter out) {
     RaftStatus role = sources.node.role();
     out.gauge("etcd_server_has_leader", "Whether a leader exists.", role.hasLeader() ? 1 : 0);
     out.gauge(
@@ -74,12 +76,12 @@ public final class MemberMetricsExporter {
         "etcd_server_leader_changes_seen_total",
         "Number of leader changes seen.",
         sources.leaders.leaderChanges());
-    label(out, "etcd_server_version", "server_version", EtcdVersion.SERVER);
-    label(out, "etcd_cluster_version", "cluster_version", EtcdVersion.CLUSTER);
-    label(out, "etcd_server_id", "server_id", Long.toHexString(role.self()));
+    out.gauge("etcd_server_version", "Always 1.", 1, "server_version", EtcdVersion.SERVER);
+    out.gauge("etcd_cluster_version", "Always 1.", 1, "cluster_version", EtcdVersion.CLUSTER);
+    out.gauge("etcd_server_id", "Always 1.", 1, "server_id", Long.toHexString(role.self()));
   }
 
-  private void proposals(PrometheusTextWriter out) {
+  private void proposals(MetricsWriter out) {
     RaftNode node = sources.node;
     out.gauge(
         "etcd_server_proposals_committed_total",
@@ -115,7 +117,7 @@ public final class MemberMetricsExporter {
         node.reads().failedCount());
   }
 
-  private void disk(PrometheusTextWriter out) {
+  private void disk(MetricsWriter out) {
     out.histogram(
         "etcd_disk_wal_fsync_duration_seconds",
         "Latency of syncing the Raft log to disk.",
@@ -131,7 +133,7 @@ public final class MemberMetricsExporter {
     out.gauge("etcd_server_quota_backend_bytes", "Storage quota in bytes.", quotaBytes);
   }
 
-  private void store(PrometheusTextWriter out) {
+  private void store(MetricsWriter out) {
     MvccStore store = sources.node.store();
     StoreState state = store.state();
     long size = store.engine().sizeBytes();
@@ -172,7 +174,7 @@ public final class MemberMetricsExporter {
         sources.compaction.steps());
   }
 
-  private void watches(PrometheusTextWriter out) {
+  private void watches(MetricsWriter out) {
     WatchHub hub = sources.hub;
     out.gauge(
         "etcd_debugging_mvcc_watch_stream_total",
@@ -191,25 +193,20 @@ public final class MemberMetricsExporter {
         "etcd_debugging_mvcc_events_total", "Number of events sent to watchers.", hub.sentEvents());
   }
 
-  private void traffic(PrometheusTextWriter out) {
+  private void traffic(MetricsWriter out) {
     Map<Long, PeerTraffic.ByteCounters> members =
         new LinkedHashMap<>(sources.node.traffic().members());
     members.remove(sources.node.role().self());
-    String sent = "etcd_network_peer_sent_bytes_total";
-    out.family(sent, "counter", "Bytes sent to peers, excluding TLS overhead.");
-    members.forEach(
-        (id, bytes) -> out.sample(sent, "To=\"" + Long.toHexString(id) + '"', bytes.sent().sum()));
-    String received = "etcd_network_peer_received_bytes_total";
-    out.family(
-        received,
-        "counter",
-        "Bytes received from peers, excluding TLS overhead. Unknown peers have ID 0.");
-    members.forEach((id, bytes) ->
-        out.sample(received, "From=\"" + Long.toHexString(id) + '"', bytes.received().sum()));
-  }
-
-  private static void label(PrometheusTextWriter out, String name, String label, String value) {
-    out.family(name, "gauge", "Always 1.");
-    out.sample(name, label + "=\"" + value + '"', 1);
+    Family sent =
+        out.counter(
+            "etcd_network_peer_sent_bytes_total", "Bytes sent to peers, excluding TLS overhead.");
+    Family received =
+        out.counter(
+            "etcd_network_peer_received_bytes_total",
+            "Bytes received from peers, excluding TLS overhead. Unknown peers have ID 0.");
+    members.forEach((id, bytes) -> {
+      sent.sample(bytes.sent().sum(), "To", Long.toHexString(id));
+      received.sample(bytes.received().sum(), "From", Long.toHexString(id));
+    });
   }
 }

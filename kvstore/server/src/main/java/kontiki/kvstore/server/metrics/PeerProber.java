@@ -13,8 +13,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import kontiki.kvstore.server.raft.PeerMessage;
 import kontiki.kvstore.server.raft.RaftNode;
-import kontiki.kvstore.server.telemetry.Histogram;
-import kontiki.kvstore.server.telemetry.PrometheusTextWriter;
+import kontiki.pki.transport.internal.metrics.Histogram;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /**
  * Periodically probes every other member over the peer connection and records the round-trip time
@@ -109,26 +110,28 @@ public final class PeerProber {
                 peer.recordResult(failure != null, nanoTime.getAsLong() - probeSent));
   }
 
-  void write(PrometheusTextWriter out) {
-    String trips = "etcd_network_peer_round_trip_time_seconds";
-    out.family(trips, "histogram", "Round-trip time of probes to a peer.");
-    peers.forEach((id, peer) -> out.samples(trips, toLabel(id), peer.roundTrips));
-    String failures = "etcd_network_peer_sent_failures_total";
-    out.family(failures, "counter", "Number of probes to a peer that got no response.");
-    peers.forEach((id, peer) -> out.sample(failures, toLabel(id), peer.failures.sum()));
-    String active = "etcd_network_active_peers";
-    out.family(active, "gauge", "Whether the peer responded to the last probe.");
-    peers.forEach((id, peer) -> out.sample(active, peerPairLabels(id), peer.active.get() ? 1 : 0));
-    String lost = "etcd_network_disconnected_peers_total";
-    out.family(lost, "counter", "Number of times that a peer became unreachable.");
-    peers.forEach((id, peer) -> out.sample(lost, peerPairLabels(id), peer.disconnections.sum()));
-  }
-
-  private static String toLabel(long member) {
-    return "To=\"" + Long.toHexString(member) + '"';
-  }
-
-  private String peerPairLabels(long member) {
-    return "Local=\"" + self + "\",Remote=\"" + Long.toHexString(member) + '"';
+  void write(MetricsWriter out) {
+    Family failures =
+        out.counter(
+            "etcd_network_peer_sent_failures_total",
+            "Number of probes to a peer that got no response.");
+    Family active =
+        out.gauge("etcd_network_active_peers", "Whether the peer responded to the last probe.");
+    Family lost =
+        out.counter(
+            "etcd_network_disconnected_peers_total",
+            "Number of times that a peer became unreachable.");
+    peers.forEach((member, peer) -> {
+      String id = Long.toHexString(member);
+      out.histogram(
+          "etcd_network_peer_round_trip_time_seconds",
+          "Round-trip time of probes to a peer.",
+          peer.roundTrips,
+          "To",
+          id);
+      failures.sample(peer.failures.sum(), "To", id);
+      active.sample(peer.active.get() ? 1 : 0, "Local", self, "Remote", id);
+      lost.sample(peer.disconnections.sum(), "Local", self, "Remote", id);
+    });
   }
 }

@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import kontiki.kvstore.mvcc.Applied;
 import kontiki.kvstore.mvcc.Operations;
-import kontiki.kvstore.server.telemetry.Histogram;
-import kontiki.kvstore.server.telemetry.PrometheusTextWriter;
+import kontiki.pki.transport.internal.metrics.Histogram;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /** Counts the store operations that this member has applied or served as reads. Thread-safe. */
 public final class StoreMetrics {
@@ -62,7 +62,7 @@ public final class StoreMetrics {
     return slowApplies.sum();
   }
 
-  void write(PrometheusTextWriter out) {
+  void write(MetricsWriter out) {
     counterWithLegacyName(
         out, "put_total", "Number of puts, including those in transactions.", puts.sum());
     counterWithLegacyName(
@@ -91,7 +91,7 @@ public final class StoreMetrics {
    * use.
    */
   private static void counterWithLegacyName(
-      PrometheusTextWriter out, String name, String help, long value) {
+      MetricsWriter out, String name, String help, long value) {
     out.counter("etcd_mvcc_" + name, help, value);
     out.counter("etcd_debugging_mvcc_" + name, help, value);
   }

@@ -31,7 +31,7 @@ import kontiki.kvstore.server.raft.storage.CorruptionErrors;
 import kontiki.kvstore.server.raft.storage.LogBytesCounter;
 import kontiki.kvstore.server.raft.storage.LogWatermark;
 import kontiki.kvstore.server.raft.storage.StoreDirectory;
-import kontiki.kvstore.server.telemetry.Histogram;
+import kontiki.pki.transport.internal.metrics.Histogram;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;

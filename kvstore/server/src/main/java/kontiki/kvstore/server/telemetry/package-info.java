@@ -1,3 +1,3 @@
-/** Instrumentation primitives: histograms, the Prometheus text format and request traces. */
+/** Request traces. */
 @org.jspecify.annotations.NullMarked
 package kontiki.kvstore.server.telemetry;

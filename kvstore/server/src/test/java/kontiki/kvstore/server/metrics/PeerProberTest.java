@@ -8,7 +8,8 @@ import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import kontiki.kvstore.server.telemetry.PrometheusTextWriter;
+import kontiki.pki.transport.internal.metrics.MetricNumbers;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.junit.jupiter.api.Test;
 
 class PeerProberTest {
@@ -26,9 +27,9 @@ class PeerProberTest {
   }
 
   private String text() {
-    PrometheusTextWriter text = new PrometheusTextWriter();
+    MetricsWriter text = new MetricsWriter();
     probe.write(text);
-    return text.toString();
+    return MetricNumbers.withPlainValues(MetricNumbers.withGoBounds(text.text()));
   }
 
   @Test

@@ -25,7 +25,7 @@ import kontiki.kvstore.server.raft.proposal.Proposer;
 import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.kvstore.server.raft.read.AppliedIndexTracker;
 import kontiki.kvstore.server.raft.storage.StoreDirectory;
-import kontiki.kvstore.server.telemetry.Histogram;
+import kontiki.pki.transport.internal.metrics.Histogram;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;

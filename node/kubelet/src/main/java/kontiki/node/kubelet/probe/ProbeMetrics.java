@@ -4,6 +4,10 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import kontiki.pki.transport.internal.metrics.Histogram;
+import kontiki.pki.transport.internal.metrics.MetricNumbers;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /** Records the results and durations of the probes of the node's pods. Thread-safe. */
 public final class ProbeMetrics {
@@ -12,26 +16,25 @@ public final class ProbeMetrics {
    *
    * @param type Liveness, Readiness or Startup
    */
-  public record Key(
-      String namespace,
-      String pod,
-      String uid,
-      String container,
-      String type,
-      boolean successful) {}
+  private record Key(
+      String namespace, String pod, String uid, String container, String type, boolean successful) {
+    String[] labels(String... more) {
+      String[] labels = {
+        "container", container, "namespace", namespace, "pod", pod, "probe_type", type
+      };
+      return MetricsWriter.concat(labels, more);
+    }
+  }
 
   private final Map<Key, Long> counts = new ConcurrentHashMap<>();
-  private final Map<Key, ProbeDurationHistogram> durations = new ConcurrentHashMap<>();
+  private final Map<Key, Histogram> durations = new ConcurrentHashMap<>();
 
   void record(
       ObjectMeta pod, String container, String type, boolean successful, Duration duration) {
     Key key = new Key(pod.getNamespace(), pod.getName(), pod.getUid(), container, type, successful);
     counts.merge(key, 1L, Long::sum);
     if (successful) {
-      durations.merge(
-          key,
-          ProbeDurationHistogram.NONE.plus(duration),
-          (before, unused) -> before.plus(duration));
+      durations.computeIfAbsent(key, _ -> Histogram.defaultSeconds()).record(duration.toNanos());
     }
   }
 
@@ -41,13 +44,20 @@ public final class ProbeMetrics {
     durations.keySet().removeIf(key -> key.uid().equals(pod.getUid()));
   }
 
-  /** Returns the durations of successful probes. */
-  public Map<Key, ProbeDurationHistogram> durations() {
-    return Map.copyOf(durations);
-  }
-
-  /** Returns a snapshot of the result counters. */
-  public Map<Key, Long> counts() {
-    return Map.copyOf(counts);
+  /** Renders {@code /metrics/probes}. Only successful probes have durations. */
+  public String text() {
+    MetricsWriter out = new MetricsWriter();
+    Family probes = out.counter("prober_probe_total", "Probes of containers by their result");
+    counts.forEach((key, count) -> {
+      String result = key.successful() ? "successful" : "failed";
+      probes.sample(count, key.labels("pod_uid", key.uid(), "result", result));
+    });
+    durations.forEach((key, histogram) ->
+        out.histogram(
+            "prober_probe_duration_seconds",
+            "Duration in seconds for a probe response.",
+            histogram,
+            key.labels()));
+    return MetricNumbers.withGoBounds(out.text());
   }
 }

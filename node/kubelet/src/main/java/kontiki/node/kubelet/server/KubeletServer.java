@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.PodList;
 import io.fabric8.kubernetes.api.model.PodListBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import kontiki.node.kubelet.pod.PodWorkers;
 import kontiki.node.kubelet.stats.StatsHandler;
@@ -184,9 +185,11 @@ public final class KubeletServer implements AutoCloseable {
   }
 
   private void metrics(HttpExchange exchange) {
-    byte[] page = routes.stats().metrics(exchange.path()).orElseThrow(() -> notFound(exchange));
+    String page = routes.stats().metrics(exchange.path()).orElseThrow(() -> notFound(exchange));
     exchange.respond(
-        200, Headers.of("content-type", "text/plain; version=0.0.4; charset=utf-8"), page);
+        200,
+        Headers.of("content-type", "text/plain; version=0.0.4; charset=utf-8"),
+        page.getBytes(StandardCharsets.UTF_8));
   }
 
   private static KubeletHttpException notFound(HttpExchange exchange) {

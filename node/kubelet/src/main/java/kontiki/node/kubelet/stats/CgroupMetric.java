@@ -1,5 +1,8 @@
 package kontiki.node.kubelet.stats;
 
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
+
 /** The metrics for cgroup limits and their effects, under cAdvisor's names. */
 enum CgroupMetric {
   PERIODS("container_cpu_cfs_periods_total", "Number of elapsed enforcement periods"),
@@ -22,8 +25,7 @@ enum CgroupMetric {
     this.help = help;
   }
 
-  /** Writes the metric family's header, which the samples must follow. */
-  void beginFamily(MetricsTextWriter text) {
-    text.family(family, family.endsWith("_total") ? "counter" : "gauge", help);
+  Family family(MetricsWriter out) {
+    return family.endsWith("_total") ? out.counter(family, help) : out.gauge(family, help);
   }
 }

@@ -50,19 +50,6 @@ final class HostStats {
         () -> Long.parseLong(Files.readAllLines(PROC.resolve("sys").resolve(name)).getFirst()));
   }
 
-  /** Returns the resident set size of this process. */
-  static long residentBytes() {
-    return orFail(() -> {
-      try (Stream<String> lines = Files.lines(PROC.resolve("self/status"))) {
-        return lines
-            .filter(line -> line.startsWith("VmRSS:"))
-            .map(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-            .findFirst()
-            .orElse(0L);
-      }
-    });
-  }
-
   private interface IoSupplier<T> {
     T read() throws IOException;
   }

@@ -1,19 +1,18 @@
 package kontiki.node.kubelet.stats;
 
-import com.sun.management.OperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
-import java.util.Arrays;
+import static kontiki.pki.transport.internal.metrics.MetricsWriter.concat;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
-import java.util.function.ToLongFunction;
 import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.PodSandbox;
 import kontiki.node.cri.pb.PodSandboxState;
-import kontiki.node.kubelet.probe.ProbeDurationHistogram;
-import kontiki.node.kubelet.probe.ProbeMetrics;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
+import kontiki.pki.transport.internal.metrics.ProcessMetrics;
 
 /** Renders the {@code /metrics} endpoints, with the upstream kubelet's metric names. Pure. */
 final class KubeletMetricsRenderer {
@@ -26,20 +25,20 @@ final class KubeletMetricsRenderer {
    *
    * @param volumes volume stats in the format of the Summary API
    */
-  static byte[] kubelet(
+  static String kubelet(
       String node,
       List<PodSandbox> sandboxes,
       List<Container> containers,
       List<Map<String, Object>> volumes) {
-    MetricsTextWriter text = new MetricsTextWriter();
-    text.family("kubelet_node_name", "gauge", "The node's name. The count is always 1.")
+    MetricsWriter out = new MetricsWriter();
+    out.gauge("kubelet_node_name", "The node's name. The count is always 1.")
         .sample(1, "node", node);
-    text.family("kubelet_running_pods", "gauge", "Number of pods that have a running pod sandbox")
+    out.gauge("kubelet_running_pods", "Number of pods that have a running pod sandbox")
         .sample(
             sandboxes.stream()
                 .filter(sandbox -> sandbox.getState() == PodSandboxState.SANDBOX_READY)
                 .count());
-    text.family("kubelet_running_containers", "gauge", "Number of containers by their state");
+    Family byState = out.gauge("kubelet_running_containers", "Number of containers by their state");
     Map<String, Integer> states = new LinkedHashMap<>();
     for (Container container : containers) {
       String state =
@@ -51,88 +50,54 @@ final class KubeletMetricsRenderer {
           };
       states.merge(state, 1, Integer::sum);
     }
-    states.forEach((state, count) -> text.sample(count, "container_state", state));
-    if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-      text.family(
-              "process_cpu_seconds_total", "counter", "Total CPU time of this process in seconds")
-          .sample(system.getProcessCpuTime() / NANOS_PER_SECOND);
-    }
-    text.family("process_resident_memory_bytes", "gauge", "Resident memory size in bytes")
-        .sample(HostStats.residentBytes());
-    PvcMetrics.write(text, volumes);
-    return text.bytes();
-  }
-
-  /** Renders {@code /metrics/probes}. */
-  static byte[] probes(
-      Map<ProbeMetrics.Key, Long> counts, Map<ProbeMetrics.Key, ProbeDurationHistogram> durations) {
-    MetricsTextWriter text =
-        new MetricsTextWriter()
-            .family("prober_probe_total", "counter", "Probes of containers by their result");
-    counts.forEach((key, count) ->
-        text.sample(
-            count,
-            "container",
-            key.container(),
-            "namespace",
-            key.namespace(),
-            "pod",
-            key.pod(),
-            "pod_uid",
-            key.uid(),
-            "probe_type",
-            key.type(),
-            "result",
-            key.successful() ? "successful" : "failed"));
-    text.family(
-        "prober_probe_duration_seconds", "histogram", "Duration in seconds for a probe response.");
-    durations.forEach((key, each) -> {
-      String[] labels = {
-        "container",
-        key.container(),
-        "namespace",
-        key.namespace(),
-        "pod",
-        key.pod(),
-        "probe_type",
-        key.type()
-      };
-      text.histogram(
-          ProbeDurationHistogram.BOUNDS, each.counts(), each.count(), each.seconds(), labels);
-    });
-    return text.bytes();
+    states.forEach((state, count) -> byState.sample(count, "container_state", state));
+    ProcessMetrics.write(out);
+    PvcMetrics.write(out, volumes);
+    return out.text();
   }
 
   /** Renders {@code /metrics/resource}, which metrics-server scrapes. */
-  static byte[] resource(NodeStatsSnapshot snapshot) {
-    MetricsTextWriter text = new MetricsTextWriter();
-    text.family(
-        "node_cpu_usage_seconds_total", "counter", "Cumulative cpu time consumed by the node");
-    snapshot.node().ifPresent(usage -> text.sample(usage.at(), cpuSeconds(usage)));
-    text.family("node_memory_working_set_bytes", "gauge", "Current working set of the node");
-    snapshot.node().ifPresent(usage -> text.sample(usage.at(), usage.workingSetBytes()));
+  static String resource(NodeStatsSnapshot snapshot) {
+    MetricsWriter out = new MetricsWriter();
+    snapshot
+        .node()
+        .ifPresent(usage -> {
+          out.counter("node_cpu_usage_seconds_total", "Cumulative cpu time consumed by the node")
+              .sample(usage.at(), cpuSeconds(usage));
+          out.gauge("node_memory_working_set_bytes", "Current working set of the node")
+              .sample(usage.at(), usage.workingSetBytes());
+        });
+    pods(
+        out.counter("pod_cpu_usage_seconds_total", "Cumulative cpu time of the pod"),
+        snapshot,
+        KubeletMetricsRenderer::cpuSeconds);
+    pods(
+        out.gauge("pod_memory_working_set_bytes", "Current working set of the pod"),
+        snapshot,
+        CpuMemoryUsage::workingSetBytes);
 
-    text.family("pod_cpu_usage_seconds_total", "counter", "Cumulative cpu time of the pod");
-    pods(text, snapshot, KubeletMetricsRenderer::cpuSeconds);
-    text.family("pod_memory_working_set_bytes", "gauge", "Current working set of the pod");
-    pods(text, snapshot, CpuMemoryUsage::workingSetBytes);
-
-    text.family("container_cpu_usage_seconds_total", "counter", "Cumulative cpu time consumed");
-    containers(text, snapshot, container -> cpuSeconds(container.usage()));
-    text.family("container_memory_working_set_bytes", "gauge", "Current working set");
-    containers(text, snapshot, container -> container.usage().workingSetBytes());
-    text.family("container_start_time_seconds", "gauge", "Start time since the unix epoch");
-    containers(text, snapshot, container -> container.startedAt().toEpochMilli() / 1e3);
-    text.family("resource_scrape_error", "gauge", "1 if there was an error, 0 otherwise").sample(0);
-    return text.bytes();
+    containers(
+        out.counter("container_cpu_usage_seconds_total", "Cumulative cpu time consumed"),
+        snapshot,
+        container -> cpuSeconds(container.usage()));
+    containers(
+        out.gauge("container_memory_working_set_bytes", "Current working set"),
+        snapshot,
+        container -> container.usage().workingSetBytes());
+    containers(
+        out.gauge("container_start_time_seconds", "Start time since the unix epoch"),
+        snapshot,
+        container -> container.startedAt().toEpochMilli() / 1e3);
+    out.gauge("resource_scrape_error", "1 if there was an error, 0 otherwise").sample(0);
+    return out.text();
   }
 
   private static void pods(
-      MetricsTextWriter text, NodeStatsSnapshot snapshot, ToDoubleFunction<CpuMemoryUsage> value) {
+      Family family, NodeStatsSnapshot snapshot, ToDoubleFunction<CpuMemoryUsage> value) {
     for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
       pod.usage()
           .ifPresent(usage ->
-              text.sample(
+              family.sample(
                   usage.at(),
                   value.applyAsDouble(usage),
                   "namespace",
@@ -143,12 +108,12 @@ final class KubeletMetricsRenderer {
   }
 
   private static void containers(
-      MetricsTextWriter text,
+      Family family,
       NodeStatsSnapshot snapshot,
       ToDoubleFunction<NodeStatsSnapshot.ContainerSnapshot> value) {
     for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
       for (NodeStatsSnapshot.ContainerSnapshot container : pod.containers()) {
-        text.sample(
+        family.sample(
             container.usage().at(),
             value.applyAsDouble(container),
             "container",
@@ -162,73 +127,69 @@ final class KubeletMetricsRenderer {
   }
 
   /** Renders {@code /metrics/cadvisor}: machine, cgroup and network metrics. */
-  static byte[] groups(
+  static String groups(
       NodeStatsSnapshot snapshot,
       long machineMemoryBytes,
       Function<String, Map<CgroupMetric, Double>> limitsOf) {
-    MetricsTextWriter text = new MetricsTextWriter();
-    text.family("machine_cpu_cores", "gauge", "Number of logical CPU cores.")
+    MetricsWriter out = new MetricsWriter();
+    out.gauge("machine_cpu_cores", "Number of logical CPU cores.")
         .sample(Runtime.getRuntime().availableProcessors());
-    text.family("machine_memory_bytes", "gauge", "Amount of memory installed on the machine.")
+    out.gauge("machine_memory_bytes", "Amount of memory installed on the machine.")
         .sample(machineMemoryBytes);
-    text.family("container_cpu_usage_seconds_total", "counter", "Cumulative cpu time consumed");
-    groups(text, snapshot, KubeletMetricsRenderer::cpuSeconds, "cpu", "total");
-    text.family("container_memory_usage_bytes", "gauge", "Current memory usage");
-    groups(text, snapshot, CpuMemoryUsage::memoryBytes);
-    text.family("container_memory_working_set_bytes", "gauge", "Current working set");
-    groups(text, snapshot, CpuMemoryUsage::workingSetBytes);
-    text.family("container_memory_rss", "gauge", "Size of RSS in bytes.");
-    groups(text, snapshot, CpuMemoryUsage::rssBytes);
-    text.family("container_start_time_seconds", "gauge", "Start time since the unix epoch");
+    groups(
+        out.counter("container_cpu_usage_seconds_total", "Cumulative cpu time consumed"),
+        snapshot,
+        KubeletMetricsRenderer::cpuSeconds,
+        "cpu",
+        "total");
+    groups(
+        out.gauge("container_memory_usage_bytes", "Current memory usage"),
+        snapshot,
+        CpuMemoryUsage::memoryBytes);
+    groups(
+        out.gauge("container_memory_working_set_bytes", "Current working set"),
+        snapshot,
+        CpuMemoryUsage::workingSetBytes);
+    groups(
+        out.gauge("container_memory_rss", "Size of RSS in bytes."),
+        snapshot,
+        CpuMemoryUsage::rssBytes);
+    Family started = out.gauge("container_start_time_seconds", "Start time since the unix epoch");
+    Family written =
+        out.gauge("container_fs_usage_bytes", "Bytes used by the container's writable layer");
     for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
+      limits(out, limitsOf.apply(pod.cgroup()), labels(pod));
       for (NodeStatsSnapshot.ContainerSnapshot container : pod.containers()) {
-        text.sample(container.startedAt().getEpochSecond(), labels(pod, container));
+        String[] labels = labels(pod, container);
+        started.sample(container.startedAt().getEpochSecond(), labels);
+        written.sample(container.writableLayer().bytes(), labels);
+        limits(out, limitsOf.apply(pod.cgroup() + "/" + container.id()), labels);
+      }
+      for (InterfaceStats each : pod.interfaces()) {
+        network(out, each, concat(labels(pod), "interface", each.name()));
       }
     }
-    text.family(
-        "container_fs_usage_bytes", "gauge", "Bytes used by the container's writable layer");
-    for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
-      for (NodeStatsSnapshot.ContainerSnapshot container : pod.containers()) {
-        text.sample(container.writableLayer().bytes(), labels(pod, container));
-      }
-    }
-    limits(text, snapshot, limitsOf);
-    network(text, snapshot, "container_network_receive_bytes_total", InterfaceStats::rxBytes);
-    network(text, snapshot, "container_network_receive_errors_total", InterfaceStats::rxErrors);
-    network(text, snapshot, "container_network_transmit_bytes_total", InterfaceStats::txBytes);
-    network(text, snapshot, "container_network_transmit_errors_total", InterfaceStats::txErrors);
-    network(text, snapshot, "container_network_receive_packets_total", InterfaceStats::rxPackets);
-    network(
-        text,
-        snapshot,
-        "container_network_receive_packets_dropped_total",
-        InterfaceStats::rxDropped);
-    network(text, snapshot, "container_network_transmit_packets_total", InterfaceStats::txPackets);
-    network(
-        text,
-        snapshot,
-        "container_network_transmit_packets_dropped_total",
-        InterfaceStats::txDropped);
-    return text.bytes();
+    return out.text();
   }
 
   /** Writes a sample for the cgroups of the node, each pod and each container. */
   private static void groups(
-      MetricsTextWriter text,
+      Family family,
       NodeStatsSnapshot snapshot,
       ToDoubleFunction<CpuMemoryUsage> value,
       String... extraLabels) {
     snapshot
         .node()
         .ifPresent(usage ->
-            text.sample(usage.at(), value.applyAsDouble(usage), concat(labels("/"), extraLabels)));
+            family.sample(
+                usage.at(), value.applyAsDouble(usage), concat(labels("/"), extraLabels)));
     for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
       pod.usage()
           .ifPresent(usage ->
-              text.sample(
+              family.sample(
                   usage.at(), value.applyAsDouble(usage), concat(labels(pod), extraLabels)));
       for (NodeStatsSnapshot.ContainerSnapshot container : pod.containers()) {
-        text.sample(
+        family.sample(
             container.usage().at(),
             value.applyAsDouble(container.usage()),
             concat(labels(pod, container), extraLabels));
@@ -236,40 +197,21 @@ final class KubeletMetricsRenderer {
     }
   }
 
-  private static void limits(
-      MetricsTextWriter text,
-      NodeStatsSnapshot snapshot,
-      Function<String, Map<CgroupMetric, Double>> limitsOf) {
-    Map<List<String>, Map<CgroupMetric, Double>> byLabels = new LinkedHashMap<>();
-    for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
-      byLabels.put(List.of(labels(pod)), limitsOf.apply(pod.cgroup()));
-      for (NodeStatsSnapshot.ContainerSnapshot container : pod.containers()) {
-        byLabels.put(
-            List.of(labels(pod, container)), limitsOf.apply(pod.cgroup() + "/" + container.id()));
-      }
-    }
-    for (CgroupMetric metric : CgroupMetric.values()) {
-      metric.beginFamily(text);
-      byLabels.forEach((labels, values) -> {
-        Double value = values.get(metric);
-        if (value != null) {
-          text.sample(value, labels.toArray(String[]::new));
-        }
-      });
-    }
+  private static void limits(MetricsWriter out, Map<CgroupMetric, Double> values, String[] labels) {
+    values.forEach((metric, value) -> metric.family(out).sample(value, labels));
   }
 
-  private static void network(
-      MetricsTextWriter text,
-      NodeStatsSnapshot snapshot,
-      String name,
-      ToLongFunction<InterfaceStats> value) {
-    text.family(name, "counter", "Cumulative count for the pod's network interface");
-    for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
-      for (InterfaceStats each : pod.interfaces()) {
-        text.sample(value.applyAsLong(each), concat(labels(pod), "interface", each.name()));
-      }
-    }
+  private static void network(MetricsWriter out, InterfaceStats stats, String[] labels) {
+    String help = "Cumulative count for the pod's network interface";
+    out.counter("container_network_receive_bytes_total", help, stats.rxBytes(), labels);
+    out.counter("container_network_receive_errors_total", help, stats.rxErrors(), labels);
+    out.counter("container_network_receive_packets_total", help, stats.rxPackets(), labels);
+    out.counter("container_network_receive_packets_dropped_total", help, stats.rxDropped(), labels);
+    out.counter("container_network_transmit_bytes_total", help, stats.txBytes(), labels);
+    out.counter("container_network_transmit_errors_total", help, stats.txErrors(), labels);
+    out.counter("container_network_transmit_packets_total", help, stats.txPackets(), labels);
+    out.counter(
+        "container_network_transmit_packets_dropped_total", help, stats.txDropped(), labels);
   }
 
   private static double cpuSeconds(CpuMemoryUsage usage) {
@@ -298,24 +240,12 @@ final class KubeletMetricsRenderer {
   private static String[] labels(
       String id, String container, String image, String name, String namespace, String pod) {
     return new String[] {
-      "container",
-      container,
-      "id",
-      id,
-      "image",
-      image,
-      "name",
-      name,
-      "namespace",
-      namespace,
-      "pod",
-      pod
+      "container", container,
+      "id", id,
+      "image", image,
+      "name", name,
+      "namespace", namespace,
+      "pod", pod
     };
-  }
-
-  private static String[] concat(String[] labels, String... extraLabels) {
-    String[] all = Arrays.copyOf(labels, labels.length + extraLabels.length);
-    System.arraycopy(extraLabels, 0, all, labels.length, extraLabels.length);
-    return all;
   }
 }

@@ -1,10 +1,9 @@
 package kontiki.node.kubelet.stats;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /** Writes PVC usage metrics under the upstream kubelet's names. Pure. */
 final class PvcMetrics {
@@ -22,8 +21,6 @@ final class PvcMetrics {
           new MetricDefinition("inodes_free", "inodesFree", "Number of free inodes in the volume"),
           new MetricDefinition("inodes_used", "inodesUsed", "Number of used inodes in the volume"));
 
-  private record PvcKey(String namespace, String name) {}
-
   private PvcMetrics() {}
 
   /**
@@ -31,35 +28,28 @@ final class PvcMetrics {
    *
    * @param volumes volume stats in the format of the Summary API
    */
-  static void write(MetricsTextWriter text, List<Map<String, Object>> volumes) {
-    Map<PvcKey, Map<String, Object>> claims =
-        new TreeMap<>(Comparator.comparing(PvcKey::namespace).thenComparing(PvcKey::name));
+  static void write(MetricsWriter out, List<Map<String, Object>> volumes) {
+    Family abnormal =
+        out.gauge(
+            "kubelet_volume_stats_health_status_abnormal",
+            "Abnormal volume health status: 1 for an unhealthy volume, 0 for a healthy one");
     for (Map<String, Object> volume : volumes) {
-      if (volume.get("pvcRef") instanceof Map<?, ?> claim) {
-        claims.putIfAbsent(
-            new PvcKey(String.valueOf(claim.get("namespace")), String.valueOf(claim.get("name"))),
-            volume);
+      if (!(volume.get("pvcRef") instanceof Map<?, ?> claim)) {
+        continue;
       }
-    }
-    for (MetricDefinition each : ALL) {
-      text.family("kubelet_volume_stats_" + each.name(), "gauge", each.help());
-      claims.forEach((claim, volume) -> write(text, claim, volume.get(each.field())));
-    }
-    text.family(
-        "kubelet_volume_stats_health_status_abnormal",
-        "gauge",
-        "Abnormal volume health status: 1 for an unhealthy volume, 0 for a healthy one");
-    claims.forEach((claim, volume) -> {
+      String[] labels = {
+        "namespace", String.valueOf(claim.get("namespace")),
+        "persistentvolumeclaim", String.valueOf(claim.get("name"))
+      };
+      for (MetricDefinition each : ALL) {
+        if (volume.get(each.field()) instanceof Number value) {
+          out.gauge(
+              "kubelet_volume_stats_" + each.name(), each.help(), value.doubleValue(), labels);
+        }
+      }
       if (volume.get("volumeHealthStats") instanceof Map<?, ?> health) {
-        write(text, claim, Boolean.TRUE.equals(health.get("abnormal")) ? 1 : 0);
+        abnormal.sample(Boolean.TRUE.equals(health.get("abnormal")) ? 1 : 0, labels);
       }
-    });
-  }
-
-  private static void write(MetricsTextWriter text, PvcKey claim, @Nullable Object value) {
-    if (value instanceof Number number) {
-      text.sample(
-          number.doubleValue(), "namespace", claim.namespace, "persistentvolumeclaim", claim.name);
     }
   }
 }

@@ -53,7 +53,7 @@ public final class StatsHandler {
   /**
    * Returns the metrics for a path in the Prometheus text format, or empty if the path is unknown.
    */
-  public Optional<byte[]> metrics(String path) {
+  public Optional<String> metrics(String path) {
     return switch (path) {
       case "/metrics" ->
           Optional.of(
@@ -66,8 +66,7 @@ public final class StatsHandler {
           Optional.of(KubeletMetricsRenderer.groups(stats.read(), nodeMemory, stats::limits));
       case "/metrics/resource" ->
           Optional.of(KubeletMetricsRenderer.resource(stats.readCpuAndMemory()));
-      case "/metrics/probes" ->
-          Optional.of(KubeletMetricsRenderer.probes(probes.counts(), probes.durations()));
+      case "/metrics/probes" -> Optional.of(probes.text());
       default -> Optional.empty();
     };
   }

@@ -108,7 +108,8 @@ class ContainerdStatsTest {
         .contains("\ncontainer_fs_usage_bytes{container=\"work\",")
         .contains("\ncontainer_network_transmit_packets_dropped_total{")
         .containsPattern("(?m)^container_memory_rss\\{container=\"work\",id=\"/.*pod=\"busy\"\\} ")
-        .containsPattern("(?m)^container_network_receive_bytes_total\\{.*interface=\"eth0\"\\} ");
+        .containsPattern(
+            "(?m)^container_network_receive_bytes_total\\{.*interface=\"eth0\",.*\\} ");
     assertThat(kubelet.text("/metrics/probes"))
         .containsPattern("(?m)^prober_probe_total\\{container=\"work\",.*\"successful\"\\} [1-9]")
         .containsPattern(

@@ -15,6 +15,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration.Mode;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -185,18 +187,14 @@ public final class AuditLog implements AutoCloseable {
     }
   }
 
-  /** Returns the metrics in Prometheus text format. */
-  String metrics() {
-    return "# TYPE apiserver_audit_event_total counter\napiserver_audit_event_total "
-        + events.sum()
-        + "\n"
-        + "# TYPE apiserver_audit_error_total counter\n"
-        + "apiserver_audit_error_total{plugin=\"log\"} "
-        + errors.sum()
-        + "\n"
-        + (webhook == null
-            ? ""
-            : "apiserver_audit_error_total{plugin=\"webhook\"} " + webhook.errors() + "\n");
+  void writeMetrics(MetricsWriter out) {
+    out.counter("apiserver_audit_event_total", "Number of audit events.", events.sum());
+    Family failed =
+        out.counter("apiserver_audit_error_total", "Audit events that were not written.");
+    failed.sample(errors.sum(), "plugin", "log");
+    if (webhook != null) {
+      failed.sample(webhook.errors(), "plugin", "webhook");
+    }
   }
 
   /** Waits for in-flight requests and flushes the buffered events. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.List;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,9 +60,10 @@ public final class Auditor implements AutoCloseable {
     return log == null ? AuditContext.NONE : new AuditContext(policy, log, clock);
   }
 
-  /** Returns the metrics in Prometheus text format. */
-  public String metrics() {
-    return log == null ? "" : log.metrics();
+  public void writeMetrics(MetricsWriter out) {
+    if (log != null) {
+      log.writeMetrics(out);
+    }
   }
 
   @Override

@@ -17,6 +17,7 @@ import kontiki.orchestrator.apiserver.fairness.SeatAllocator.Demand;
 import kontiki.orchestrator.apiserver.fairness.WatchTracker.WorkEstimate;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /**
  * API Priority and Fairness. Limits the number of concurrent requests and queues the rest,
@@ -94,14 +95,12 @@ public final class FlowControl {
       int maxSeats = Math.max(1, (int) Math.ceil(level.bounds().nominal() * MAX_SEAT_FRACTION));
       SeatRequest seatRequest = level.limiter().newRequest(Math.clamp(work.seats(), 1, maxSeats));
       FlowSchemaCounters counters = route.counters();
-      if (!seatRequest.tryStart()) {
-        await(seatRequest, counters);
-      }
-      counters.dispatched.increment();
+      counters.waits.record(seatRequest.tryStart() ? 0 : await(seatRequest, counters));
       return new Permit(seatRequest, counters, work.lingerNanos());
     }
 
-    private void await(SeatRequest seatRequest, FlowSchemaCounters counters)
+    /** Waits in the queue and returns the wait time in nanoseconds. */
+    private long await(SeatRequest seatRequest, FlowSchemaCounters counters)
         throws InterruptedException {
       long startNanos = System.nanoTime();
       Outcome outcome;
@@ -116,7 +115,7 @@ public final class FlowControl {
         throw ApiErrors.tooManyRequests(
             "too many requests, please try again later", RETRY_AFTER_SECONDS);
       }
-      counters.recordWait(System.nanoTime() - startNanos);
+      return System.nanoTime() - startNanos;
     }
   }
 
@@ -215,8 +214,7 @@ public final class FlowControl {
     }
   }
 
-  /** Returns the metrics in Prometheus text format. */
-  public String metrics() {
-    return FlowControlMetrics.text(configuration());
+  public void writeMetrics(MetricsWriter out) {
+    FlowControlMetrics.write(configuration(), out);
   }
 }

@@ -1,10 +1,11 @@
 package kontiki.orchestrator.apiserver.health;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Comparator;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /**
  * Exports the certificate expiry times that each node reports in an annotation on its Node, so that
@@ -19,27 +20,25 @@ public final class CertificateMetrics {
     this.nodes = nodes;
   }
 
-  /**
-   * Returns the metrics in Prometheus text format, or an empty string if no node reports any.
-   * During CA rotation two certificates share a name; the earlier expiry is used.
-   */
-  public String text() {
-    Map<String, Long> expiries = new LinkedHashMap<>();
+  /** During CA rotation two certificates share a name; the earlier expiry is used. */
+  public void write(MetricsWriter out) {
+    Family expiries = out.gauge(NAME, "Expiry time of a certificate since the Unix epoch.");
     for (CachedObject node : nodes.snapshot("").objects()) {
       String annotation =
           node.tree().stringAt("metadata", "annotations", CertificateEnds.ANNOTATION);
       if (annotation != null) {
-        for (CertificateEnds.End certificate : CertificateEnds.parse(annotation).all()) {
-          String series =
-              "%s{machine=\"%s\",set=\"%s\",name=\"%s\"}"
-                  .formatted(NAME, node.name(), certificate.set().directory(), certificate.name());
-          expiries.merge(series, certificate.until().getEpochSecond(), Math::min);
-        }
+        CertificateEnds.parse(annotation).all().stream()
+            .sorted(Comparator.comparing(CertificateEnds.End::until))
+            .forEach(end ->
+                expiries.sample(
+                    end.until().getEpochSecond(),
+                    "machine",
+                    node.name(),
+                    "set",
+                    end.set().directory(),
+                    "name",
+                    end.name()));
       }
     }
-    StringBuilder text = new StringBuilder();
-    expiries.forEach(
-        (series, expiry) -> text.append(series).append(' ').append(expiry).append('\n'));
-    return expiries.isEmpty() ? "" : "# TYPE " + NAME + " gauge\n" + text;
   }
 }

@@ -1,14 +1,19 @@
 package kontiki.orchestrator.apiserver.http;
 
-import java.util.Arrays;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import kontiki.orchestrator.apiserver.registry.ObjectPatcher;
+import kontiki.pki.transport.internal.metrics.Histogram;
+import kontiki.pki.transport.internal.metrics.MetricNumbers;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
+import kontiki.pki.transport.internal.metrics.ProcessMetrics;
 
 /**
  * Records request counts and latencies by verb, resource and code, under the metric names that
@@ -21,7 +26,6 @@ public final class RequestMetrics {
   private static final double[] BUCKETS = {
     0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 2, 5, 10, 30, 60
   };
-  private static final double NANOS_PER_SECOND = 1e9;
 
   /** The labels of a request series. */
   private record Labels(
@@ -68,39 +72,29 @@ public final class RequestMetrics {
       };
     }
 
-    @Override
-    public String toString() {
-      return "component=\"apiserver\""
-          + label("group", group)
-          + label("resource", resource)
-          + label("scope", scope)
-          + label("subresource", subresource)
-          + label("verb", verb)
-          + label("version", version);
-    }
-
-    private static String label(String name, String value) {
-      String escaped = value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
-      return "," + name + "=\"" + escaped + "\"";
+    String[] pairs() {
+      return new String[] {
+        "component", "apiserver",
+        "group", group,
+        "resource", resource,
+        "scope", scope,
+        "subresource", subresource,
+        "verb", verb,
+        "version", version
+      };
     }
   }
 
   private static final class Series {
-    final LongAdder[] buckets = new LongAdder[BUCKETS.length];
-    final LongAdder count = new LongAdder();
-    final LongAdder nanos = new LongAdder();
+    final Histogram durations = Histogram.seconds(BUCKETS);
     final Map<Integer, LongAdder> byCode = new ConcurrentHashMap<>();
-
-    Series() {
-      Arrays.setAll(buckets, i -> new LongAdder());
-    }
   }
 
   private final Map<Labels, Series> series = new ConcurrentHashMap<>();
   private final Map<Labels, Long> longRunning = new ConcurrentHashMap<>();
   private final LongAdder readOnlyInFlight = new LongAdder();
   private final LongAdder mutatingInFlight = new LongAdder();
-  private final List<Supplier<String>> extraSources = new CopyOnWriteArrayList<>();
+  private final List<Consumer<MetricsWriter>> extraSources = new CopyOnWriteArrayList<>();
 
   /** Counts a request as in flight until closed. */
   interface InFlightRequest extends AutoCloseable {
@@ -135,15 +129,8 @@ public final class RequestMetrics {
         series.computeIfAbsent(
             known ? limitCardinality(series, labels) : labels.verbOnly(), _ -> new Series());
     entry.byCode.computeIfAbsent(request.status(), key -> new LongAdder()).increment();
-    if (request.info().isLongRunning()) {
-      return;
-    }
-    entry.count.increment();
-    entry.nanos.add(nanos);
-    for (int i = 0; i < BUCKETS.length; i++) {
-      if (nanos <= BUCKETS[i] * NANOS_PER_SECOND) {
-        entry.buckets[i].increment();
-      }
+    if (!request.info().isLongRunning()) {
+      entry.durations.record(nanos);
     }
   }
 
@@ -151,64 +138,36 @@ public final class RequestMetrics {
     return all.size() < SERIES_MAX || all.containsKey(labels) ? labels : labels.verbOnly();
   }
 
-  /** Adds another source of metrics in the same text format. */
-  public RequestMetrics with(Supplier<String> source) {
+  /** Adds another source of metrics. */
+  public RequestMetrics with(Consumer<MetricsWriter> source) {
     extraSources.add(source);
     return this;
   }
 
   /** Returns the metrics in Prometheus text format. */
   public String text() {
-    StringBuilder out = new StringBuilder(4096);
-    Map<String, Series> sorted = new TreeMap<>();
-    series.forEach((labels, entry) -> sorted.put(labels.toString(), entry));
-    out.append("# TYPE apiserver_current_inflight_requests gauge\n");
-    gauge(
-        out,
-        "apiserver_current_inflight_requests",
-        "request_kind=\"mutating\"",
-        mutatingInFlight.sum());
-    gauge(
-        out,
-        "apiserver_current_inflight_requests",
-        "request_kind=\"readOnly\"",
-        readOnlyInFlight.sum());
-    out.append("# TYPE apiserver_longrunning_requests gauge\n");
-    longRunning.forEach(
-        (labels, open) -> gauge(out, "apiserver_longrunning_requests", labels.toString(), open));
-    out.append("# TYPE apiserver_request_total counter\n");
-    sorted.forEach((labels, entry) ->
-        new TreeMap<>(entry.byCode)
-            .forEach((code, count) ->
-                out.append("apiserver_request_total{code=\"")
-                    .append(code)
-                    .append("\",")
-                    .append(labels)
-                    .append("} ")
-                    .append(count.sum())
-                    .append('\n')));
-    out.append("# TYPE apiserver_request_duration_seconds histogram\n");
-    sorted.forEach((labels, entry) -> histogram(out, labels, entry));
+    MetricsWriter out = new MetricsWriter();
+    Family inFlight = out.gauge("apiserver_current_inflight_requests", "Requests in progress.");
+    inFlight.sample(mutatingInFlight.sum(), "request_kind", "mutating");
+    inFlight.sample(readOnlyInFlight.sum(), "request_kind", "readOnly");
+    Family open = out.gauge("apiserver_longrunning_requests", "Open long-running requests.");
+    longRunning.forEach((labels, count) -> open.sample(count, labels.pairs()));
+    Family completed = out.counter("apiserver_request_total", "Completed requests by status code.");
+    series.forEach((labels, entry) -> {
+      String[] pairs = labels.pairs();
+      entry.byCode.forEach((code, count) ->
+          completed.sample(count.sum(), MetricsWriter.concat(pairs, "code", code.toString())));
+      out.histogram(
+          "apiserver_request_duration_seconds", "Request latency.", entry.durations, pairs);
+    });
     ProcessMetrics.write(out);
-    extraSources.forEach(source -> out.append(source.get()));
-    return out.toString();
-  }
-
-  private static void gauge(StringBuilder out, String name, String labels, long value) {
-    out.append(name).append('{').append(labels).append("} ").append(value).append('\n');
-  }
-
-  private static void histogram(StringBuilder out, String labels, Series entry) {
-    String name = "apiserver_request_duration_seconds";
-    for (int i = 0; i < BUCKETS.length; i++) {
-      out.append(name).append("_bucket{").append(labels).append(",le=\"").append(BUCKETS[i]);
-      out.append("\"} ").append(entry.buckets[i].sum()).append('\n');
+    if (ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads) {
+      out.counter(
+          "jvm_memory_allocated_bytes_total",
+          "Bytes allocated on the heap.",
+          threads.getTotalThreadAllocatedBytes());
     }
-    out.append(name).append("_bucket{").append(labels).append(",le=\"+Inf\"} ");
-    out.append(entry.count.sum()).append('\n');
-    out.append(name).append("_sum{").append(labels).append("} ");
-    out.append(entry.nanos.sum() / NANOS_PER_SECOND).append('\n');
-    out.append(name).append("_count{").append(labels).append("} ");
-    out.append(entry.count.sum()).append('\n');
+    extraSources.forEach(source -> source.accept(out));
+    return MetricNumbers.withPlainValues(out.text());
   }
 }

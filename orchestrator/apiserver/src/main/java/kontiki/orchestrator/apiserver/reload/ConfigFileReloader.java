@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import kontiki.orchestrator.apiserver.reload.ReloadableConfig.Source;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -113,9 +114,8 @@ public final class ConfigFileReloader<T> implements AutoCloseable {
         reason);
   }
 
-  /** Returns the metrics in Prometheus text format. */
-  public String metrics() {
-    return counters.text();
+  public void writeMetrics(MetricsWriter out) {
+    counters.write(out);
   }
 
   @Override

@@ -6,6 +6,8 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import kontiki.orchestrator.api.value.Sha256;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /** The reload metrics of one configuration file, with Kubernetes' metric names. Thread-safe. */
 final class ConfigReloadMetrics {
@@ -57,32 +59,16 @@ final class ConfigReloadMetrics {
     return "sha256:" + Sha256.hex(content);
   }
 
-  /** Returns the metrics in Prometheus text format. */
-  synchronized String text() {
-    String id = "{apiserver_id_hash=\"" + server + "\",";
-    StringBuilder counts = new StringBuilder();
-    StringBuilder times = new StringBuilder();
+  synchronized void write(MetricsWriter out) {
+    Family counts = out.counter(prefix + "automatic_reloads_total", "Number of reloads.");
+    Family times =
+        out.gauge(prefix + "automatic_reload_last_timestamp_seconds", "Time of the last reload.");
     reloads.forEach((status, stats) -> {
-      String labels = id + "status=\"" + status.text() + "\"} ";
-      counts.append(prefix).append("automatic_reloads_total").append(labels);
-      counts.append(stats.count()).append('\n');
-      times.append(prefix).append("automatic_reload_last_timestamp_seconds").append(labels);
-      times.append(stats.lastMillis() / MILLIS_PER_SECOND).append('\n');
+      String[] labels = {"apiserver_id_hash", server, "status", status.text()};
+      counts.sample(stats.count(), labels);
+      times.sample(stats.lastMillis() / MILLIS_PER_SECOND, labels);
     });
-    return type("automatic_reloads_total", "counter")
-        + counts
-        + type("automatic_reload_last_timestamp_seconds", "gauge")
-        + times
-        + type("last_config_info", "gauge")
-        + prefix
-        + "last_config_info"
-        + id
-        + "hash=\""
-        + configHash
-        + "\"} 1\n";
-  }
-
-  private String type(String name, String type) {
-    return "# TYPE " + prefix + name + " " + type + "\n";
+    out.gauge(prefix + "last_config_info", "Hash of the configuration in use.")
+        .sample(1, "apiserver_id_hash", server, "hash", configHash);
   }
 }

@@ -3,9 +3,9 @@ package kontiki.orchestrator.apiserver.reload;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import kontiki.orchestrator.apiserver.reload.ConfigFileReloader.ConfigConsumer;
 import kontiki.orchestrator.apiserver.reload.ReloadableConfig.Source;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /** The configuration file reloaders of one API server. */
 public final class ConfigReloaderGroup implements AutoCloseable {
@@ -39,9 +39,8 @@ public final class ConfigReloaderGroup implements AutoCloseable {
     reloaders.forEach(ConfigFileReloader::start);
   }
 
-  /** Returns the metrics in Prometheus text format. */
-  public String metrics() {
-    return reloaders.stream().map(ConfigFileReloader::metrics).collect(Collectors.joining());
+  public void writeMetrics(MetricsWriter out) {
+    reloaders.forEach(reloader -> reloader.writeMetrics(out));
   }
 
   @Override

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import kontiki.kvstore.mvcc.Engine;
 import kontiki.kvstore.mvcc.EngineView;
 import kontiki.kvstore.mvcc.WriteSet;
-import kontiki.kvstore.server.telemetry.Histogram;
+import kontiki.pki.transport.internal.metrics.Histogram;
 
 /**
  * A storage engine wrapper that measures write latency.

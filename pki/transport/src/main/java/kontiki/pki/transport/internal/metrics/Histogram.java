@@ -1,10 +1,13 @@
-package kontiki.kvstore.server.telemetry;
+package kontiki.pki.transport.internal.metrics;
 
+import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.DoubleStream;
 
 /**
  * A Prometheus-style histogram. Thread-safe; recording is lock-free and does not allocate. A
- * concurrent reader may miss the latest values but never counts one twice.
+ * concurrent reader may miss the latest values but never counts one twice. Recording costs two
+ * additions at most, which is less than in the Prometheus client's histogram.
  */
 public final class Histogram {
   private static final double NANOS_PER_SECOND = 1e9;
@@ -37,6 +40,11 @@ public final class Histogram {
     return new Histogram(bounds.clone(), NANOS_PER_SECOND);
   }
 
+  /** Creates a histogram of durations with the default buckets of the Prometheus clients. */
+  public static Histogram defaultSeconds() {
+    return seconds(0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10);
+  }
+
   /** Creates a histogram of durations, recorded in nanoseconds and exported in milliseconds. */
   public static Histogram milliseconds(double... bounds) {
     return new Histogram(bounds.clone(), NANOS_PER_SECOND / 1000);
@@ -65,22 +73,25 @@ public final class Histogram {
       bucket++;
     }
     counts[bucket].increment();
-    sum.add(value);
-  }
-
-  double[] bounds() {
-    return bounds;
-  }
-
-  /** Returns the cumulative count for each bound, followed by the total count. */
-  long[] cumulative() {
-    long[] cumulative = new long[counts.length];
-    long total = 0;
-    for (int i = 0; i < counts.length; i++) {
-      total += counts[i].sum();
-      cumulative[i] = total;
+    if (value != 0) {
+      sum.add(value);
     }
-    return cumulative;
+  }
+
+  /** Returns the number of recorded values. */
+  public long count() {
+    return Arrays.stream(counts()).sum();
+  }
+
+  /** Returns the upper bound of each bucket. The last one is infinity. */
+  double[] bounds() {
+    return DoubleStream.concat(Arrays.stream(bounds), DoubleStream.of(Double.POSITIVE_INFINITY))
+        .toArray();
+  }
+
+  /** Returns the count of each bucket, not cumulative. */
+  long[] counts() {
+    return Arrays.stream(counts).mapToLong(LongAdder::sum).toArray();
   }
 
   /** Returns the sum in the exported unit. */
