@@ -161,6 +161,8 @@ class AuthenticationTest {
   void acceptsStaticTokens() throws Exception {
     assertThat(whoIs("s3cret")).isEqualTo("ann [dev, ops, system:authenticated]");
     assertThat(whoIs("s3cre")).isEqualTo("401");
+    // A JWT whose header is JSON null.
+    assertThat(whoIs("bnVsbA.e30.eA")).isEqualTo("401");
     assertThatThrownBy(() -> new TokenFileAuthenticator("good,ann,42\ns3cret,bob"))
         .hasMessageContaining("line 2: expected token,user,uid (the uid may be empty)")
         .hasMessageNotContaining("s3cret");

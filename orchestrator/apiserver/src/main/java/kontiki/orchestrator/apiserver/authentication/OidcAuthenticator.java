@@ -47,7 +47,7 @@ public final class OidcAuthenticator implements TokenAuthenticator, AutoCloseabl
   @Override
   public Optional<Result> authenticate(String token, List<String> audiences) {
     try {
-      SignedJWT parsed = SignedJWT.parse(token);
+      SignedJWT parsed = JwtParser.parse(token);
       JWTClaimsSet claims = parsed.getJWTClaimsSet();
       boolean matchesIssuer =
           audiences.isEmpty()

@@ -231,7 +231,7 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
   @Override
   public Optional<Result> authenticate(String token, List<String> audiences) {
     try {
-      SignedJWT parsed = SignedJWT.parse(token);
+      SignedJWT parsed = JwtParser.parse(token);
       if (!hasValidSignature(parsed)) {
         return Optional.empty();
       }
