@@ -22,6 +22,12 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <!-- This module is built last, when no other module uses the second core. -->
+        <configuration><forkCount>2</forkCount></configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

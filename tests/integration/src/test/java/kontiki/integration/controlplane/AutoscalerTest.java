@@ -15,6 +15,7 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Watch;
 import kontiki.orchestrator.client.WatchEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(SharedControlPlaneExtension.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("long")
 class AutoscalerTest {
   private static final String NAMESPACE = "scaled";
   private static final int WATCH_SECONDS = 120;

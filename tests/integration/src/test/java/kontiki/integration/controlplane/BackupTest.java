@@ -33,12 +33,14 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.Revocations;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests restoring a cluster on a host that has only the backup file. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("long")
 class BackupTest {
   private static final Map<String, String> DATA = Map.of("a", "aHVudGVyMg==");
   private static final char[] PASSPHRASE = "correct horse".toCharArray();

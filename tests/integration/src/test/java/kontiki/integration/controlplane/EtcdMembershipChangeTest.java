@@ -22,6 +22,7 @@ import kontiki.node.host.plane.ControlPlaneCertBundle;
 import kontiki.node.host.plane.EtcdMembership;
 import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.pki.ca.PkiDirectory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * simulated by a loopback address.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("long")
 class EtcdMembershipChangeTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

@@ -29,8 +29,10 @@ import kontiki.orchestrator.controllers.job.TtlAfterFinishedController;
 import kontiki.orchestrator.controllers.replicaset.ReplicaSetController;
 import kontiki.orchestrator.controllers.resourcequota.ResourceQuotaController;
 import kontiki.orchestrator.controllers.statefulset.StatefulSetController;
+import org.junit.jupiter.api.Tag;
 
 /** One reconciliation of every workload controller, as production runs it. */
+@Tag("long")
 class ControllersIsolationTest extends NamespaceIsolationProperty {
   private static final Instant NOW = Instant.parse("2026-06-01T00:00:00Z");
 

@@ -26,12 +26,14 @@ import kontiki.node.gateway.route.RequestHead;
 import kontiki.node.gateway.route.Router;
 import kontiki.node.gateway.route.TlsHandshakeInfo;
 import kontiki.orchestrator.client.Json;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The tenant has its own Gateway, and may attach routes to one of the bystander's listeners. The
  * CRDs validate only the lengths of the outermost lists, so they accept many objects that the
  * published CRDs reject.
  */
+@Tag("long")
 class GatewayApiIsolationTest extends NamespaceIsolationProperty {
   private static final String GROUP = "gateway.networking.k8s.io";
   private static final List<String> HOSTS =

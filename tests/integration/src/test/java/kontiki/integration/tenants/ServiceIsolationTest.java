@@ -14,7 +14,9 @@ import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServiceTableBuilder;
 import kontiki.orchestrator.api.value.IpFamily;
+import org.junit.jupiter.api.Tag;
 
+@Tag("long")
 class ServiceIsolationTest extends NamespaceIsolationProperty {
   private static final ClusterCidrs CIDRS =
       new ClusterCidrs("10.244.0.0/16", "10.96.0.0/16", "10.96.0.10");

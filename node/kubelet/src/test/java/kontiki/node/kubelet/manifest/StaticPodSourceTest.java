@@ -17,6 +17,7 @@ import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,6 +74,7 @@ class StaticPodSourceTest {
   }
 
   @Test
+  @Tag("long")
   void staticPodGetsMirrorPod() throws IOException {
     manifest("web:1");
     Pod first = running("web:1");

@@ -16,9 +16,11 @@ import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.PodSandboxFilter;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.runtime.CriLabels;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests pods that are stopped through the CRI while the kubelet is down, as before a reboot. */
+@Tag("long")
 class RebootTest {
   private static final PodSpec SPEC =
       new PodSpecBuilder()

@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +67,7 @@ class SealedFileTest {
    * reordered.
    */
   @Test
+  @Tag("long")
   void detectsMissingOrReorderedChunks() throws IOException {
     byte[] file = encrypt(content(3 * BackupCipher.CHUNK_BYTES));
     int head = BackupCipher.MAGIC.length() + BackupCipher.SALT_BYTES;
@@ -81,6 +83,7 @@ class SealedFileTest {
 
   /** Only a few cases, because key derivation is deliberately slow. */
   @Test
+  @Tag("long")
   void detectsCorruptionAnywhere() throws IOException {
     Random random = new Random(SEED);
     byte[] file = encrypt(content(2 * BackupCipher.CHUNK_BYTES + 10));
@@ -94,6 +97,7 @@ class SealedFileTest {
   }
 
   @Test
+  @Tag("long")
   void opensBackupWhosePassphraseHadByteOrderMark() throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     byte[] content = content(BackupCipher.CHUNK_BYTES + 1);

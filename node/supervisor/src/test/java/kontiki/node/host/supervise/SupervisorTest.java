@@ -23,6 +23,7 @@ import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -159,6 +160,7 @@ class SupervisorTest {
 
   /** Generating an RSA key can take a minute on an overloaded host. */
   @Test
+  @Tag("long")
   void slowRenewalDoesNotBlockSupervision() throws InterruptedException {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch made = new CountDownLatch(1);
@@ -215,6 +217,7 @@ class SupervisorTest {
   }
 
   @Test
+  @Tag("long")
   void componentsOfOneProcessRestartTogether() {
     supervise(
         process("control-plane", List.of("apiserver", "scheduler"), "exec sleep 1000"),
@@ -232,6 +235,7 @@ class SupervisorTest {
 
   /** This happens to the API server when its local etcd member becomes a voter. */
   @Test
+  @Tag("long")
   void flagChangeRestartsOnlyThatProcess() {
     ProcessSpec store = process("store-m1", "exec sleep 1000");
     supervise(store, process("apiserver", "exec sleep 1001"));
