@@ -9,6 +9,7 @@ import kontiki.chaos.checker.CheckerVerdict;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.workload.WorkloadKind;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,11 +39,9 @@ import picocli.CommandLine.Spec;
       "  kontiki chaos check kontiki-chaos-2a/history.jsonl",
       "  kontiki chaos report kontiki-chaos-2a",
     })
-public final class ChaosCommand implements Runnable {
+public final class ChaosCommand extends GroupCommand {
   private static final int VALID = 0;
   private static final int NOT_VALID = 1;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = {"-h", "--help"},
@@ -50,12 +49,6 @@ public final class ChaosCommand implements Runnable {
       scope = picocli.CommandLine.ScopeType.INHERIT,
       description = "Show this help.")
   boolean help;
-
-  /** Prints the help when no subcommand is given. */
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-  }
 
   @Command(name = "list", description = "List the faults and the workloads.")
   static final class ListCommand implements Runnable {

@@ -15,6 +15,7 @@ import kontiki.kvstore.api.pb.LeaseTimeToLiveRequest;
 import kontiki.kvstore.cli.output.GoFormat;
 import kontiki.kvstore.cli.output.OutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

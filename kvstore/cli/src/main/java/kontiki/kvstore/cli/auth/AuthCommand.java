@@ -11,9 +11,9 @@ import kontiki.kvstore.api.pb.AuthStatusRequest;
 import kontiki.kvstore.api.pb.AuthStatusResponse;
 import kontiki.kvstore.api.pb.AuthUserGrantRoleRequest;
 import kontiki.kvstore.cli.AbstractKvCommand;
-import kontiki.kvstore.cli.GroupCommand;
 import kontiki.kvstore.cli.UnaryKvClient;
 import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

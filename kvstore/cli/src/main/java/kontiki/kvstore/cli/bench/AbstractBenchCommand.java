@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.SequencedMap;
 import kontiki.kvstore.cli.KvSubcommand;
 import kontiki.kvstore.cli.output.TerminalDetector;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -63,15 +64,14 @@ abstract class AbstractBenchCommand extends KvSubcommand {
       throw unsupported(
           "unsupported output format '" + format() + "': benchmarks support simple and json");
     }
-    try (var interrupt = InterruptHandler.install()) {
-      var progress = new BenchProgress(System.err, TerminalDetector.isStderrTerminal(), interrupt);
+    try (var progress = newProgressReporter()) {
       var report = runBenchmark(progress);
       print(
           format().equals("json")
               ? JsonReportFormatter.format(report)
               : TextReportFormatter.format(report));
       String problem = report.failureMessage();
-      if (!problem.isEmpty() && !interrupt.isRequested()) {
+      if (!problem.isEmpty() && !progress.isInterrupted()) {
         throw failed(problem);
       }
     } catch (BenchmarkException e) {
@@ -79,7 +79,7 @@ abstract class AbstractBenchCommand extends KvSubcommand {
     }
   }
 
-  private KvBenchReport runBenchmark(BenchProgress progress) throws InterruptedException {
+  private KvBenchReport runBenchmark(ProgressReporter progress) throws InterruptedException {
     KvWorkload workload = workload();
     var targets = targets();
     int endpoints =
@@ -138,5 +138,13 @@ abstract class AbstractBenchCommand extends KvSubcommand {
       throw badArguments("--against-cacert, --against-cert and --against-key require --against");
     }
     return targets;
+  }
+
+  static ProgressReporter newProgressReporter() {
+    return new ProgressReporter(
+        TerminalDetector.isStderrTerminal(),
+        false,
+        Duration.ofSeconds(30),
+        "keys may remain under its prefix");
   }
 }

@@ -10,7 +10,7 @@ import kontiki.kvstore.api.pb.DefragmentRequest;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.cli.KvSubcommand;
-import kontiki.kvstore.cli.output.TerminalDetector;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Option;
 
 /**
@@ -36,7 +36,7 @@ abstract class AbstractCheckCommand extends KvSubcommand {
   abstract String prefix();
 
   /** Runs the check. */
-  abstract CheckResult check(KvBenchTarget target, LoadModel model, BenchProgress progress)
+  abstract CheckResult check(KvBenchTarget target, LoadModel model, ProgressReporter progress)
       throws IOException, InterruptedException;
 
   /**
@@ -56,7 +56,7 @@ abstract class AbstractCheckCommand extends KvSubcommand {
     int connections =
         Math.max(connection.endpoints().size(), model.clients() / CLIENTS_PER_CONNECTION);
     CheckResult result;
-    try (var interrupt = InterruptHandler.install();
+    try (var progress = AbstractBenchCommand.newProgressReporter();
         var target = KvBenchTarget.open("the store", connection, connections)) {
       var keys = new BenchKeySpace(prefix(), prefix().length() + 1, 1, true);
       if (target.count(keys.prefix()) > 0) {
@@ -64,7 +64,6 @@ abstract class AbstractCheckCommand extends KvSubcommand {
             "prefix \"%s\" has keys. Delete with 'kontiki kv del --prefix %s' first"
                 .formatted(prefix(), prefix()));
       }
-      var progress = new BenchProgress(System.err, TerminalDetector.isStderrTerminal(), interrupt);
       try {
         result = check(target, model, progress);
       } finally {
@@ -85,7 +84,7 @@ abstract class AbstractCheckCommand extends KvSubcommand {
       BenchKeySpace keys,
       int valueBytes,
       WriteLoad writeLoad,
-      BenchProgress progress)
+      ProgressReporter progress)
       throws InterruptedException {
     var values = new RandomValuePool(valueBytes);
     var requests =

@@ -1,8 +1,7 @@
 package kontiki.kvstore.cli.bench;
 
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki kv check}: groups etcdctl's load checks. */
 @Command(
@@ -10,12 +9,4 @@ import picocli.CommandLine.Spec;
     description = "Check the performance and memory usage of a cluster.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {CheckPerfCommand.class, CheckDatascaleCommand.class})
-public final class CheckCommand implements Runnable {
-  @Spec private CommandSpec spec = CommandSpec.create();
-
-  /** Prints the usage if no subcommand is given. */
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-  }
-}
+public final class CheckCommand extends GroupCommand {}

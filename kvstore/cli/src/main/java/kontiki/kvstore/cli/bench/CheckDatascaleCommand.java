@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.pki.transport.HttpsClient;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -42,7 +43,7 @@ final class CheckDatascaleCommand extends AbstractCheckCommand {
   }
 
   @Override
-  CheckResult check(KvBenchTarget target, LoadModel model, BenchProgress progress)
+  CheckResult check(KvBenchTarget target, LoadModel model, ProgressReporter progress)
       throws IOException, InterruptedException {
     double before = residentMemory(target, "before");
     print(

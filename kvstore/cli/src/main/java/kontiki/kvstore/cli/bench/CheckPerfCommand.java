@@ -3,6 +3,7 @@ package kontiki.kvstore.cli.bench;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -44,7 +45,7 @@ final class CheckPerfCommand extends AbstractCheckCommand {
   }
 
   @Override
-  CheckResult check(KvBenchTarget target, LoadModel model, BenchProgress progress)
+  CheckResult check(KvBenchTarget target, LoadModel model, ProgressReporter progress)
       throws InterruptedException {
     var keys = new BenchKeySpace(prefix, prefix.length() + KEY_BYTES, KEYS, false);
     var rate = new WriteLoad(time, Long.MAX_VALUE, model.rate());

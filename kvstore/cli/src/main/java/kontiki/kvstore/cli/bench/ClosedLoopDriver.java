@@ -8,6 +8,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /**
  * Drives one round of closed-loop load: each client sends its next request when the previous one
@@ -31,7 +32,7 @@ final class ClosedLoopDriver {
   private final List<ConnectionStats> stats = new ArrayList<>();
   private final RoundLimits limits;
   private final RequestPacer pacer;
-  private final BenchProgress progress;
+  private final ProgressReporter progress;
   private final AtomicLong sent = new AtomicLong();
   private final CountDownLatch activeClients;
   private final ScheduledThreadPoolExecutor timer =
@@ -54,7 +55,7 @@ final class ClosedLoopDriver {
       int connections,
       RoundLimits limits,
       RequestPacer pacer,
-      BenchProgress progress) {
+      ProgressReporter progress) {
     this.limits = limits;
     this.pacer = pacer;
     this.progress = progress;

@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Map;
 import kontiki.kvstore.cli.output.GoJsonWriter;
+import kontiki.pki.transport.internal.bench.MedianRange;
 
 /**
  * Formats a benchmark report as one line of JSON that includes every round. No value is null or

@@ -1,8 +1,7 @@
 package kontiki.kvstore.cli.bench;
 
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki kv bench}: groups the benchmark subcommands. */
 @Command(
@@ -27,12 +26,4 @@ import picocli.CommandLine.Spec;
       "    --cacert ca.crt --cert client.crt --key client.key",
       "The keys start with 'kontiki-bench/' and are deleted afterwards.",
     })
-public final class KvBenchCommand implements Runnable {
-  @Spec private CommandSpec spec = CommandSpec.create();
-
-  /** Prints the usage if no subcommand is given. */
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-  }
-}
+public final class KvBenchCommand extends GroupCommand {}

@@ -12,9 +12,6 @@ final class KvBenchOptions {
   static final int MAX_CONNECTIONS = 1_000;
   static final int MAX_ROUNDS = 1_000;
 
-  /** The default request limit per round, which keeps the store's history small enough. */
-  static final long DEFAULT_TOTAL = 1_000_000;
-
   @Option(
       names = "--against",
       split = ",",

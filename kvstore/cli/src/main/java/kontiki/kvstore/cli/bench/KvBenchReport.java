@@ -6,6 +6,7 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import kontiki.pki.transport.internal.bench.MedianRange;
 
 /**
  * The results of a benchmark.

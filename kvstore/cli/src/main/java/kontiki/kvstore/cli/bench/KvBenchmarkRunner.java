@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SequencedMap;
 import kontiki.kvstore.cli.ConnectionConfig;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
+import kontiki.pki.transport.internal.bench.RoundOrder;
 
 /**
  * Runs a benchmark against its targets in interleaved rounds. Connects, rejects a prefix that is in
@@ -34,7 +36,7 @@ final class KvBenchmarkRunner {
   private final KvWorkload workload;
   private final Plan plan;
   private final SequencedMap<String, String> settings;
-  private final BenchProgress progress;
+  private final ProgressReporter progress;
   private final List<KvBenchTarget> targets = new ArrayList<>();
   private final List<List<RoundResult>> rounds = new ArrayList<>();
 
@@ -42,7 +44,7 @@ final class KvBenchmarkRunner {
       KvWorkload workload,
       Plan plan,
       SequencedMap<String, String> settings,
-      BenchProgress progress) {
+      ProgressReporter progress) {
     this.workload = workload;
     this.plan = plan;
     this.settings = settings;

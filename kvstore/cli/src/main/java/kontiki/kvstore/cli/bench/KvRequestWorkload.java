@@ -2,6 +2,7 @@ package kontiki.kvstore.cli.bench;
 
 import java.util.Optional;
 import java.util.stream.IntStream;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /**
  * A workload in which all clients repeat the same kind of request.
@@ -32,7 +33,7 @@ record KvRequestWorkload(
   }
 
   @Override
-  public void prepare(KvBenchTarget target, BenchProgress progress) throws InterruptedException {
+  public void prepare(KvBenchTarget target, ProgressReporter progress) throws InterruptedException {
     if (preloadValues.isEmpty() || keys.isEmpty()) {
       return;
     }
@@ -51,7 +52,7 @@ record KvRequestWorkload(
   }
 
   @Override
-  public RoundResult run(KvBenchTarget target, RoundLimits limits, BenchProgress progress)
+  public RoundResult run(KvBenchTarget target, RoundLimits limits, ProgressReporter progress)
       throws InterruptedException {
     return run(target, limits, progress, load, factory);
   }
@@ -59,7 +60,7 @@ record KvRequestWorkload(
   private static RoundResult run(
       KvBenchTarget target,
       RoundLimits limits,
-      BenchProgress progress,
+      ProgressReporter progress,
       Load load,
       OperationFactory factory)
       throws InterruptedException {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /**
  * Runs one round of a {@link KvWatchWorkload} on the command's thread. Events arrive on the event
@@ -16,13 +17,16 @@ final class KvWatchRound implements AutoCloseable {
   private final KvWatchWorkload workload;
   private final KvBenchTarget target;
   private final RoundLimits limits;
-  private final BenchProgress progress;
+  private final ProgressReporter progress;
   private final TimestampedPutOperation puts;
   private final List<ConnectionStats> stats = new ArrayList<>();
   private final List<BenchWatchStream> streams = new ArrayList<>();
 
   KvWatchRound(
-      KvWatchWorkload workload, KvBenchTarget target, RoundLimits limits, BenchProgress progress) {
+      KvWatchWorkload workload,
+      KvBenchTarget target,
+      RoundLimits limits,
+      ProgressReporter progress) {
     this.workload = workload;
     this.target = target;
     this.limits = limits;

@@ -2,6 +2,7 @@ package kontiki.kvstore.cli.bench;
 
 import java.util.Optional;
 import kontiki.kvstore.cli.bench.KvRequestWorkload.Load;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /**
  * A workload with one writer and many watchers, which must receive each write exactly once and in
@@ -38,7 +39,7 @@ record KvWatchWorkload(
   }
 
   @Override
-  public RoundResult run(KvBenchTarget target, RoundLimits limits, BenchProgress progress)
+  public RoundResult run(KvBenchTarget target, RoundLimits limits, ProgressReporter progress)
       throws InterruptedException {
     try (var round = new KvWatchRound(this, target, limits, progress)) {
       return round.run();

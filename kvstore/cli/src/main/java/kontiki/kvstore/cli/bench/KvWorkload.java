@@ -1,6 +1,7 @@
 package kontiki.kvstore.cli.bench;
 
 import java.util.Optional;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /** The load that a benchmark generates and measures. Used only by the command's thread. */
 interface KvWorkload {
@@ -25,9 +26,10 @@ interface KvWorkload {
   }
 
   /** Prepares a target. Called once per target, before its warm-up. */
-  default void prepare(KvBenchTarget target, BenchProgress progress) throws InterruptedException {}
+  default void prepare(KvBenchTarget target, ProgressReporter progress)
+      throws InterruptedException {}
 
   /** Runs one round or a warm-up. */
-  RoundResult run(KvBenchTarget target, RoundLimits limits, BenchProgress progress)
+  RoundResult run(KvBenchTarget target, RoundLimits limits, ProgressReporter progress)
       throws InterruptedException;
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import kontiki.pki.transport.internal.bench.MedianRange;
 
 /**
  * Formats a benchmark report as text: one column per target, with the median, minimum and maximum

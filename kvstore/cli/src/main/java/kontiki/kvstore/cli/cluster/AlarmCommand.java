@@ -3,8 +3,8 @@ package kontiki.kvstore.cli.cluster;
 import kontiki.kvstore.api.pb.AlarmRequest;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.cli.AbstractKvCommand;
-import kontiki.kvstore.cli.GroupCommand;
 import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
 @Command(

@@ -5,9 +5,9 @@ import kontiki.kvstore.api.pb.DowngradeRequest;
 import kontiki.kvstore.api.pb.DowngradeRequest.DowngradeAction;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.cli.AbstractKvCommand;
-import kontiki.kvstore.cli.GroupCommand;
 import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

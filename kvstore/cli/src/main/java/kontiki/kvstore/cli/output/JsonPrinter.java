@@ -2,55 +2,30 @@ package kontiki.kvstore.cli.output;
 
 import com.google.protobuf.Message;
 import java.util.List;
-import kontiki.kvstore.api.pb.AlarmResponse;
-import kontiki.kvstore.api.pb.DeleteRangeResponse;
 import kontiki.kvstore.api.pb.LeaseGrantResponse;
 import kontiki.kvstore.api.pb.LeaseKeepAliveResponse;
 import kontiki.kvstore.api.pb.LeaseLeasesResponse;
-import kontiki.kvstore.api.pb.LeaseRevokeResponse;
 import kontiki.kvstore.api.pb.LeaseTimeToLiveResponse;
-import kontiki.kvstore.api.pb.MemberListResponse;
-import kontiki.kvstore.api.pb.PutResponse;
-import kontiki.kvstore.api.pb.RangeResponse;
-import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchResponse;
 import kontiki.kvstore.cli.snapshot.KvHistoryHash;
 import kontiki.kvstore.cli.snapshot.SnapshotStatus;
 
 /** Prints {@code -w json} output: one document per line, with keys and values in base64. */
-final class JsonPrinter implements ResponsePrinter {
+final class JsonPrinter extends MessagePrinter {
   private final CommandOutput out;
 
   JsonPrinter(CommandOutput out) {
+    super("json");
     this.out = out;
   }
 
-  private void message(Message message) {
+  @Override
+  void message(Message message) {
     line(new GoJsonWriter().message(message));
   }
 
   private void line(GoJsonWriter json) {
     out.line(json.toString());
-  }
-
-  @Override
-  public void get(RangeResponse response) {
-    message(response);
-  }
-
-  @Override
-  public void put(PutResponse response) {
-    message(response);
-  }
-
-  @Override
-  public void delete(DeleteRangeResponse response) {
-    message(response);
-  }
-
-  @Override
-  public void txn(TxnResponse response) {
-    message(response);
   }
 
   @Override
@@ -74,11 +49,6 @@ final class JsonPrinter implements ResponsePrinter {
             .name("Error")
             .string(response.getError())
             .close('}'));
-  }
-
-  @Override
-  public void revoke(long lease, LeaseRevokeResponse response) {
-    message(response);
   }
 
   @Override
@@ -117,26 +87,6 @@ final class JsonPrinter implements ResponsePrinter {
     var json = new GoJsonWriter().open('{').header(response.getHeader()).name("leases").open('[');
     response.getLeasesList().forEach(lease -> json.open('{').field("id", lease.getID()).close('}'));
     line(json.close(']').close('}'));
-  }
-
-  @Override
-  public void alarms(AlarmResponse response) {
-    message(response);
-  }
-
-  @Override
-  public void memberChange(MemberChangeResult change) {
-    message(change.response());
-  }
-
-  @Override
-  public void members(MemberListResponse response) {
-    message(response);
-  }
-
-  @Override
-  public void auth(Message response, String text) {
-    message(response);
   }
 
   @Override

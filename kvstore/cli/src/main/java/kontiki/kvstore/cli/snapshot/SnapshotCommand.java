@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.ConnectionConfig;
-import kontiki.kvstore.cli.GroupCommand;
 import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.output.GoFormat;
 import kontiki.kvstore.cli.output.OutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import kontiki.kvstore.cli.output.TerminalDetector;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

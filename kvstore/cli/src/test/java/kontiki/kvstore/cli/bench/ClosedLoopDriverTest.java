@@ -58,8 +58,7 @@ class ClosedLoopDriverTest {
       int clients, RoundLimits limits, RequestPacer pace, ScriptedOperation.Script script)
       throws InterruptedException {
     var requests = Stream.generate(() -> new ScriptedOperation(script)).limit(clients).toList();
-    try (var interrupt = InterruptHandler.install()) {
-      var progress = new BenchProgress(System.err, false, interrupt);
+    try (var progress = AbstractBenchCommand.newProgressReporter()) {
       return new ClosedLoopDriver(requests, 2, limits, pace, progress).run();
     }
   }

@@ -8,6 +8,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -51,7 +52,7 @@ abstract class AbstractApiBench implements Callable<Integer> {
       return EXIT_NOT_CONFIRMED;
     }
     List<BenchTarget> servers = new ArrayList<>();
-    try (ProgressReporter progress = new ProgressReporter(System.err, System.console() != null)) {
+    try (ProgressReporter progress = BenchCommand.newProgressReporter()) {
       servers.add(new BenchTarget(bench.names.getFirst(), config.connection(), bench.connections));
       if (bench.against != null) {
         KubeConfig other = KubeConfig.load(bench.against);

@@ -8,6 +8,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import kontiki.pki.transport.internal.bench.MedianRange;
 
 /**
  * Formats benchmark results: one column per server with the median, minimum and maximum of its
@@ -25,9 +26,6 @@ record ApiBenchReport(
 
   /** The completed rounds of one server. */
   record ServerResult(String name, List<ApiRoundResult> rounds) {
-    double[] metrics(ToDoubleFunction<ApiRoundResult> metric) {
-      return rounds.stream().mapToDouble(metric).toArray();
-    }
 
     long operations() {
       return rounds.stream().mapToLong(ApiRoundResult::operations).sum();
@@ -84,14 +82,17 @@ record ApiBenchReport(
     for (Metric metric : metrics()) {
       List<String> cells = new ArrayList<>();
       for (ServerResult server : servers) {
-        cells.add(cell(SampleSummary.of(server.metrics(metric.of)), metric.digits));
+        cells.add(cell(MedianRange.of(server.rounds, metric.of), metric.digits));
       }
       if (cells.stream().allMatch("-"::equals)) {
         continue;
       }
       if (compared) {
-        double[] first = servers.getFirst().metrics(metric.of);
-        cells.add(cell(SampleSummary.ofRatios(first, servers.getLast().metrics(metric.of)), 2));
+        cells.add(
+            cell(
+                MedianRange.ofRatios(
+                    servers.getFirst().rounds, servers.getLast().rounds, metric.of),
+                2));
       }
       row(text, metric.label, cells);
     }
@@ -106,7 +107,7 @@ record ApiBenchReport(
     text.append(row.toString().stripTrailing()).append('\n');
   }
 
-  private static String cell(SampleSummary spread, int digits) {
+  private static String cell(MedianRange spread, int digits) {
     if (Double.isNaN(spread.median())) {
       return "-";
     }

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
+import kontiki.pki.transport.internal.bench.RoundOrder;
 
 /**
  * Runs a workload against one or two servers: creates a namespace on each, prepares and warms it
@@ -54,22 +56,19 @@ final class ApiBenchmarkRunner {
     return new ApiWorkload.Limits(seconds, options.total);
   }
 
-  /** Alternates the order (A B B A A B), so that drift affects both servers equally. */
   private void measure(List<BenchTarget> servers, List<List<ApiRoundResult>> rounds)
       throws IOException, InterruptedException {
-    for (int round = 0; round < options.rounds; round++) {
-      for (int i = 0; i < servers.size(); i++) {
-        int serverIndex = round % 2 == 0 ? i : servers.size() - 1 - i;
-        BenchTarget server = servers.get(serverIndex);
-        progress.begin(
-            "%s %s, round %d of %d"
-                .formatted(workload.name(), server.name(), round + 1, options.rounds));
-        ApiRoundResult result = workload.run(server, limits(options.seconds), progress);
-        if (progress.isInterrupted()) {
-          return;
-        }
-        rounds.get(serverIndex).add(result);
+    for (int index : RoundOrder.of(options.rounds, servers.size())) {
+      BenchTarget server = servers.get(index);
+      List<ApiRoundResult> completed = rounds.get(index);
+      progress.begin(
+          "%s %s, round %d of %d"
+              .formatted(workload.name(), server.name(), completed.size() + 1, options.rounds));
+      ApiRoundResult result = workload.run(server, limits(options.seconds), progress);
+      if (progress.isInterrupted()) {
+        return;
       }
+      completed.add(result);
     }
   }
 

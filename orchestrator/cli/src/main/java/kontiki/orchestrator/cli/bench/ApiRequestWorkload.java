@@ -2,6 +2,7 @@ package kontiki.orchestrator.cli.bench;
 
 import java.io.IOException;
 import java.util.SequencedMap;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /**
  * A workload in which clients send requests, usually for preloaded objects.

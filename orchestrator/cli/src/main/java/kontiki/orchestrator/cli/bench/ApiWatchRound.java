@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /**
  * One round of the watch benchmark: starts the watches, runs the writers and waits for the events.

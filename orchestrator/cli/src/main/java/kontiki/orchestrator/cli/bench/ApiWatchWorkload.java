@@ -2,6 +2,7 @@ package kontiki.orchestrator.cli.bench;
 
 import java.io.IOException;
 import java.util.SequencedMap;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /**
  * A workload that watches objects while they are updated at a fixed rate.

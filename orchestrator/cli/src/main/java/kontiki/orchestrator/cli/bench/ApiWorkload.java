@@ -2,6 +2,7 @@ package kontiki.orchestrator.cli.bench;
 
 import java.io.IOException;
 import java.util.SequencedMap;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /** The load that a benchmark applies to each server in every round. */
 interface ApiWorkload {

@@ -1,8 +1,9 @@
 package kontiki.orchestrator.cli.bench;
 
+import java.time.Duration;
+import kontiki.pki.ca.internal.cli.GroupCommand;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl bench}: the parent command of the API server benchmarks. */
 @Command(
@@ -35,12 +36,14 @@ import picocli.CommandLine.Spec;
       "It uses a temporary namespace, kontiki-bench-..., and deletes it afterwards.",
       "If the server reports CPU time in /metrics, it is read before and after each round.",
     })
-public final class BenchCommand implements Runnable {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class BenchCommand extends GroupCommand {
 
-  /** Prints the help if no subcommand is given. */
-  @Override
-  public void run() {
-    spec.commandLine().usage(spec.commandLine().getOut());
+  /** Returns a progress reporter for a benchmark that works in a temporary namespace. */
+  public static ProgressReporter newProgressReporter() {
+    return new ProgressReporter(
+        System.console() != null,
+        true,
+        Duration.ofSeconds(60),
+        "its namespace may not have been deleted");
   }
 }

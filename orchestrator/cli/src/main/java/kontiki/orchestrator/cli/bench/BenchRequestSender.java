@@ -3,6 +3,7 @@ package kontiki.orchestrator.cli.bench;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /** Sends the benchmark's requests to one server. Thread-safe. */
 record BenchRequestSender(BenchTarget server, BenchObjectFactory objects) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /** Runs concurrent clients that each send the next request after the previous response. */
 final class ClosedLoopClients {

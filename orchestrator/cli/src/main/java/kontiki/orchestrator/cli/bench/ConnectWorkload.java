@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SequencedMap;
 import kontiki.pki.transport.UpgradedConnection;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /** A workload that opens connections and keeps them idle. */
 record ConnectWorkload(SequencedMap<String, String> settings, int connections)

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,7 +90,7 @@ final class OutageBench implements Callable<Integer> {
                   + ", in a temporary namespace that is deleted afterwards: confirm with --yes");
       return EXIT_NOT_CONFIRMED;
     }
-    try (ProgressReporter progress = new ProgressReporter(System.err, System.console() != null);
+    try (ProgressReporter progress = BenchCommand.newProgressReporter();
         OutageRun outage = new OutageRun(config, connections, progress)) {
       outage.startInformers(watchers);
       printLine("%,d informers synced", watchers);

@@ -15,6 +15,7 @@ import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 import org.HdrHistogram.Histogram;
 
 /**

@@ -16,6 +16,7 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.ResourceHandler;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;

@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -87,7 +88,7 @@ final class PodStartupBench implements Callable<Integer> {
                   .formatted(pods, node));
       return EXIT_NOT_CONFIRMED;
     }
-    try (ProgressReporter progress = new ProgressReporter(System.err, System.console() != null);
+    try (ProgressReporter progress = BenchCommand.newProgressReporter();
         ApiClient client = ApiClient.unlimited(config, "kontiki-bench");
         PodDensityRun run = new PodDensityRun(client, node, image, progress)) {
       measure(run);

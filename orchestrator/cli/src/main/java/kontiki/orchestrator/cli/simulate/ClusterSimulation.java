@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.bench.ProcessUsage;
-import kontiki.orchestrator.cli.bench.ProgressReporter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 import org.HdrHistogram.AtomicHistogram;
 
 /**

@@ -3,9 +3,10 @@ package kontiki.orchestrator.cli.simulate;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.cli.KubeconfigOptions;
-import kontiki.orchestrator.cli.bench.ProgressReporter;
+import kontiki.orchestrator.cli.bench.BenchCommand;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -57,7 +58,7 @@ public final class SimulateCommand implements Callable<Integer> {
                   + " and deletes them afterwards: confirm with --yes");
       return EXIT_NOT_CONFIRMED;
     }
-    try (ProgressReporter progress = new ProgressReporter(System.err, System.console() != null);
+    try (ProgressReporter progress = BenchCommand.newProgressReporter();
         ClusterSimulation simulation =
             new ClusterSimulation(
                 options,

@@ -1,4 +1,4 @@
-package kontiki.kvstore.cli;
+package kontiki.pki.ca.internal.cli;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;

@@ -1,7 +1,6 @@
-package kontiki.kvstore.cli.bench;
+package kontiki.pki.transport.internal.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,8 +18,9 @@ class MedianRangeTest {
   }
 
   @Test
-  void rejectsEmptyInput() {
-    assertThatThrownBy(MedianRange::of).isInstanceOf(IllegalArgumentException.class);
+  void noFiniteSamplesGiveNaN() {
+    assertThat(MedianRange.of().median()).isNaN();
+    assertThat(MedianRange.of(Double.POSITIVE_INFINITY).median()).isNaN();
   }
 
   @Test

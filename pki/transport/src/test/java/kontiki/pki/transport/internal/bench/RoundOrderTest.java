@@ -1,4 +1,4 @@
-package kontiki.kvstore.cli.bench;
+package kontiki.pki.transport.internal.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

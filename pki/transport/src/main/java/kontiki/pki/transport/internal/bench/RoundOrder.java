@@ -1,17 +1,17 @@
-package kontiki.kvstore.cli.bench;
+package kontiki.pki.transport.internal.bench;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /** Determines the order in which the targets are measured. */
-final class RoundOrder {
+public final class RoundOrder {
   private RoundOrder() {}
 
   /**
    * Returns the target indexes in alternating order (A B B A A B). Each target runs first as often
    * as last, so drift such as heat or a growing store affects all targets equally.
    */
-  static List<Integer> of(int rounds, int targets) {
+  public static List<Integer> of(int rounds, int targets) {
     var order = new ArrayList<Integer>();
     for (int round = 0; round < rounds; round++) {
       for (int i = 0; i < targets; i++) {
