@@ -1,5 +1,6 @@
 package kontiki.pki.transport;
 
+import com.google.common.base.Throwables;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -98,7 +99,7 @@ public final class FrameConnection {
         if (handshake.isSuccess()) {
           opened.complete(FrameConnection.this);
         } else {
-          Throwable reason = rootCause(handshake.cause());
+          Throwable reason = Throwables.getRootCause(handshake.cause());
           // Do not log port probes, which close without sending anything.
           if (!(reason instanceof ClosedChannelException)) {
             LOG.info(
@@ -133,13 +134,5 @@ public final class FrameConnection {
       LOG.debug("closing a connection: remote={}", channel.remoteAddress(), cause);
       close();
     }
-  }
-
-  private static Throwable rootCause(Throwable failure) {
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
-    return root;
   }
 }

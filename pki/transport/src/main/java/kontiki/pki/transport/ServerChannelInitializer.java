@@ -1,5 +1,6 @@
 package kontiki.pki.transport;
 
+import com.google.common.base.Throwables;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
@@ -152,10 +153,7 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
 
     @Override
     protected void handshakeFailure(ChannelHandlerContext ctx, Throwable cause) {
-      Throwable root = cause;
-      while (root.getCause() != null) {
-        root = root.getCause();
-      }
+      Throwable root = Throwables.getRootCause(cause);
       if (root instanceof RuntimeException) {
         LOG.error("cannot serve a connection: remote={}", ctx.channel().remoteAddress(), cause);
       } else {

@@ -75,170 +75,100 @@ public record TransportLimits(
   }
 
   public TransportLimits withConnections(int limit) {
-    return new TransportLimits(
-        limit,
-        streamsPerConnection,
-        headerBytes,
-        streamWindow,
-        connectionWindow,
-        grpcMessageBytes,
-        resetsPerHalfMinute,
-        handshake,
-        requestHeader,
-        idle,
-        pingInterval,
-        pingTimeout,
-        drain,
-        reading);
+    Copy copy = new Copy();
+    copy.connections = limit;
+    return copy.build();
   }
 
   public TransportLimits withStreamsPerConnection(int limit) {
-    return new TransportLimits(
-        connections,
-        limit,
-        headerBytes,
-        streamWindow,
-        connectionWindow,
-        grpcMessageBytes,
-        resetsPerHalfMinute,
-        handshake,
-        requestHeader,
-        idle,
-        pingInterval,
-        pingTimeout,
-        drain,
-        reading);
+    Copy copy = new Copy();
+    copy.streamsPerConnection = limit;
+    return copy.build();
   }
 
   public TransportLimits withGrpcMessageBytes(int limit) {
-    return new TransportLimits(
-        connections,
-        streamsPerConnection,
-        headerBytes,
-        streamWindow,
-        connectionWindow,
-        limit,
-        resetsPerHalfMinute,
-        handshake,
-        requestHeader,
-        idle,
-        pingInterval,
-        pingTimeout,
-        drain,
-        reading);
+    Copy copy = new Copy();
+    copy.grpcMessageBytes = limit;
+    return copy.build();
   }
 
   public TransportLimits withHandshake(Duration limit) {
-    return new TransportLimits(
-        connections,
-        streamsPerConnection,
-        headerBytes,
-        streamWindow,
-        connectionWindow,
-        grpcMessageBytes,
-        resetsPerHalfMinute,
-        limit,
-        requestHeader,
-        idle,
-        pingInterval,
-        pingTimeout,
-        drain,
-        reading);
+    Copy copy = new Copy();
+    copy.handshake = limit;
+    return copy.build();
   }
 
   public TransportLimits withIdle(Duration limit) {
-    return new TransportLimits(
-        connections,
-        streamsPerConnection,
-        headerBytes,
-        streamWindow,
-        connectionWindow,
-        grpcMessageBytes,
-        resetsPerHalfMinute,
-        handshake,
-        requestHeader,
-        limit,
-        pingInterval,
-        pingTimeout,
-        drain,
-        reading);
+    Copy copy = new Copy();
+    copy.idle = limit;
+    return copy.build();
   }
 
   public TransportLimits withPing(Duration interval, Duration timeout) {
-    return new TransportLimits(
-        connections,
-        streamsPerConnection,
-        headerBytes,
-        streamWindow,
-        connectionWindow,
-        grpcMessageBytes,
-        resetsPerHalfMinute,
-        handshake,
-        requestHeader,
-        idle,
-        interval,
-        timeout,
-        drain,
-        reading);
+    Copy copy = new Copy();
+    copy.pingInterval = interval;
+    copy.pingTimeout = timeout;
+    return copy.build();
   }
 
   public TransportLimits withHeader(int maxBytes, Duration timeout) {
-    return new TransportLimits(
-        connections,
-        streamsPerConnection,
-        maxBytes,
-        streamWindow,
-        connectionWindow,
-        grpcMessageBytes,
-        resetsPerHalfMinute,
-        handshake,
-        timeout,
-        idle,
-        pingInterval,
-        pingTimeout,
-        drain,
-        reading);
+    Copy copy = new Copy();
+    copy.headerBytes = maxBytes;
+    copy.requestHeader = timeout;
+    return copy.build();
   }
 
   public TransportLimits withDrain(Duration limit) {
-    return new TransportLimits(
-        connections,
-        streamsPerConnection,
-        headerBytes,
-        streamWindow,
-        connectionWindow,
-        grpcMessageBytes,
-        resetsPerHalfMinute,
-        handshake,
-        requestHeader,
-        idle,
-        pingInterval,
-        pingTimeout,
-        limit,
-        reading);
+    Copy copy = new Copy();
+    copy.drain = limit;
+    return copy.build();
   }
 
   public TransportLimits withReading(Duration limit) {
-    return new TransportLimits(
-        connections,
-        streamsPerConnection,
-        headerBytes,
-        streamWindow,
-        connectionWindow,
-        grpcMessageBytes,
-        resetsPerHalfMinute,
-        handshake,
-        requestHeader,
-        idle,
-        pingInterval,
-        pingTimeout,
-        drain,
-        limit);
+    Copy copy = new Copy();
+    copy.reading = limit;
+    return copy.build();
   }
 
   private static void requirePositive(String name, int value) {
     if (value <= 0) {
       throw new IllegalArgumentException(name + " must be above 0, not " + value);
+    }
+  }
+
+  /** A mutable copy of these limits. */
+  private final class Copy {
+    int connections = connections();
+    int streamsPerConnection = streamsPerConnection();
+    int headerBytes = headerBytes();
+    int streamWindow = streamWindow();
+    int connectionWindow = connectionWindow();
+    int grpcMessageBytes = grpcMessageBytes();
+    int resetsPerHalfMinute = resetsPerHalfMinute();
+    Duration handshake = handshake();
+    Duration requestHeader = requestHeader();
+    Duration idle = idle();
+    Duration pingInterval = pingInterval();
+    Duration pingTimeout = pingTimeout();
+    Duration drain = drain();
+    Duration reading = reading();
+
+    TransportLimits build() {
+      return new TransportLimits(
+          connections,
+          streamsPerConnection,
+          headerBytes,
+          streamWindow,
+          connectionWindow,
+          grpcMessageBytes,
+          resetsPerHalfMinute,
+          handshake,
+          requestHeader,
+          idle,
+          pingInterval,
+          pingTimeout,
+          drain,
+          reading);
     }
   }
 }

@@ -7,13 +7,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.internal.x509.InsecureTrustManager;
 
 /**
  * An HTTP/1.1 client for servers that cannot be authenticated, such as those in pods. It uses
@@ -36,7 +34,7 @@ public final class UnprovenClient implements HttpRequester, AutoCloseable {
   private static SSLContext insecureContext() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {new TrustAllServers()}, null);
+      context.init(null, new TrustManager[] {new InsecureTrustManager()}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new PkiException("cannot create a TLS context", e);
@@ -60,36 +58,5 @@ public final class UnprovenClient implements HttpRequester, AutoCloseable {
   @Override
   public void close() {
     client.shutdownNow();
-  }
-
-  private static final class TrustAllServers extends X509ExtendedTrustManager {
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type) {
-      throw new UnsupportedOperationException("this trust manager verifies only servers");
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {
-      throw new UnsupportedOperationException("this trust manager verifies only servers");
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {
-      throw new UnsupportedOperationException("this trust manager verifies only servers");
-    }
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return new X509Certificate[0];
-    }
   }
 }

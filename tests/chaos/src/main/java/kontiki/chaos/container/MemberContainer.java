@@ -4,6 +4,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.WaitContainerResultCallback;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotModifiedException;
+import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -70,10 +71,7 @@ final class MemberContainer implements StoreMember {
     try {
       next.start();
     } catch (ContainerLaunchException e) {
-      Throwable reason = e;
-      while (reason.getCause() != null) {
-        reason = reason.getCause();
-      }
+      Throwable reason = Throwables.getRootCause(e);
       throw new IOException("cannot start a container for " + name + ": " + reason.getMessage(), e);
     }
     container = next;

@@ -18,6 +18,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
+import kontiki.pki.transport.internal.netty.FailureCauses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,19 +160,10 @@ final class RecordingApiClient {
         throw new InterruptedException();
       }
       String error = String.valueOf(e.getMessage());
-      return neverSent(e)
+      return FailureCauses.include(e, ConnectException.class)
           ? new OperationOutcome.Failed(error)
           : new OperationOutcome.Unknown(error);
     }
-  }
-
-  private static boolean neverSent(Throwable failure) {
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof ConnectException) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private static OperationOutcome read(JsonObject object) {

@@ -18,7 +18,7 @@ import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
-import org.jspecify.annotations.Nullable;
+import kontiki.pki.transport.internal.netty.FailureCauses;
 
 /**
  * Executes operations against one member without retries and classifies the outcome. After an
@@ -127,7 +127,7 @@ final class OperationExecutor implements AutoCloseable {
           PERMISSION_DENIED,
           UNIMPLEMENTED ->
           true;
-      case UNAVAILABLE -> connectionWasRefused(status.getCause());
+      case UNAVAILABLE -> FailureCauses.include(status.getCause(), ConnectException.class);
       case OK,
           CANCELLED,
           UNKNOWN,
@@ -141,15 +141,6 @@ final class OperationExecutor implements AutoCloseable {
           DATA_LOSS ->
           false;
     };
-  }
-
-  private static boolean connectionWasRefused(@Nullable Throwable cause) {
-    for (Throwable each = cause; each != null; each = each.getCause()) {
-      if (each instanceof ConnectException) {
-        return true;
-      }
-    }
-    return false;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package kontiki.kvstore.server.gateway;
 
+import com.google.common.base.Throwables;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -30,15 +31,7 @@ final class GatewayJson {
     private static final long serialVersionUID = 1;
 
     BadJsonException(Throwable cause) {
-      super(rootCause(cause).getMessage(), cause);
-    }
-
-    private static Throwable rootCause(Throwable failure) {
-      Throwable cause = failure;
-      while (cause.getCause() != null) {
-        cause = cause.getCause();
-      }
-      return cause;
+      super(Throwables.getRootCause(cause).getMessage(), cause);
     }
   }
 

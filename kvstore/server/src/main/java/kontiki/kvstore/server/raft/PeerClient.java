@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.server.peer.PeerConnectionPool;
+import kontiki.pki.transport.internal.netty.FailureCauses;
 
 /**
  * Sends non-Raft requests to other members, bypassing the log. Does not retry. Futures complete on
@@ -45,11 +46,6 @@ public final class PeerClient {
 
   /** Returns whether the request certainly did not reach the other member. */
   public static boolean neverSent(Throwable failure) {
-    for (Throwable t = failure; t != null; t = t.getCause()) {
-      if (t instanceof ConnectException) {
-        return true;
-      }
-    }
-    return false;
+    return FailureCauses.include(failure, ConnectException.class);
   }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
+import kontiki.pki.transport.internal.netty.FailureCauses;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,13 +87,10 @@ public final class SharedConnectionGate {
 
   /** Returns whether the request cannot have reached a server because connecting failed. */
   public static boolean isUnsent(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof ConnectException
-          || cause instanceof HttpConnectTimeoutException
-          || cause instanceof SSLHandshakeException) {
-        return true;
-      }
-    }
-    return false;
+    return FailureCauses.include(
+        failure,
+        ConnectException.class,
+        HttpConnectTimeoutException.class,
+        SSLHandshakeException.class);
   }
 }

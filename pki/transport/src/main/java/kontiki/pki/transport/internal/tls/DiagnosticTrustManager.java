@@ -1,6 +1,6 @@
 package kontiki.pki.transport.internal.tls;
 
-import java.net.Socket;
+import com.google.common.base.Throwables;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -8,14 +8,13 @@ import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Wraps a trust manager so that its errors name the certificate and say what is wrong with it. A
  * chain that the delegate trusts must also pass the admission check. Immutable and thread-safe.
  */
-public final class DiagnosticTrustManager extends X509ExtendedTrustManager {
+public final class DiagnosticTrustManager extends ForwardingTrustManager {
   private final X509ExtendedTrustManager delegate;
   private final PeerCertificateCheck admission;
   private final InstantSource clock = InstantSource.system();
@@ -53,10 +52,7 @@ public final class DiagnosticTrustManager extends X509ExtendedTrustManager {
                 + ": check this host's clock");
       }
     }
-    Throwable root = rejection;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
+    Throwable root = Throwables.getRootCause(rejection);
     if (root instanceof CertPathBuilderException) {
       return new UnknownAuthorityException(
           describe(chain[0])
@@ -74,12 +70,8 @@ public final class DiagnosticTrustManager extends X509ExtendedTrustManager {
     return "the certificate of " + certificate.getSubjectX500Principal().getName();
   }
 
-  /** A call to the delegate. */
-  private interface Check {
-    void run() throws CertificateException;
-  }
-
-  private void check(X509Certificate[] chain, Check check) throws CertificateException {
+  @Override
+  void check(X509Certificate[] chain, Check check) throws CertificateException {
     try {
       check.run();
     } catch (CertificateException rejection) {
@@ -89,41 +81,7 @@ public final class DiagnosticTrustManager extends X509ExtendedTrustManager {
   }
 
   @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-      throws CertificateException {
-    check(chain, () -> delegate.checkClientTrusted(chain, type, socket));
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-      throws CertificateException {
-    check(chain, () -> delegate.checkClientTrusted(chain, type, engine));
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    check(chain, () -> delegate.checkClientTrusted(chain, type));
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
-      throws CertificateException {
-    check(chain, () -> delegate.checkServerTrusted(chain, type, socket));
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-      throws CertificateException {
-    check(chain, () -> delegate.checkServerTrusted(chain, type, engine));
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    check(chain, () -> delegate.checkServerTrusted(chain, type));
-  }
-
-  @Override
-  public X509Certificate[] getAcceptedIssuers() {
-    return delegate.getAcceptedIssuers();
+  X509ExtendedTrustManager delegate() {
+    return delegate;
   }
 }

@@ -1,14 +1,10 @@
 package kontiki.pki.transport.internal.tls;
 
-import java.net.Socket;
-import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Delegates to the trust manager of the identity's current generation. Thread-safe. */
-public final class IdentityTrustManager extends X509ExtendedTrustManager {
+public final class IdentityTrustManager extends ForwardingTrustManager {
   private final Supplier<TlsMaterial> identity;
 
   public IdentityTrustManager(Supplier<TlsMaterial> identity) {
@@ -16,41 +12,7 @@ public final class IdentityTrustManager extends X509ExtendedTrustManager {
   }
 
   @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-      throws CertificateException {
-    identity.get().trust().checkClientTrusted(chain, type, socket);
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-      throws CertificateException {
-    identity.get().trust().checkClientTrusted(chain, type, engine);
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    identity.get().trust().checkClientTrusted(chain, type);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
-      throws CertificateException {
-    identity.get().trust().checkServerTrusted(chain, type, socket);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-      throws CertificateException {
-    identity.get().trust().checkServerTrusted(chain, type, engine);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    identity.get().trust().checkServerTrusted(chain, type);
-  }
-
-  @Override
-  public X509Certificate[] getAcceptedIssuers() {
-    return identity.get().trust().getAcceptedIssuers();
+  X509ExtendedTrustManager delegate() {
+    return identity.get().trust();
   }
 }

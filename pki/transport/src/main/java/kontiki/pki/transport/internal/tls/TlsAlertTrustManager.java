@@ -2,7 +2,6 @@ package kontiki.pki.transport.internal.tls;
 
 import io.netty.handler.ssl.OpenSslCertificateException;
 import io.netty.internal.tcnative.CertificateVerifier;
-import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
@@ -15,7 +14,7 @@ import kontiki.pki.transport.internal.tls.PeerCertificateCheck.RevokedException;
  * unknown_ca} or {@code certificate_revoked} instead of {@code internal_error}. Used only when that
  * library is loaded. Immutable and thread-safe.
  */
-public final class TlsAlertTrustManager extends X509ExtendedTrustManager {
+public final class TlsAlertTrustManager extends ForwardingTrustManager {
   private final X509ExtendedTrustManager delegate;
 
   public TlsAlertTrustManager(X509ExtendedTrustManager delegate) {
@@ -36,6 +35,11 @@ public final class TlsAlertTrustManager extends X509ExtendedTrustManager {
   }
 
   @Override
+  X509ExtendedTrustManager delegate() {
+    return delegate;
+  }
+
+  @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
     try {
@@ -52,33 +56,5 @@ public final class TlsAlertTrustManager extends X509ExtendedTrustManager {
     } catch (CertificateException rejection) {
       throw withErrorCode(rejection);
     }
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-      throws CertificateException {
-    delegate.checkClientTrusted(chain, type, socket);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
-      throws CertificateException {
-    delegate.checkServerTrusted(chain, type, socket);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-      throws CertificateException {
-    delegate.checkServerTrusted(chain, type, engine);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    delegate.checkServerTrusted(chain, type);
-  }
-
-  @Override
-  public X509Certificate[] getAcceptedIssuers() {
-    return delegate.getAcceptedIssuers();
   }
 }

@@ -1,4 +1,4 @@
-package kontiki.kvstore.cli.direct;
+package kontiki.pki.ca.internal.x509;
 
 import java.net.Socket;
 import java.security.cert.CertificateException;
@@ -6,11 +6,8 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * Trusts every server, for {@code --insecure-skip-tls-verify}. The transport module's equivalent is
- * not on the reduced class path of the unary commands.
- */
-final class InsecureTrustManager extends X509ExtendedTrustManager {
+/** Trusts every server and no client, for clients that are meant to skip verification. */
+public final class InsecureTrustManager extends X509ExtendedTrustManager {
   private static final String NO_CLIENTS = "client certificate verification is not supported";
 
   @Override
