@@ -44,7 +44,6 @@ public final class Indexes {
   }
 
   public static List<String> nodeName(Pod pod) {
-    String node = pod.getSpec() == null ? null : pod.getSpec().getNodeName();
-    return List.of(node == null ? "" : node);
+    return List.of(Pods.nodeName(pod));
   }
 }

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.client;
 
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -23,20 +25,45 @@ public interface ResourceHandler<T> {
 
   /** Returns a handler that passes every added, updated or deleted object to the consumer. */
   static <T> ResourceHandler<T> each(Consumer<T> consumer) {
+    return onChange((_, _) -> true, consumer);
+  }
+
+  /**
+   * Like {@link #each}, but skips updates unless {@code differ} holds for the old and new object.
+   */
+  static <T> ResourceHandler<T> onChange(BiPredicate<T, T> differ, Consumer<T> consumer) {
+    return of(
+        consumer,
+        (old, object) -> {
+          if (differ.test(old, object)) {
+            consumer.accept(object);
+          }
+        },
+        consumer);
+  }
+
+  /** Returns a handler that reacts only to deleted objects. */
+  static <T> ResourceHandler<T> onDelete(Consumer<T> consumer) {
+    return of(_ -> {}, (_, _) -> {}, consumer);
+  }
+
+  /** Returns a handler that calls one function for each kind of change. */
+  static <T> ResourceHandler<T> of(
+      Consumer<T> added, BiConsumer<T, T> updated, Consumer<T> deleted) {
     return new ResourceHandler<>() {
       @Override
       public void added(T object) {
-        consumer.accept(object);
+        added.accept(object);
       }
 
       @Override
       public void updated(T old, T object) {
-        consumer.accept(object);
+        updated.accept(old, object);
       }
 
       @Override
       public void deleted(T object) {
-        consumer.accept(object);
+        deleted.accept(object);
       }
     };
   }

@@ -39,7 +39,7 @@ final class PodStatusUpdater {
     Optional<PodCondition> before =
         Pods.condition(pod, "PodScheduled").filter(c -> "False".equals(c.getStatus()));
     boolean same = before.filter(c -> Objects.equals(c.getMessage(), message)).isPresent();
-    if (same && nominatedNode.equals(currentNominatedNode(pod))) {
+    if (same && nominatedNode.equals(SchedulerInformers.nominatedNode(pod))) {
       return;
     }
     String since =
@@ -64,12 +64,7 @@ final class PodStatusUpdater {
     patchStatus(
         pod,
         condition(pod, "DisruptionTarget", "True", "PreemptionByScheduler", message, now),
-        currentNominatedNode(pod));
-  }
-
-  private static String currentNominatedNode(Pod pod) {
-    String node = pod.getStatus() == null ? null : pod.getStatus().getNominatedNodeName();
-    return node == null ? "" : node;
+        SchedulerInformers.nominatedNode(pod));
   }
 
   private static PodCondition condition(

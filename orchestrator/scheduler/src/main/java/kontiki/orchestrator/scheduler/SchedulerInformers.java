@@ -228,11 +228,6 @@ final class SchedulerInformers {
       }
     }
 
-    private static String nominatedNode(Pod pod) {
-      String node = pod.getStatus() == null ? null : pod.getStatus().getNominatedNodeName();
-      return node == null ? "" : node;
-    }
-
     private boolean labelsChanged(Pod old, Pod pod) {
       return !LabelSelectors.labels(old).equals(LabelSelectors.labels(pod));
     }
@@ -250,5 +245,10 @@ final class SchedulerInformers {
           && pod.getSpec().getSchedulingGates().isEmpty()
           && schedulerNames.contains(Scheduler.schedulerNameOf(pod));
     }
+  }
+
+  static String nominatedNode(Pod pod) {
+    String node = pod.getStatus() == null ? null : pod.getStatus().getNominatedNodeName();
+    return node == null ? "" : node;
   }
 }

@@ -58,16 +58,4 @@ public record GatewayLimits(
         limit,
         drainTimeout);
   }
-
-  public GatewayLimits withMaxConnections(int limit) {
-    return new GatewayLimits(
-        limit,
-        maxHeaderBytes,
-        maxStreams,
-        headerTimeout,
-        connectTimeout,
-        responseTimeout,
-        idleTimeout,
-        drainTimeout);
-  }
 }

@@ -49,22 +49,8 @@ final class DnsConfigWatcher implements AutoCloseable {
   }
 
   private ResourceHandler<ConfigMap> handler() {
-    return new ResourceHandler<>() {
-      @Override
-      public void added(ConfigMap configMap) {
-        update(configMap);
-      }
-
-      @Override
-      public void updated(ConfigMap old, ConfigMap configMap) {
-        update(configMap);
-      }
-
-      @Override
-      public void deleted(ConfigMap configMap) {
-        listener.accept(DnsSettings.NONE);
-      }
-    };
+    return ResourceHandler.of(
+        this::update, (_, configMap) -> update(configMap), _ -> listener.accept(DnsSettings.NONE));
   }
 
   /** Ignores an invalid ConfigMap, so that external names keep resolving. */

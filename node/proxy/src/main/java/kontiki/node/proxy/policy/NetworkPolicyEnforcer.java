@@ -213,7 +213,9 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
           new PeerInformers(
               Informer.of(api.resource(Pod.class).inOutline())
                   .within(ObjectBudget.OF_PROCESS)
-                  .handler(new PodHandler())
+                  .handler(
+                      ResourceHandler.onChange(
+                          NetworkPolicyEnforcer::affectsPolicies, _ -> onChange.run()))
                   .start(),
               Informer.of(api.resource(Namespace.class))
                   .handler(ResourceHandler.each(_ -> onChange.run()))
@@ -227,24 +229,9 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
   }
 
   /** Ignores pod updates that do not affect policies, which is most of them. */
-  private final class PodHandler implements ResourceHandler<Pod> {
-    @Override
-    public void added(Pod pod) {
-      onChange.run();
-    }
-
-    @Override
-    public void updated(Pod old, Pod pod) {
-      if (Stream.of(IpFamily.values())
-          .anyMatch(family -> !PolicyPod.of(old, family).equals(PolicyPod.of(pod, family)))) {
-        onChange.run();
-      }
-    }
-
-    @Override
-    public void deleted(Pod pod) {
-      onChange.run();
-    }
+  private static boolean affectsPolicies(Pod old, Pod pod) {
+    return Stream.of(IpFamily.values())
+        .anyMatch(family -> !PolicyPod.of(old, family).equals(PolicyPod.of(pod, family)));
   }
 
   @Override

@@ -1,12 +1,9 @@
 package kontiki.orchestrator.api.catalog;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import kontiki.orchestrator.api.internal.ClassPathText;
 
 /** Loads the table of built-in resources from the class path resource {@code resources.tsv}. */
 final class BuiltinResourceLoader {
@@ -18,23 +15,12 @@ final class BuiltinResourceLoader {
 
   static List<ResourceType> read() {
     List<ResourceType> types = new ArrayList<>();
-    for (String line : readLines()) {
+    for (String line : ClassPathText.lines(BuiltinResourceLoader.class, "resources.tsv")) {
       if (!line.isBlank() && !line.startsWith("#")) {
         types.add(parseType(line.split("\t", -1)));
       }
     }
     return types;
-  }
-
-  private static List<String> readLines() {
-    try (InputStream table = BuiltinResourceLoader.class.getResourceAsStream("resources.tsv")) {
-      if (table == null) {
-        throw new IllegalStateException("resources.tsv is missing from the artifact");
-      }
-      return new String(table.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException("resources.tsv", unreadable);
-    }
   }
 
   /** Columns: group, version, plural, kind, scope, short names, categories, verbs, subresources. */

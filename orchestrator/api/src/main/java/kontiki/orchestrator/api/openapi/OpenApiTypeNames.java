@@ -16,7 +16,6 @@ final class OpenApiTypeNames {
   static final String DURATION = META + "Duration";
   static final String PATCH = META + "Patch";
   static final String STATUS = META + "Status";
-  static final String DELETE_OPTIONS = META + "DeleteOptions";
   static final String FIELDS = META + "FieldsV1";
   static final String QUANTITY = "io.k8s.apimachinery.pkg.api.resource.Quantity";
   static final String INT_OR_STRING = "io.k8s.apimachinery.pkg.util.intstr.IntOrString";

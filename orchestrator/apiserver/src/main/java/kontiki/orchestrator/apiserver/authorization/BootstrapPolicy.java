@@ -1,13 +1,10 @@
 package kontiki.orchestrator.apiserver.authorization;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.orchestrator.api.internal.ClassPathText;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
@@ -28,7 +25,7 @@ public final class BootstrapPolicy {
   public static BootstrapPolicy read() {
     BootstrapPolicy policy = new BootstrapPolicy();
     String current = "";
-    for (String line : lines()) {
+    for (String line : ClassPathText.lines(BootstrapPolicy.class, "bootstrap-policy.txt")) {
       if (line.isBlank() || line.startsWith("#")) {
         continue;
       }
@@ -70,17 +67,6 @@ public final class BootstrapPolicy {
       throw new IllegalStateException("bootstrap-policy.txt: a rule outside of a role: " + key);
     }
     return rules;
-  }
-
-  private static List<String> lines() {
-    try (InputStream policy = BootstrapPolicy.class.getResourceAsStream("bootstrap-policy.txt")) {
-      if (policy == null) {
-        throw new IllegalStateException("bootstrap-policy.txt is missing from the artifact");
-      }
-      return new String(policy.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException("bootstrap-policy.txt", e);
-    }
   }
 
   private String parseStatement(String[] words) {

@@ -1,14 +1,11 @@
 package kontiki.orchestrator.apiserver.fairness;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.orchestrator.api.internal.ClassPathText;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
@@ -42,7 +39,7 @@ public record FlowControlDefaults(List<DefaultObject> levels, List<DefaultObject
   public static FlowControlDefaults read() {
     List<DefaultObject> levels = new ArrayList<>();
     List<DefaultObject> schemas = new ArrayList<>();
-    for (String line : lines()) {
+    for (String line : ClassPathText.lines(FlowControlDefaults.class, "flow-policy.txt")) {
       if (line.isBlank() || line.startsWith("#")) {
         continue;
       }
@@ -60,17 +57,6 @@ public record FlowControlDefaults(List<DefaultObject> levels, List<DefaultObject
       }
     }
     return new FlowControlDefaults(List.copyOf(levels), List.copyOf(schemas));
-  }
-
-  private static List<String> lines() {
-    try (InputStream policy = FlowControlDefaults.class.getResourceAsStream("flow-policy.txt")) {
-      if (policy == null) {
-        throw new IllegalStateException("flow-policy.txt is missing from the artifact");
-      }
-      return new String(policy.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException("flow-policy.txt", e);
-    }
   }
 
   private static JsonObject object(String kind, String name, JsonObject spec) {

@@ -164,7 +164,7 @@ public final class ObjectDeleter {
     }
   }
 
-  private static StatusException preconditionFailed(
+  static StatusException preconditionFailed(
       ResourceCall call, String field, String expected, String actual) {
     return ApiErrors.conflict(
         call.type().group(),

@@ -174,7 +174,7 @@ public final class ObjectWriter {
       throw call.resource().notFound(call.name());
     }
     if (!ObjectMeta.uid(object).isEmpty()) {
-      throw uidMismatch(call, ObjectMeta.uid(object), "");
+      throw ObjectDeleter.preconditionFailed(call, "UID", ObjectMeta.uid(object), "");
     }
     return new Written(create(call.asCreateOnUpdate(), object), true);
   }
@@ -352,19 +352,8 @@ public final class ObjectWriter {
     }
     String uid = ObjectMeta.uid(next);
     if (!uid.isEmpty() && !uid.equals(ObjectMeta.uid(old))) {
-      throw uidMismatch(call, uid, ObjectMeta.uid(old));
+      throw ObjectDeleter.preconditionFailed(call, "UID", uid, ObjectMeta.uid(old));
     }
-  }
-
-  private static StatusException uidMismatch(ResourceCall call, String expected, String actual) {
-    return ApiErrors.conflict(
-        call.type().group(),
-        call.type().plural(),
-        call.name(),
-        "Precondition failed: UID in precondition: "
-            + expected
-            + ", UID in object meta: "
-            + actual);
   }
 
   private static void rejectIfInvalid(ResourceCall call, String name, List<FieldError> errors) {

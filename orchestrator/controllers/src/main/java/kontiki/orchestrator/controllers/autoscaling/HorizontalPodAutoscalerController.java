@@ -54,7 +54,13 @@ public final class HorizontalPodAutoscalerController extends Controller {
     this.events = context.events().apply("horizontal-pod-autoscaler");
     this.queue = new WorkQueue<>(clock);
     addLoop(context.loop(name(), context.cluster().autoscalers, queue, this::reconcile));
-    context.cluster().autoscalers.handler(new AutoscalerHandler());
+    context
+        .cluster()
+        .autoscalers
+        .handler(
+            ResourceHandler.onChange(
+                HorizontalPodAutoscalerController::specChanged,
+                autoscaler -> queue.add(Store.key(autoscaler))));
   }
 
   private @Nullable Duration reconcile(String key) {
@@ -149,22 +155,7 @@ public final class HorizontalPodAutoscalerController extends Controller {
   }
 
   /** Enqueues HPAs, ignoring status-only updates such as this controller's own. */
-  private final class AutoscalerHandler implements ResourceHandler<HorizontalPodAutoscaler> {
-    @Override
-    public void added(HorizontalPodAutoscaler autoscaler) {
-      queue.add(Store.key(autoscaler));
-    }
-
-    @Override
-    public void updated(HorizontalPodAutoscaler old, HorizontalPodAutoscaler autoscaler) {
-      if (!old.getSpec().equals(autoscaler.getSpec())) {
-        queue.add(Store.key(autoscaler));
-      }
-    }
-
-    @Override
-    public void deleted(HorizontalPodAutoscaler autoscaler) {
-      queue.add(Store.key(autoscaler));
-    }
+  private static boolean specChanged(HorizontalPodAutoscaler old, HorizontalPodAutoscaler now) {
+    return !old.getSpec().equals(now.getSpec());
   }
 }

@@ -53,7 +53,13 @@ public final class DaemonSetController extends Controller {
     this.queue = new WorkQueue<>(clock);
     addLoop(context.loop(name(), context.cluster().daemonSets, queue, this::reconcile));
     context.cluster().daemonSets.handler(ResourceHandler.each(s -> queue.add(Store.key(s))));
-    context.cluster().nodes.handler(new NodeHandler());
+    context
+        .cluster()
+        .nodes
+        .handler(
+            ResourceHandler.onChange(
+                DaemonSetController::affectsPlacement,
+                _ -> setStore.list().forEach(set -> queue.add(Store.key(set)))));
     context
         .cluster()
         .pods
@@ -133,29 +139,8 @@ public final class DaemonSetController extends Controller {
     return value == null ? 0 : value;
   }
 
-  private final class NodeHandler implements ResourceHandler<Node> {
-    @Override
-    public void added(Node node) {
-      enqueueAll();
-    }
-
-    @Override
-    public void updated(Node old, Node node) {
-      boolean same =
-          LabelSelectors.labels(old).equals(LabelSelectors.labels(node))
-              && Objects.equals(old.getSpec(), node.getSpec());
-      if (!same) {
-        enqueueAll();
-      }
-    }
-
-    @Override
-    public void deleted(Node node) {
-      enqueueAll();
-    }
-
-    private void enqueueAll() {
-      setStore.list().forEach(set -> queue.add(Store.key(set)));
-    }
+  private static boolean affectsPlacement(Node old, Node node) {
+    return !LabelSelectors.labels(old).equals(LabelSelectors.labels(node))
+        || !Objects.equals(old.getSpec(), node.getSpec());
   }
 }

@@ -49,7 +49,7 @@ public final class DeploymentController extends Controller {
         .deployments
         .handler(ResourceHandler.each(deployment -> queue.add(Store.key(deployment))));
     context.cluster().replicaSets.handler(ResourceHandler.each(this::setChanged));
-    context.cluster().pods.handler(new PodDeletionHandler());
+    context.cluster().pods.handler(ResourceHandler.onDelete(this::podDeleted));
   }
 
   private void setChanged(ReplicaSet set) {
@@ -71,24 +71,15 @@ public final class DeploymentController extends Controller {
   }
 
   /** Resumes a Recreate rollout when its last old pod is deleted. */
-  private final class PodDeletionHandler implements ResourceHandler<Pod> {
-    @Override
-    public void added(Pod pod) {}
-
-    @Override
-    public void updated(Pod old, Pod pod) {}
-
-    @Override
-    public void deleted(Pod pod) {
-      String namespace = pod.getMetadata().getNamespace();
-      Owners.controllerOf(pod)
-          .filter(owner -> owner.getKind().equals("ReplicaSet"))
-          .flatMap(owner -> setStore.get(namespace, owner.getName()))
-          .flatMap(Owners::controllerOf)
-          .flatMap(owner -> deploymentStore.get(namespace, owner.getName()))
-          .filter(RolloutCalculator::isRecreate)
-          .ifPresent(deployment -> queue.add(Store.key(deployment)));
-    }
+  private void podDeleted(Pod pod) {
+    String namespace = pod.getMetadata().getNamespace();
+    Owners.controllerOf(pod)
+        .filter(owner -> owner.getKind().equals("ReplicaSet"))
+        .flatMap(owner -> setStore.get(namespace, owner.getName()))
+        .flatMap(Owners::controllerOf)
+        .flatMap(owner -> deploymentStore.get(namespace, owner.getName()))
+        .filter(RolloutCalculator::isRecreate)
+        .ifPresent(deployment -> queue.add(Store.key(deployment)));
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -80,7 +80,7 @@ public final class StatefulSetController extends Controller {
     this.queue = new WorkQueue<>(clock);
     addLoop(context.loop(name(), context.cluster().statefulSets, queue, this::reconcile));
     context.cluster().statefulSets.handler(ResourceHandler.each(s -> queue.add(Store.key(s))));
-    context.cluster().volumeClaims.handler(new ClaimHandler());
+    context.cluster().volumeClaims.handler(ResourceHandler.onDelete(this::claimDeleted));
     context
         .cluster()
         .pods
@@ -211,18 +211,9 @@ public final class StatefulSetController extends Controller {
   }
 
   /** Requeues a set when one of its PVCs is deleted, since a pod may be waiting to recreate it. */
-  private final class ClaimHandler implements ResourceHandler<PersistentVolumeClaim> {
-    @Override
-    public void added(PersistentVolumeClaim claim) {}
-
-    @Override
-    public void updated(PersistentVolumeClaim old, PersistentVolumeClaim claim) {}
-
-    @Override
-    public void deleted(PersistentVolumeClaim claim) {
-      setStore.inNamespace(claim.getMetadata().getNamespace()).stream()
-          .filter(set -> StatefulSetPvcs.belongsTo(set, claim))
-          .forEach(set -> queue.add(Store.key(set)));
-    }
+  private void claimDeleted(PersistentVolumeClaim claim) {
+    setStore.inNamespace(claim.getMetadata().getNamespace()).stream()
+        .filter(set -> StatefulSetPvcs.belongsTo(set, claim))
+        .forEach(set -> queue.add(Store.key(set)));
   }
 }
