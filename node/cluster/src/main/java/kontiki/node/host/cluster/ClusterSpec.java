@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import java.util.stream.Stream;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Describes the cluster on this host. It is written to the data directory before anything else, so
@@ -394,10 +394,7 @@ public record ClusterSpec(
 
   /** Replaces a file by an atomic rename. */
   public static void writeAtomically(Path file, String text) throws IOException {
-    Path temporary = file.resolveSibling("." + file.getFileName() + ".new");
-    Files.writeString(temporary, text);
-    Files.move(
-        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    DurableFiles.writeUnsynced(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns an ID for this host that is stable across reboots. */

@@ -1,25 +1,21 @@
 package kontiki.node.host.cluster;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import kontiki.kvstore.api.backup.OwnerOnly;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * The keys that encrypt Secrets at rest, saved as the API servers' {@code EncryptionConfiguration}.
@@ -188,21 +184,7 @@ public record SecretEncryptionKeys(List<Key> keys, boolean isUnencrypted) {
    * Writes the file atomically and syncs it, so that a key is durable before it encrypts anything.
    */
   public void write(Path file) throws IOException {
-    Path temporary = file.resolveSibling("." + FILE + ".new");
-    Files.deleteIfExists(temporary);
-    Path created = Files.createFile(temporary, OwnerOnly.FILE);
-    try (FileChannel channel = FileChannel.open(created, StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = StandardCharsets.UTF_8.encode(text());
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
-    }
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel directory =
-        FileChannel.open(file.resolveSibling("."), StandardOpenOption.READ)) {
-      directory.force(true);
-    }
+    DurableFiles.write(file, text().getBytes(StandardCharsets.UTF_8), DurableFiles.OWNER_ONLY);
   }
 
   private Optional<Key> newest() {

@@ -27,6 +27,7 @@ import kontiki.node.host.plane.EtcdMembership;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.pki.ca.TextFiles;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -49,18 +50,10 @@ import picocli.CommandLine.Spec;
       "  sudo " + ProgramName.IN_HELP + " backup create /backup/monday",
       "  sudo " + ProgramName.IN_HELP + " backup restore /backup/monday"
     })
-public final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand extends GroupCommand {
   private static final int MIN_PASSPHRASE_LENGTH = 8;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   public BackupCommand() {}
-
-  @Override
-  public Integer call() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-    return 0;
-  }
 
   /**
    * Prompts for the passphrase or reads the first line of a file, so that it never appears in the

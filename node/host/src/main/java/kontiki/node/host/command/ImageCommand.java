@@ -13,6 +13,7 @@ import kontiki.node.host.images.HostImageStore;
 import kontiki.node.host.images.ProgressBar;
 import kontiki.node.host.images.TaggedImageName;
 import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,8 +36,7 @@ import picocli.CommandLine.Spec;
       "  sudo " + ProgramName.IN_HELP + " image ls",
       "  sudo " + ProgramName.IN_HELP + " image rm app:1"
     })
-public final class ImageCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class ImageCommand extends GroupCommand {
 
   @Option(
       names = "--data-dir",
@@ -46,12 +46,6 @@ public final class ImageCommand implements Callable<Integer> {
   private @Nullable Path dataDirectory;
 
   public ImageCommand() {}
-
-  @Override
-  public Integer call() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-    return 0;
-  }
 
   private static HostImageStore open(CommandSpec subcommand) throws IOException {
     Path directory =

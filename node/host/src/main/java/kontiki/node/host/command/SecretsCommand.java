@@ -22,6 +22,7 @@ import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,16 +45,9 @@ import picocli.CommandLine.Spec;
       "  sudo " + ProgramName.IN_HELP + " secrets status",
       "  sudo " + ProgramName.IN_HELP + " secrets rotate"
     })
-public final class SecretsCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class SecretsCommand extends GroupCommand {
 
   public SecretsCommand() {}
-
-  @Override
-  public Integer call() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-    return 0;
-  }
 
   /** A picocli mixin that selects the cluster. */
   static final class DataDirFlag {

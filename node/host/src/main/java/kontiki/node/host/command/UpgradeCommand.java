@@ -21,6 +21,7 @@ import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.host.upgrade.RollingUpgrade;
 import kontiki.node.host.upgrade.UpgradePlan;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,16 +46,9 @@ import picocli.CommandLine.Spec;
       "  sudo " + ProgramName.IN_HELP + " upgrade plan",
       "  sudo " + ProgramName.IN_HELP + " upgrade apply"
     })
-public final class UpgradeCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class UpgradeCommand extends GroupCommand {
 
   public UpgradeCommand() {}
-
-  @Override
-  public Integer call() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-    return 0;
-  }
 
   /** A picocli mixin that selects the cluster. */
   static final class DataDirFlag {

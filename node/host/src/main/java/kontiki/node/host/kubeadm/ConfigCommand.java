@@ -17,6 +17,7 @@ import kontiki.node.host.configuration.KubeadmFile;
 import kontiki.node.host.configuration.KubeadmKind;
 import kontiki.node.host.configuration.TranslatedConfig;
 import kontiki.node.host.machine.NodeAddressDetector;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,21 +42,13 @@ import picocli.CommandLine.Spec;
       "  " + ProgramName.IN_HELP + " config validate --config cluster.yaml",
       "  sudo " + ProgramName.IN_HELP + " init --config cluster.yaml"
     })
-public final class ConfigCommand implements Callable<Integer> {
+public final class ConfigCommand extends GroupCommand {
   /** The document kinds that each command reads. */
   static final Map<String, Set<KubeadmKind>> KINDS_BY_COMMAND =
       Map.of(
           "init", Set.of(KubeadmKind.INIT, KubeadmKind.CLUSTER), "join", Set.of(KubeadmKind.JOIN));
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   public ConfigCommand() {}
-
-  @Override
-  public Integer call() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-    return 0;
-  }
 
   /** {@code kontiki config print}. */
   @Command(

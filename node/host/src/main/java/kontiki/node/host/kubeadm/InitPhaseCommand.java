@@ -6,6 +6,7 @@ import java.util.concurrent.Callable;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.phase.InitPhaseFlags;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -38,14 +39,7 @@ import picocli.CommandLine.Unmatched;
       "  sudo " + ProgramName.IN_HELP + " init phase certs --config cluster.yaml",
       "  sudo " + ProgramName.IN_HELP + " init phase upload-certs"
     })
-final class InitPhaseCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
-
-  @Override
-  public Integer call() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-    return 0;
-  }
+final class InitPhaseCommand extends GroupCommand {
 
   /** Runs {@code init} with the given flags, limited to this phase. */
   private abstract static class SinglePhase implements Callable<Integer> {

@@ -34,6 +34,7 @@ import kontiki.orchestrator.controllers.bootstrap.ClusterInfo;
 import kontiki.orchestrator.controllers.bootstrap.DetachedSignature;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.internal.cli.GroupCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,20 +67,12 @@ import picocli.CommandLine.Spec;
       "  sudo " + ProgramName.IN_HELP + " token list",
       "  sudo " + ProgramName.IN_HELP + " token delete abcdef"
     })
-public final class TokenCommand implements Callable<Integer> {
+public final class TokenCommand extends GroupCommand {
   private static final String CHARACTERS = "abcdefghijklmnopqrstuvwxyz0123456789";
   private static final int ID_LENGTH = 6;
   private static final int SECRET_LENGTH = 16;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
   public TokenCommand() {}
-
-  @Override
-  public Integer call() {
-    spec.commandLine().usage(spec.commandLine().getOut());
-    return 0;
-  }
 
   /** Generates a token with a random ID and secret. */
   static BootstrapToken generate(

@@ -5,10 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Objects;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /** Reads and writes small files that may contain passwords, so only their owner may read them. */
 public final class PrivateFiles {
@@ -36,14 +35,8 @@ public final class PrivateFiles {
     if (Arrays.equals(read(file), content)) {
       return;
     }
-    Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
-    Path temporary = Files.createTempFile(directory, "." + file.getFileName(), ".new");
-    try {
-      Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
+    Files.createDirectories(Objects.requireNonNull(file.getParent()));
+    DurableFiles.writeShared(file, content, DurableFiles.OWNER_ONLY);
   }
 
   public static void write(Path file, String text) throws IOException {

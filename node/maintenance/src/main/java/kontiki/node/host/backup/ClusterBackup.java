@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +30,7 @@ import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
 import kontiki.node.host.plane.EtcdMembership;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Reads and writes a cluster backup: one encrypted file with the cluster spec, the CAs with their
@@ -89,7 +89,7 @@ public final class ClusterBackup {
       caFiles.putAll(ControlPlaneCertBundle.readLeaves(pki));
       try {
         pack(layout, caFiles, snapshot, partialFile, passphrase);
-        sync(partialFile);
+        DurableFiles.sync(partialFile);
       } catch (IOException failed) {
         throw new IOException(
             "the backup cannot be written to "
@@ -103,16 +103,10 @@ public final class ClusterBackup {
         throw new IOException(file + " already exists: choose another name");
       }
       Files.move(partialFile, file, StandardCopyOption.ATOMIC_MOVE);
-      sync(file.resolveSibling("."));
+      DurableFiles.sync(file.resolveSibling("."));
     } finally {
       Files.deleteIfExists(partialFile);
       DirectoryTrees.delete(directory);
-    }
-  }
-
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 

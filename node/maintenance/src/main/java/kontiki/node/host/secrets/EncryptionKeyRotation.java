@@ -3,10 +3,7 @@ package kontiki.node.host.secrets;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -14,6 +11,7 @@ import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
 import kontiki.node.host.plane.EncryptionKeySync;
 import kontiki.node.host.secrets.SecretEncryptionScanner.StoredSecret;
+import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
@@ -98,13 +96,7 @@ public final class EncryptionKeyRotation {
   }
 
   private static String hash(String text) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return "sha256:" + HexFormat.of().formatHex(digest);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JDK does not support SHA-256", e);
-    }
+    return "sha256:" + Sha256.hex(text);
   }
 
   private static void awaitReload(ApiClient server, String url, String hash)

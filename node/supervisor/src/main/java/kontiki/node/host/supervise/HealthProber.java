@@ -19,6 +19,7 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.transport.internal.netty.FailureCauses;
 
 /**
  * Runs health probes. One instance serves one component, on one thread at a time, and keeps its
@@ -74,12 +75,7 @@ final class HealthProber implements AutoCloseable {
    * resets a connection is alive.
    */
   private static boolean isUnresponsive(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof HttpTimeoutException || cause instanceof ConnectException) {
-        return true;
-      }
-    }
-    return false;
+    return FailureCauses.include(failure, HttpTimeoutException.class, ConnectException.class);
   }
 
   /** Returns empty if the path returns 200, or else the status and the failed checks. */
