@@ -31,11 +31,14 @@ public final class ServiceStrategy implements ResourceStrategy {
     return spec.string("type", "").equals("ExternalName");
   }
 
-  private static boolean needsNodePorts(JsonObject spec) {
-    String type = spec.string("type", "");
-    return type.equals("NodePort")
-        || (type.equals("LoadBalancer")
-            && !Boolean.FALSE.equals(spec.get("allocateLoadBalancerNodePorts")));
+  private static boolean usesNodePorts(JsonObject spec) {
+    return Set.of("NodePort", "LoadBalancer").contains(spec.string("type", ""));
+  }
+
+  /** Returns whether only the ports that request a node port get one. */
+  private static boolean hasOnlyExplicitNodePorts(JsonObject spec) {
+    return spec.string("type", "").equals("LoadBalancer")
+        && Boolean.FALSE.equals(spec.get("allocateLoadBalancerNodePorts"));
   }
 
   /** Returns whether the load balancer must probe each node for local endpoints. */
@@ -76,10 +79,10 @@ public final class ServiceStrategy implements ResourceStrategy {
     if (!isExternalName(spec) && !isExternalName(oldSpec)) {
       keepAddresses(spec, oldSpec);
     }
-    if (needsNodePorts(spec)) {
-      keepPorts(spec, oldSpec);
-    } else {
+    if (!usesNodePorts(spec)) {
       spec.objects("ports").forEach(port -> dropNodePortIfUnchanged(port, oldSpec));
+    } else if (!hasOnlyExplicitNodePorts(spec)) {
+      keepPorts(spec, oldSpec);
     }
     if (needsHealthCheckPort(spec) && !spec.has(HEALTH_PORT) && oldSpec.has(HEALTH_PORT)) {
       spec.put(HEALTH_PORT, oldSpec.get(HEALTH_PORT));
@@ -111,7 +114,7 @@ public final class ServiceStrategy implements ResourceStrategy {
     if (!needsHealthCheckPort(spec)) {
       dropIfUnchanged(spec, oldSpec, HEALTH_PORT);
     }
-    if (!isLoadBalancer && !type.equals("NodePort") && spec.strings("externalIPs").isEmpty()) {
+    if (!usesNodePorts(spec) && spec.strings("externalIPs").isEmpty()) {
       dropIfUnchanged(spec, oldSpec, "externalTrafficPolicy");
     }
   }
@@ -188,7 +191,7 @@ public final class ServiceStrategy implements ResourceStrategy {
     Runnable undoAll = () -> undo.forEach(Runnable::run);
     try {
       addresses.allocate(service, oldSpec, dryRun, undo);
-      if (needsNodePorts(spec)) {
+      if (usesNodePorts(spec)) {
         allocateNodePorts(service, spec, oldSpec, dryRun, undo);
       }
       if (needsHealthCheckPort(spec)) {
@@ -214,7 +217,7 @@ public final class ServiceStrategy implements ResourceStrategy {
     for (JsonObject port : spec.objects("ports")) {
       String protocol = port.string("protocol", "TCP");
       int requested = (int) port.integer("nodePort", 0);
-      if (requested == 0) {
+      if (requested == 0 && !hasOnlyExplicitNodePorts(spec)) {
         int allocated = allocator.allocateNextPort(protocol, namespace, name, dryRun);
         if (allocated < 0) {
           throw ApiErrors.internal(
@@ -224,7 +227,7 @@ public final class ServiceStrategy implements ResourceStrategy {
         if (!dryRun) {
           undo.add(() -> allocator.releasePort(allocated, protocol));
         }
-      } else if (!existing.contains(requested + "-" + protocol) && !dryRun) {
+      } else if (requested != 0 && !existing.contains(requested + "-" + protocol) && !dryRun) {
         if (!allocator.allocatePort(requested, protocol, namespace, name)) {
           throw invalid(
               service,
@@ -251,7 +254,8 @@ public final class ServiceStrategy implements ResourceStrategy {
     spec.put(HEALTH_PORT, portSpec.objects("ports").getFirst().get("nodePort"));
   }
 
-  private static Set<String> portsOf(JsonObject spec) {
+  /** Returns the node ports of a Service, as in {@code 30080-TCP}. */
+  static Set<String> portsOf(JsonObject spec) {
     Set<String> ports = new HashSet<>();
     if (spec.integer(HEALTH_PORT, 0) > 0) {
       ports.add(spec.integer(HEALTH_PORT, 0) + "-TCP");

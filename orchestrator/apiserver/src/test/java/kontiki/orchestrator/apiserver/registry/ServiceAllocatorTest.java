@@ -129,4 +129,32 @@ class ServiceAllocatorTest {
     assertThat(storage.get(ADDRESSES + "10.0.0.1").entry()).isNull();
     assertThat(storage.get(ADDRESSES + "10.0.0.2").entry()).as("not ours").isNotNull();
   }
+
+  private static JsonObject loadBalancerWithoutAllocation() {
+    return Json.parseObject(
+        """
+        {"metadata": {"name": "s", "namespace": "n"},
+         "spec": {"type": "LoadBalancer", "allocateLoadBalancerNodePorts": false,
+                  "ports": [{"port": 80, "nodePort": 30080}, {"port": 81}]}}
+        """);
+  }
+
+  @Test
+  void explicitNodePortIsReservedAndKeptWithoutAutomaticAllocation() {
+    ServiceStrategy strategy = new ServiceStrategy(allocator);
+    JsonObject service = loadBalancerWithoutAllocation();
+    strategy.allocate(service, null, false);
+    assertThat(allocator.allocatePort(30080, "TCP", "n", "other")).isFalse();
+
+    JsonObject updated = service.deepCopy();
+    strategy.prepareForUpdate(updated, service);
+    assertThat(updated.ensureObject("spec").objects("ports"))
+        .extracting(port -> port.integer("nodePort", 0))
+        .containsExactly(30080L, 0L);
+
+    updated.ensureObject("spec").objects("ports").getFirst().remove("nodePort");
+    strategy.prepareForUpdate(updated, service);
+    strategy.release(updated, service);
+    assertThat(allocator.allocatePort(30080, "TCP", "n", "other")).isTrue();
+  }
 }
