@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the default ServiceCIDR from the server's flags, and keeps IPAddress objects consistent
- * with the services. Safe to run in several API servers at once.
+ * Maintains the default ServiceCIDR from the server's flags, and keeps IP and node port allocations
+ * consistent with the services. Safe to run in several API servers at once.
  */
 public final class ServiceCidrReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceCidrReconciler.class);
@@ -40,6 +40,12 @@ public final class ServiceCidrReconciler {
   public void maintain() {
     ensureDefaultServiceCidr();
     allocations.repairAddresses(registry.cache("services").snapshot("").objects());
+    try {
+      allocations.releaseLeakedPorts(
+          registry.reader().latest(registry.resource("services"), "").objects());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Creates the default ServiceCIDR if it is missing, and sets its Ready condition once. */

@@ -2,13 +2,18 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -33,7 +38,7 @@ public final class ServiceAllocator {
 
   static final String PORT_PREFIX = WatchCacheUpdater.ROOT + "ranges/servicenodeports/";
 
-  /** The maximum time between allocating an IP and storing its Service. */
+  /** The maximum time between allocating an IP or port and storing its Service. */
   private static final Duration LEAK_GRACE_PERIOD = Duration.ofMinutes(1);
 
   private static final String MANAGED_BY = "ipaddress.kubernetes.io/managed-by";
@@ -46,6 +51,9 @@ public final class ServiceAllocator {
   private final PortRange ports;
   private final InstantSource clock;
   private final RandomGenerator random;
+
+  /** When each port allocation was first seen without a Service, by its revision. */
+  private volatile Map<Long, Instant> portsUnusedSince = Map.of();
 
   /** An inclusive range of node ports. */
   public record PortRange(int first, int last) {
@@ -193,26 +201,39 @@ public final class ServiceAllocator {
   }
 
   /**
-   * Reconciles IP and port allocations with the Services: restores missing ones and releases unused
-   * ones.
+   * Repairs the IP allocations and restores missing port allocations.
    *
    * @param services all Services
    */
   public void repair(List<CachedObject> services) {
     repairAddresses(services);
-    Set<String> used = new HashSet<>();
     for (CachedObject each : services) {
-      JsonObject spec = each.tree().ensureObject("spec");
-      for (JsonObject port : spec.objects("ports")) {
-        repairPort((int) port.integer("nodePort", 0), port.string("protocol", "TCP"), each, used);
-      }
-      repairPort((int) spec.integer("healthCheckNodePort", 0), "TCP", each, used);
+      byte[] owner = (each.namespace() + "/" + each.name()).getBytes(StandardCharsets.UTF_8);
+      portKeys(each).forEach(key -> storage.create(key, owner, Storage.NO_TTL));
     }
+  }
+
+  /**
+   * Releases the ports that no Service has used for the grace period. A newer allocation may belong
+   * to a Service that an API server is about to store.
+   *
+   * @param services all Services
+   */
+  public void releaseLeakedPorts(List<CachedObject> services) {
+    Set<String> used =
+        services.stream().flatMap(ServiceAllocator::portKeys).collect(Collectors.toSet());
+    Instant now = clock.instant();
+    Map<Long, Instant> unused = new HashMap<>();
     for (Storage.Entry entry : storage.list(PORT_PREFIX, "", 0, 0).entries()) {
       if (!used.contains(entry.key())) {
-        releaseLeaked(entry.key(), entry.revision());
+        Instant since = portsUnusedSince.getOrDefault(entry.revision(), now);
+        unused.put(entry.revision(), since);
+        if (since.plus(LEAK_GRACE_PERIOD).isBefore(now)) {
+          releaseLeaked(entry.key(), entry.revision());
+        }
       }
     }
+    portsUnusedSince = unused;
   }
 
   /**
@@ -242,11 +263,9 @@ public final class ServiceAllocator {
     }
   }
 
-  private void repairPort(int port, String protocol, CachedObject service, Set<String> used) {
-    if (port > 0) {
-      used.add(portKey(port, protocol));
-      allocatePort(port, protocol, service.namespace(), service.name());
-    }
+  private static Stream<String> portKeys(CachedObject service) {
+    return ServiceStrategy.portsOf(service.tree().ensureObject("spec")).stream()
+        .map(PORT_PREFIX::concat);
   }
 
   private void releaseLeaked(String key, long revision) {

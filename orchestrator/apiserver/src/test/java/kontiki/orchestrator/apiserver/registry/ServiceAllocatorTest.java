@@ -157,4 +157,23 @@ class ServiceAllocatorTest {
     strategy.release(updated, service);
     assertThat(allocator.allocatePort(30080, "TCP", "n", "other")).isTrue();
   }
+
+  @Test
+  void unusedNodePortIsReleasedOnlyAfterGracePeriod() {
+    byte[] service = StorageCodec.encode(loadBalancerWithoutAllocation());
+    List<CachedObject> services =
+        List.of(
+            CachedObject.of(
+                new Storage.Entry("/registry/core/services/n/s", service, 1), _ -> Map.of()));
+    assertThat(allocator.allocatePort(30001, "TCP", "n", "pending")).isTrue();
+
+    allocator.repair(services);
+    allocator.releaseLeakedPorts(services);
+    assertThat(allocator.allocatePort(30001, "TCP", "n", "other")).isFalse();
+
+    now = now.plusSeconds(120);
+    allocator.releaseLeakedPorts(services);
+    assertThat(allocator.allocatePort(30001, "TCP", "n", "other")).isTrue();
+    assertThat(allocator.allocatePort(30080, "TCP", "n", "other")).isFalse();
+  }
 }
