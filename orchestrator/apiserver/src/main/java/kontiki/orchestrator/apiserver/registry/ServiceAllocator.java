@@ -294,7 +294,8 @@ public final class ServiceAllocator {
 
   private JsonObject addressObject(String address, String namespace, String service) {
     JsonObject labels =
-        JsonObject.of("ipaddress.kubernetes.io/ip-family", "IPv4", MANAGED_BY, MANAGER);
+        JsonObject.of(
+            "ipaddress.kubernetes.io/ip-family", IpFamily.of(address).word(), MANAGED_BY, MANAGER);
     JsonObject metadata =
         JsonObject.of(
             "name",

@@ -176,4 +176,16 @@ class ServiceAllocatorTest {
     assertThat(allocator.allocatePort(30001, "TCP", "n", "other")).isTrue();
     assertThat(allocator.allocatePort(30080, "TCP", "n", "other")).isFalse();
   }
+
+  @Test
+  void ipAddressIsLabeledWithItsFamily() {
+    assertThat(allocator.allocateAddress("fd00::1", "n", "s")).isTrue();
+    Storage.Entry entry = Objects.requireNonNull(storage.get(ADDRESSES + "fd00::1").entry());
+
+    assertThat(
+            CachedObject.of(entry, _ -> Map.of())
+                .labels()
+                .string("ipaddress.kubernetes.io/ip-family"))
+        .isEqualTo("IPv6");
+  }
 }
