@@ -37,7 +37,8 @@ final class ConfigMapSecretValidation {
     JsonObject data = map.child("data").fields();
     for (int i = 0; i < data.size(); i++) {
       String key = data.keyAt(i);
-      size += data.valueAt(i) instanceof String text ? text.length() : 0;
+      size +=
+          data.valueAt(i) instanceof String text ? text.getBytes(StandardCharsets.UTF_8).length : 0;
       key(map, "data", key);
       if (binary.has(key)) {
         map.invalid("data[" + key + "]", key, "duplicate of key present in binaryData");
@@ -57,7 +58,10 @@ final class ConfigMapSecretValidation {
     long size = 0;
     for (int i = 0; i < data.size(); i++) {
       key(object, name, data.keyAt(i));
-      size += data.valueAt(i) instanceof String text ? text.length() * 3L / 4 : 0;
+      if (data.valueAt(i) instanceof String text) {
+        int padding = text.indexOf('=');
+        size += (padding < 0 ? text.length() : padding) * 3L / 4;
+      }
     }
     return size;
   }

@@ -1,5 +1,6 @@
 package kontiki.orchestrator.api.validation;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -100,7 +101,11 @@ final class MetadataValidation {
     for (int i = 0; annotations != null && i < annotations.size(); i++) {
       String key = annotations.keyAt(i);
       metadata.addInvalid(name, key, Names.qualifiedName(key.toLowerCase(Locale.ROOT)));
-      size += key.length() + (annotations.valueAt(i) instanceof String text ? text.length() : 0);
+      size += key.length();
+      size +=
+          annotations.valueAt(i) instanceof String text
+              ? text.getBytes(StandardCharsets.UTF_8).length
+              : 0;
     }
     if (size > ANNOTATIONS_MAX) {
       metadata.tooLong(name, ANNOTATIONS_MAX);

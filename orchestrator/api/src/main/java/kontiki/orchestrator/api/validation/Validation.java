@@ -105,13 +105,16 @@ public final class Validation {
    */
   public static List<FieldError> metadata(
       ResourceType type, JsonObject object, @Nullable JsonObject old) {
-    FieldValidator root = FieldValidator.root(object);
-    if (old == null) {
-      MetadataValidation.create(type, root.child("metadata"));
-    } else {
-      MetadataValidation.update(type, root.child("metadata"), objectOrEmpty(old, "metadata"));
-    }
-    return root.errors();
+    KindRules rules =
+        (root, before) -> {
+          if (before == null) {
+            MetadataValidation.create(type, root.child("metadata"));
+          } else {
+            MetadataValidation.update(
+                type, root.child("metadata"), objectOrEmpty(before, "metadata"));
+          }
+        };
+    return errors(rules, object, old);
   }
 
   /** Validates a new object, which must be in canonical form with defaults applied. */
@@ -140,6 +143,15 @@ public final class Validation {
       KindRules rules, JsonObject object, @Nullable JsonObject old) {
     FieldValidator root = FieldValidator.root(object);
     rules.check(root, old);
+    if (old != null
+        && root.errors().stream().anyMatch(error -> error.type() == FieldError.Type.TOO_LONG)) {
+      // A stored object that already exceeds a size limit must stay updatable.
+      FieldValidator stored = FieldValidator.root(old);
+      rules.check(stored, old);
+      root.errors()
+          .removeIf(
+              error -> error.type() == FieldError.Type.TOO_LONG && stored.errors().contains(error));
+    }
     return root.errors();
   }
 

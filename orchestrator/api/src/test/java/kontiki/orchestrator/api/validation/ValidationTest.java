@@ -2,6 +2,7 @@ package kontiki.orchestrator.api.validation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Base64;
 import java.util.List;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
@@ -153,5 +154,31 @@ class ValidationTest {
     assertThat(IpAddresses.isV6(text)).isEqualTo(v6);
     assertThat(IpAddresses.isCidr(text + "/8")).isEqualTo(v4 || v6);
     assertThat(IpAddresses.isCidr(text + "/129")).isFalse();
+  }
+
+  @Test
+  void sizeLimitsCountBytesAndExemptStoredObjects() {
+    JsonObject small =
+        object("{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'a','namespace':'n'}}");
+    JsonObject large = small.deepCopy();
+    large.put("data", JsonObject.of("a", "é".repeat(600_000)));
+    large.ensureObject("metadata").put("annotations", JsonObject.of("a", "é".repeat(150_000)));
+    ResourceType resource = ResourceCatalog.builtin().byKind("v1", "ConfigMap");
+
+    assertThat(texts(Validation.update(type(large), large, small)))
+        .containsExactly("[]: Too long: may not be more than 1048576 bytes");
+    assertThat(texts(Validation.metadata(resource, large, small)))
+        .containsExactly("metadata.annotations: Too long: may not be more than 262144 bytes");
+    assertThat(Validation.update(type(large), large, large)).isEmpty();
+    assertThat(Validation.metadata(resource, large, large)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1048576, 0", "1048577, 1"})
+  void secretSizeExcludesBase64Padding(int bytes, int errors) {
+    JsonObject secret = object("{'apiVersion':'v1','kind':'Secret'}");
+    secret.put("data", JsonObject.of("a", Base64.getEncoder().encodeToString(new byte[bytes])));
+
+    assertThat(Validation.create(type(secret), secret)).hasSize(errors);
   }
 }
