@@ -42,16 +42,23 @@ final class JobIndexParser {
         .sum();
   }
 
-  /** Returns the first index that is in both lists, or -1. Invalid intervals are skipped. */
+  /**
+   * Returns the first index that is in both ascending lists, or -1. Invalid intervals are skipped.
+   */
   static long firstOverlap(String one, String other, long completions) {
-    for (Interval each : intervals(one, completions)) {
-      for (Interval otherInterval : intervals(other, completions)) {
-        if (each.problem() == null
-            && otherInterval.problem() == null
-            && each.first() <= otherInterval.last()
-            && otherInterval.first() <= each.last()) {
-          return Math.max(each.first(), otherInterval.first());
-        }
+    List<Interval> left = intervals(one, completions);
+    List<Interval> right = intervals(other, completions);
+    int i = 0;
+    int j = 0;
+    while (i < left.size() && j < right.size()) {
+      Interval a = left.get(i);
+      Interval b = right.get(j);
+      if (a.problem() != null || (b.problem() == null && a.last() < b.first())) {
+        i++;
+      } else if (b.problem() != null || b.last() < a.first()) {
+        j++;
+      } else {
+        return Math.max(a.first(), b.first());
       }
     }
     return -1;

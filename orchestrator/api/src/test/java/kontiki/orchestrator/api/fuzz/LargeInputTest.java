@@ -196,4 +196,26 @@ class LargeInputTest {
     assertThat(Names.dnsSubdomain("a.".repeat(500_000))).hasSize(2);
     assertThat(JsonPath.parse("." + "a".repeat(500_000)).fields()).hasSize(1);
   }
+
+  @Test
+  void findsOverlapOfLongJobIndexListsQuickly() {
+    StringBuilder even = new StringBuilder();
+    StringBuilder odd = new StringBuilder();
+    for (int i = 0; i < 99_998; i += 2) {
+      even.append(i).append(',');
+      odd.append(i + 1).append(',');
+    }
+    JsonObject old =
+        JsonObject.of(
+            "spec",
+            JsonObject.of(
+                "completionMode", "Indexed", "completions", 100_000L, "backoffLimitPerIndex", 1L));
+    JsonObject job = old.deepCopy();
+    job.put(
+        "status",
+        JsonObject.of("completedIndexes", even + "99999", "failedIndexes", odd + "99999"));
+
+    assertThat(Validation.status(BuiltinSchemas.forKind("batch/v1", "Job"), job, old))
+        .anyMatch(error -> error.text().endsWith("overlap at index: 99999"));
+  }
 }
