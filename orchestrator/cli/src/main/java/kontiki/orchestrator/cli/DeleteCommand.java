@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.ApiObject;
@@ -13,7 +15,6 @@ import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.ApiTransport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,12 +101,11 @@ final class DeleteCommand implements Callable<Integer> {
               "Warning: a forced deletion does not wait for containers; they may keep running.");
     }
     try (CtlSession session = cluster.open()) {
-      List<ObjectRef> deleted = new ArrayList<>();
+      Map<ObjectRef, String> deletedUids = new LinkedHashMap<>();
       boolean missing = false;
       for (ObjectRef ref : resolveObjects(session)) {
         try {
-          delete(session, ref);
-          deleted.add(ref);
+          deletedUids.put(ref, delete(session, ref));
         } catch (ApiException e) {
           if (!e.isNotFound()) {
             throw e;
@@ -118,26 +118,32 @@ final class DeleteCommand implements Callable<Integer> {
       }
       out().flush();
       if (wait && !write.isDryRun()) {
-        for (ObjectRef ref : deleted) {
-          awaitDeletion(session, ref);
+        for (Map.Entry<ObjectRef, String> each : deletedUids.entrySet()) {
+          awaitDeletion(session, each.getKey(), each.getValue());
         }
       }
       return missing ? 1 : 0;
     }
   }
 
-  private void delete(CtlSession session, ObjectRef ref) {
+  /** Deletes an object and returns its UID, or an empty string if the server reports none. */
+  private String delete(CtlSession session, ObjectRef ref) {
     JsonObject object =
         write.isClientDryRun() || write.printsObjects() ? session.get(ref.path()) : null;
-    if (!write.isClientDryRun()) {
-      session.send("DELETE", ref.path(), CtlSession.JSON, options());
-    }
+    JsonObject response =
+        write.isClientDryRun()
+            ? new JsonObject()
+            : session.send("DELETE", ref.path(), CtlSession.JSON, options());
     if (object != null && write.printsObjects()) {
       write.report(object, "deleted");
     } else {
       String outcome = (force ? "force deleted" : "deleted") + write.dryRunSuffix();
       out().println(ref.resource().qualified() + " \"" + ref.name() + "\" " + outcome);
     }
+    // The response is a Status or the object itself.
+    return response
+        .ensureObject(response.string("kind", "").equals("Status") ? "details" : "metadata")
+        .string("uid", "");
   }
 
   private PrintWriter out() {
@@ -194,10 +200,13 @@ final class DeleteCommand implements Callable<Integer> {
     return options;
   }
 
-  private static void awaitDeletion(CtlSession session, ObjectRef ref) throws InterruptedException {
+  /** Waits until the object is gone, or replaced by another of the same name. */
+  private static void awaitDeletion(CtlSession session, ObjectRef ref, String uid)
+      throws InterruptedException {
     while (true) {
-      try (ApiTransport.Answer response = session.stream(ref.path(), "application/json")) {
-        if (response.status() >= 300) {
+      try {
+        String current = session.get(ref.path()).stringAt("metadata", "uid");
+        if (!uid.isEmpty() && !uid.equals(current)) {
           return;
         }
       } catch (ApiException e) {
