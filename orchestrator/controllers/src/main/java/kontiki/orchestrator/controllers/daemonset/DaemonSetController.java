@@ -81,6 +81,8 @@ public final class DaemonSetController extends Controller {
     history.adopt(sets, set, set.getSpec().getSelector());
     String hash =
         ControllerRevisions.hashOf(history.ensureCurrent(set, set.getSpec().getTemplate()));
+    // Check before reading the pods, which may lack a pod that is observed in between.
+    boolean expectationsSatisfied = podControl.satisfiesExpectations(set);
     PodOwnership claim =
         PodOwnership.of(
             set,
@@ -92,7 +94,7 @@ public final class DaemonSetController extends Controller {
     DaemonSetPlan plan =
         DaemonSetPlan.decide(set, nodes.list(), claim.owned(), hash, clock.instant());
     Optional<ApiException> failure =
-        podControl.satisfiesExpectations(set) ? syncPods(key, set, plan, hash) : Optional.empty();
+        expectationsSatisfied ? syncPods(key, set, plan, hash) : Optional.empty();
     if (differs(set.getStatus(), plan.status())) {
       sets.updateStatus(new DaemonSetBuilder(set).withStatus(plan.status()).build());
     }

@@ -101,6 +101,8 @@ public final class StatefulSetController extends Controller {
     }
     history.adopt(sets, set, set.getSpec().getSelector());
     RevisionPair revisions = resolveRevisions(set);
+    // Check before reading the pods, which may lack a pod that is observed in between.
+    boolean expectationsSatisfied = podControl.satisfiesExpectations(set);
     PodOwnership claim =
         PodOwnership.of(
             set,
@@ -117,7 +119,7 @@ public final class StatefulSetController extends Controller {
     podControl.warnIfLimited(set, set.getSpec(), pods);
     Instant now = clock.instant();
     Optional<ApiException> failure =
-        podControl.satisfiesExpectations(set)
+        expectationsSatisfied
             ? execute(
                 set,
                 revisions,
