@@ -97,8 +97,14 @@ final class EndpointSliceReconciler {
     for (EndpointSlice slice : plan.create()) {
       create(service, slice);
     }
-    plan.update().forEach(slices::update);
-    plan.delete().forEach(this::delete);
+    try {
+      plan.update().forEach(slices::update);
+      plan.delete().forEach(this::delete);
+    } catch (ApiException e) {
+      // The retry must not wait for deletions that were never made.
+      plan.delete().forEach(slice -> expectations.deletionObserved(service, Store.key(slice)));
+      throw e;
+    }
   }
 
   private void create(String service, EndpointSlice slice) {
