@@ -113,10 +113,10 @@ public final class NodeLifecycleController extends Controller {
                 .flatMap(lease -> Optional.ofNullable(lease.getSpec()))
                 .map(spec -> String.valueOf(spec.getRenewTime()))
                 .orElse(""),
+            // Marking the node Unknown does not change this value.
             NodeHealth.condition(node, "Ready")
-                .filter(c -> !"Unknown".equals(c.getStatus()))
                 .map(NodeCondition::getLastHeartbeatTime)
-                .orElse(""));
+                .orElse(String.valueOf(node.getMetadata().getCreationTimestamp())));
     Heartbeat heartbeat =
         heartbeats.compute(
             name,

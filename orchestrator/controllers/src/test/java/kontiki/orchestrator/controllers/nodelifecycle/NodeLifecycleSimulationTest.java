@@ -2,9 +2,9 @@ package kontiki.orchestrator.controllers.nodelifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Taint;
@@ -21,7 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
@@ -33,7 +33,9 @@ import kontiki.orchestrator.controllers.BatchParallelizer;
 import kontiki.orchestrator.controllers.ClusterInformers;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllersCommand;
+import kontiki.orchestrator.controllers.NoOpEvents;
 import kontiki.orchestrator.controllers.podgc.PodGcController;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -233,11 +235,17 @@ class NodeLifecycleSimulationTest {
     assertThat(times.get(1)).isBetween(times.get(0).plusSeconds(10), times.get(2).minusSeconds(10));
   }
 
-  private static final class NoOpEvents implements Events {
-    @Override
-    public void normal(HasMetadata about, String reason, String message) {}
+  @Test
+  void markingNodeUnknownIsNotHeartbeat() throws Exception {
+    setUp(1, "a1", "a2");
+    stopHeartbeats("a1");
+    advance(GRACE_SECONDS + 15);
+    NodeCondition ready = NodeHealth.condition(nodes.get("a1"), "Ready").orElseThrow();
+    assertThat(ready.getStatus()).isEqualTo("Unknown");
 
-    @Override
-    public void warning(HasMetadata about, String reason, String message) {}
+    nodes.mergePatchStatus("a1", Map.of("status", Map.of("conditions", List.of(ready))));
+    advance(15);
+
+    assertThat(NodeHealth.condition(nodes.get("a1"), "MemoryPressure")).isPresent();
   }
 }
