@@ -62,6 +62,9 @@ public final class TaintEvictionController extends Controller {
 
   private void nodeChanged(Node node) {
     var unused = taints.observe(node, clock.instant());
+    if (nodeStore.get(node.getMetadata().getName()).isEmpty()) {
+      taints.forget(node.getMetadata().getName());
+    }
     if (hasNoExecuteTaint(node)) {
       podStore
           .byIndex(Indexes.NODE, node.getMetadata().getName())

@@ -39,4 +39,8 @@ final class TaintTimeTracker {
                     .build())
         .toList();
   }
+
+  void forget(String node) {
+    firstSeen.remove(node);
+  }
 }

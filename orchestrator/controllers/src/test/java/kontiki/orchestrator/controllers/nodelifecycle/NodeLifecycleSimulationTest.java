@@ -248,4 +248,39 @@ class NodeLifecycleSimulationTest {
 
     assertThat(NodeHealth.condition(nodes.get("a1"), "MemoryPressure")).isPresent();
   }
+
+  @Test
+  void recreatedNodeDoesNotInheritTaintTimes() throws Exception {
+    setUp(1);
+    Node tainted =
+        new NodeBuilder()
+            .withNewMetadata()
+            .withName("a1")
+            .endMetadata()
+            .withNewSpec()
+            .addNewTaint("NoExecute", "test", null, null)
+            .endSpec()
+            .build();
+    nodes.create(tainted);
+    advance(1);
+    nodes.delete("a1", DeleteOptions.DEFAULT);
+    advance(30);
+
+    nodes.create(tainted);
+    heartbeat("a1");
+    pods.create(
+        new PodBuilder()
+            .withNewMetadata()
+            .withName("a1")
+            .endMetadata()
+            .withNewSpec()
+            .withNodeName("a1")
+            .addNewToleration("NoExecute", "test", "Exists", 20L, null)
+            .endSpec()
+            .build());
+    advance(10);
+    assertThat(podsMatching(Pods::isActive)).containsExactly("a1");
+    advance(SLACK_SECONDS);
+    assertThat(podsMatching(Pods::isActive)).isEmpty();
+  }
 }
