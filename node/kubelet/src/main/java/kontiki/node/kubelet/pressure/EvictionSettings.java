@@ -94,7 +94,7 @@ public record EvictionSettings(
                   new IllegalArgumentException(
                       field + ": unknown eviction signal \"" + name + "\""));
       String value = String.valueOf(values.get(name));
-      if (!DISABLED_VALUES.contains(value)) {
+      if (field.equals("evictionMinimumReclaim") || !DISABLED_VALUES.contains(value)) {
         signals.put(signal, value);
       }
     }

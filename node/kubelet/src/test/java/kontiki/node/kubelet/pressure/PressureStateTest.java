@@ -120,4 +120,13 @@ class PressureStateTest {
                 ThresholdValue.NONE));
     assertThat(settings.hardThreshold(EvictionSignal.MEMORY, 1000)).isEqualTo(50);
   }
+
+  @Test
+  void minimumReclaimMayBeWholeCapacity() {
+    EvictionSettings settings =
+        EvictionSettings.of(
+            JsonObject.of("evictionMinimumReclaim", JsonObject.of("memory.available", "100%")));
+
+    assertThat(settings.thresholds().getFirst().minReclaim()).isEqualTo(new ThresholdValue(0, 1));
+  }
 }
