@@ -183,7 +183,15 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
     builder.environment().putAll(provider.env());
     Process process = builder.start();
-    FutureTask<byte[]> out = new FutureTask<>(() -> readResponse(process.getInputStream()));
+    FutureTask<byte[]> out =
+        new FutureTask<>(() -> {
+          byte[] text = readResponse(process.getInputStream());
+          int code = process.waitFor();
+          if (code != 0) {
+            throw new IOException("plugin exited with code " + code);
+          }
+          return text;
+        });
     Thread.ofVirtual().name("credentials-" + provider.name()).start(out);
     try {
       try (OutputStream in = process.getOutputStream()) {
@@ -200,12 +208,7 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
         // A plugin may respond without reading the request.
         LOG.debug("plugin={} event=request-not-read", provider.name(), unread);
       }
-      byte[] text = out.get(EXEC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-      int code = process.waitFor(EXEC_TIMEOUT) ? process.exitValue() : -1;
-      if (code != 0) {
-        throw new IOException("plugin exited with code " + code);
-      }
-      return parseResponse(text, provider);
+      return parseResponse(out.get(EXEC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS), provider);
     } catch (TimeoutException timeout) {
       throw new IOException(
           "plugin did not respond within " + EXEC_TIMEOUT.toSeconds() + " s", timeout);
