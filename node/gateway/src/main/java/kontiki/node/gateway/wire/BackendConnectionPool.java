@@ -364,7 +364,7 @@ final class BackendConnectionPool {
     return true;
   }
 
-  /** Closes the idle HTTP/1.1 connections. */
+  /** Closes the idle HTTP/1.1 connections and all HTTP/2 connections. */
   void close() {
     var cancelled = sweepTask.cancel(false);
     assert cancelled || sweepTask.isDone();
@@ -376,6 +376,12 @@ final class BackendConnectionPool {
         }
       }
       idle.clear();
+      http2Connections.values().stream()
+          .flatMap(List::stream)
+          .forEach(one -> {
+            var unused = one.channel().close();
+          });
+      http2Connections.clear();
     });
   }
 }

@@ -1,6 +1,7 @@
 package kontiki.node.gateway.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.CallOptions;
@@ -17,6 +18,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,6 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -42,6 +47,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import kontiki.node.gateway.route.RouteBackend;
 import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.transport.Duplex;
 import kontiki.pki.transport.GrpcChannels;
@@ -314,6 +320,36 @@ class ProtocolsTest {
     @Override
     public void onCompleted() {
       received.add("end");
+    }
+  }
+
+  @Test
+  void closingGatewayClosesIdleHttp2BackendConnections() throws IOException {
+    try (ServerSocket pod = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      pod.setSoTimeout(20_000);
+      Socket connection;
+      try (TestGateway closing = new TestGateway();
+          Socket client = closing.connect()) {
+        InetSocketAddress address = new InetSocketAddress(pod.getInetAddress(), pod.getLocalPort());
+        closing.serve(
+            new RouteBackend("default/web:80", true, Optional.empty(), List.of(address), 503, ""));
+        client
+            .getOutputStream()
+            .write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        connection = pod.accept();
+        connection.setSoTimeout(10_000);
+        // Waits for the end of a HEADERS frame header: type 1, END_HEADERS, on stream 3.
+        TestGateway.readUntil(connection.getInputStream(), "\1\4\0\0\0\3");
+        // An empty SETTINGS frame, then the status 200 on that stream.
+        connection
+            .getOutputStream()
+            .write(HexFormat.of().parseHex("000000040000000000" + "00000101050000000388"));
+        assertThat(TestGateway.readUntil(client.getInputStream(), "\r\n\r\n"))
+            .startsWith("HTTP/1.1 200 ");
+      }
+      try (connection) {
+        assertThatCode(connection.getInputStream()::readAllBytes).doesNotThrowAnyException();
+      }
     }
   }
 }
