@@ -98,8 +98,13 @@ final class UdpRelay implements ServiceRelay {
     }
     ServiceEndpoint endpoint = order.getFirst();
     DatagramChannel channel = selectorProvider.openDatagramChannel(StandardProtocolFamily.INET);
-    channel.connect(
-        new InetSocketAddress(InetAddress.ofLiteral(endpoint.address()), endpoint.port()));
+    try {
+      channel.connect(
+          new InetSocketAddress(InetAddress.ofLiteral(endpoint.address()), endpoint.port()));
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
     balancer.recordAffinity(client.getAddress(), endpoint, System.nanoTime());
     Flow flow = new Flow(endpoint, channel);
     flows.put(client, flow);
