@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.pki.transport.SystemdNotifier;
@@ -234,9 +233,9 @@ public final class EtcdCommand implements Callable<Integer> {
     List<String> advertised = advertiseClient == null ? clientUrls : advertiseClient.values();
     advertised.forEach(url -> EndpointUrl.parse("--advertise-client-urls", url));
     boolean encrypted =
-        Stream.of(clientUrls, listenHttp.values(), listenMetrics.values())
-            .flatMap(List::stream)
-            .anyMatch(url -> EndpointUrl.parse("--listen-client-urls", url).isEncrypted());
+        anyEncrypted("--listen-client-urls", clientUrls)
+            || anyEncrypted("--listen-client-http-urls", listenHttp.values())
+            || anyEncrypted("--listen-metrics-urls", listenMetrics.values());
     EndpointUrl peer = EndpointUrl.parsePeers("--listen-peer-urls", peerUrl).getFirst();
     return new EtcdConfig(
         member.name,
@@ -257,6 +256,10 @@ public final class EtcdCommand implements Callable<Integer> {
         auth.settings(),
         corruption.settings(),
         new EtcdConfig.ExtraListenUrls(listenHttp.values(), listenMetrics.values()));
+  }
+
+  private static boolean anyEncrypted(String flag, List<String> urls) {
+    return urls.stream().anyMatch(url -> EndpointUrl.parse(flag, url).isEncrypted());
   }
 
   private static String localhostUrl(boolean encrypted, int port) {

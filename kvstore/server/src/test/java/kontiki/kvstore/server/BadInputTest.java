@@ -99,6 +99,18 @@ class BadInputTest {
         .contains("must begin with https://");
     assertThat(startError("--listen-client-urls", "http://127.0.0.1"))
         .contains("needs a host and a port");
+    assertThat(
+            startError(
+                "--listen-client-urls=http://127.0.0.1:1",
+                "--listen-metrics-urls",
+                "http://127.0.0.1"))
+        .contains("--listen-metrics-urls: ");
+    assertThat(
+            startError(
+                "--listen-client-urls=http://127.0.0.1:1",
+                "--listen-client-http-urls",
+                "http://127.0.0.1"))
+        .contains("--listen-client-http-urls: ");
     assertThat(startError("--listen-peer-urls", "unix://m1")).contains("a peer URL needs a host");
     assertThat(startError("--initial-cluster", "other=https://127.0.0.1:1"))
         .contains("is not in --initial-cluster");
