@@ -108,6 +108,9 @@ record AuthenticationConfigFile(List<Issuer> issuers, @Nullable AnonymousAccess 
         "certificateAuthority",
         "audiences",
         "audienceMatchPolicy");
+    if (!Set.of("", "MatchAny").contains(issuer.string("audienceMatchPolicy", ""))) {
+      throw invalidField(path + ".issuer.audienceMatchPolicy", "must be MatchAny or unset");
+    }
     OidcClaimRules rules = rules(jwt, path);
     OidcIssuer oidcIssuer =
         FlagValues.parseOrFail(

@@ -68,4 +68,16 @@ class AuthenticationConfigFileTest {
                     + " claimMappings: {username: {claim: sub, prefix: ''}}}]"))
         .hasMessageContaining("https://");
   }
+
+  @Test
+  void rejectsUnknownAudienceMatchPolicy() {
+    String file =
+        HEAD
+            + "jwt: [{issuer: {url: 'https://a.b', audiences: [c, d], audienceMatchPolicy: %s},"
+            + " claimMappings: {username: {claim: sub, prefix: ''}}}]";
+
+    assertThat(read(file.formatted("MatchAny"))).isNotNull();
+    assertThatThrownBy(() -> read(file.formatted("MatchAll")))
+        .hasMessageContaining("jwt[0].issuer.audienceMatchPolicy: must be MatchAny");
+  }
 }
