@@ -63,7 +63,7 @@ final class MakeMirrorCommand extends KvSubcommand {
       arity = "0..1",
       fallbackValue = "true",
       paramLabel = "false",
-      description = "Only false is supported: the connection always uses TLS.")
+      description = "Only false is supported. For plaintext, use an http:// destination.")
   private boolean insecure;
 
   @Option(
@@ -87,7 +87,7 @@ final class MakeMirrorCommand extends KvSubcommand {
     }
     if (insecure) {
       throw badArguments(
-          "--dest-insecure-transport is not supported: the connection always uses TLS");
+          "--dest-insecure-transport is not supported: for plaintext, use an http:// destination");
     }
     ConnectionConfig from = connection();
     ConnectionConfig to = destination();
