@@ -18,7 +18,7 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.SelfMade;
+import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.TlsIdentity;
@@ -45,8 +45,9 @@ class DeleteCommandTest {
   @Test
   void stopsWaitingWhenObjectIsRecreated() throws IOException {
     String uid = pods.create(pod).getMetadata().getUid();
-    SelfMade.Pair pair =
-        SelfMade.pair(CertificateSet.API_SERVER, List.of("127.0.0.1"), Instant.now());
+    SelfSignedCertificates.Pair pair =
+        SelfSignedCertificates.generate(
+            CertificateSet.API_SERVER, List.of("127.0.0.1"), Instant.now());
     try (TlsServer server =
         TlsServer.builder()
             .listen(new InetSocketAddress("127.0.0.1", 0))
