@@ -20,7 +20,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- The folder above every module; tests find the repository's root through it. -->
+    <!-- The repository root, which tests read as a system property. -->
     <kontiki.root>${maven.multiModuleProjectDirectory}</kontiki.root>
     <test.heap>1g</test.heap>
     <!-- JUnit tags that do not run. "long" tests run with .ci/test all, or by name with -Dtest.
@@ -42,10 +42,10 @@
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <golden.rewrite>false</golden.rewrite>
-    <!-- What the build itself starts: the tool chain's java, or Maven's own where there is no tool chain. -->
+    <!-- The java command that build steps run: the toolchain's, or Maven's own if there is no toolchain. -->
     <build.java>java</build.java>
     <kontiki.commit>unknown</kontiki.commit>
-    <!-- Modules that hold generated sources switch javac's own warnings off: -->
+    <!-- The lint warnings of javac. Modules with generated sources turn them off. -->
     <lint>all,-processing,-requires-automatic,-classfile,-path,-serial,-this-escape,-overloads,-restricted</lint>
     <errorprone.checks>-XepExcludedPaths:.*/target/.* -XepDisableAllWarnings -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:InterruptedExceptionSwallowed:OFF -Xep:MissingOverride:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedNestedClass:ERROR -Xep:Finally:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:ThreadLocalUsage:ERROR</errorprone.checks>
     <nullaway.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=kontiki -XepOpt:NullAway:UnannotatedSubPackages=kontiki\.kvstore\.api\.pb.*,kontiki\.node\.cri\.pb.*,kontiki\.node\.csi\.pb.*</nullaway.checks>
@@ -215,7 +215,7 @@
           </annotationProcessorPaths>
         </configuration>
         <executions>
-          <!-- Tests are checked by Error Prone, but may pass null where they please. -->
+          <!-- Tests are checked by Error Prone, but not by NullAway. -->
           <execution>
             <id>default-testCompile</id>
             <configuration>
@@ -263,13 +263,13 @@
             -XX:CompileCommand=CompileThresholdScaling,sun.security.util.math.intpoly.*::*,0.005</argLine>
           <systemPropertyVariables>
             <kontiki.root>${kontiki.root}</kontiki.root>
-            <!-- Set to true to rewrite golden files and transcripts from what the code says now. -->
+            <!-- Set to true to regenerate golden files and transcripts. -->
             <golden.rewrite>${golden.rewrite}</golden.rewrite>
           </systemPropertyVariables>
           <excludedGroups>${tests.excluded}</excludedGroups>
           <trimStackTrace>true</trimStackTrace>
           <properties>
-            <!-- A test that waits for ever fails, with the place where it waits. -->
+            <!-- A test that hangs fails, and reports where it was waiting. -->
             <configurationParameters>junit.jupiter.execution.timeout.default = 5 m</configurationParameters>
           </properties>
         </configuration>
@@ -332,8 +332,8 @@
         <module>tests/integration</module>
       </modules>
     </profile>
-    <!-- Where Maven itself runs on a JDK that fits, javac runs inside its process and stays warm: half
-         the processor time. .mvn/jvm.config opens to the checks what they need of javac. -->
+    <!-- If Maven runs on JDK 25 or later, javac runs in its process, which halves the CPU time.
+         .mvn/jvm.config opens the javac packages that Error Prone needs. -->
     <profile>
       <id>in-process</id>
       <activation><jdk>[25,)</jdk></activation>
@@ -358,7 +358,7 @@
       <activation><property><name>test</name></property></activation>
       <properties><tests.excluded>cluster</tests.excluded></properties>
     </profile>
-    <!-- javac alone: for a first build and for trying things out. What lands is checked. -->
+    <!-- Compiles without static checks, for the first build and for experiments. -->
     <profile>
       <id>unchecked</id>
       <activation><property><name>unchecked</name></property></activation>
@@ -388,7 +388,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- What runs and nothing else (.ci/build): neither tests nor what only they need. -->
+    <!-- Builds only the executable (.ci/build), without tests or their dependencies. -->
     <profile>
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>

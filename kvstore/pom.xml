@@ -4,7 +4,7 @@
   <parent><groupId>kontiki</groupId><artifactId>kontiki</artifactId><version>0.1.0</version></parent>
   <artifactId>kvstore</artifactId>
   <packaging>pom</packaging>
-  <name>Key-value store</name>
+  <name>Datastore</name>
   <modules>
     <module>api</module>
     <module>mvcc</module>
@@ -12,7 +12,7 @@
     <module>cli</module>
   </modules>
   <profiles>
-    <!-- For the tests of others: nothing that runs needs it. -->
+    <!-- The JUnit extension is not part of the executable, so the quick build skips it. -->
     <profile>
       <id>junit</id>
       <activation><property><name>!quick</name></property></activation>

@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>kvstore</artifactId><version>0.1.0</version></parent>
   <artifactId>kvstore-api</artifactId>
-  <name>Store: etcd v3 protocol</name>
+  <name>Datastore: etcd v3 protocol</name>
   <properties>
-    <!-- Generated sources are not ours to warn about. -->
+    <!-- No lint warnings, because this module compiles generated sources. -->
     <lint>none</lint>
   </properties>
   <dependencies>

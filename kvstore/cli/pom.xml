@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>kvstore</artifactId><version>0.1.0</version></parent>
   <artifactId>kvstore-cli</artifactId>
-  <name>Store: commands</name>
+  <name>Datastore: commands</name>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
@@ -20,7 +20,7 @@
     </resources>
   </build>
   <profiles>
-    <!-- Tests alone may see the server: what these commands do to it, and with what it wrote. -->
+    <!-- Only the tests depend on the server. They run the commands against it and on its data files. -->
     <profile>
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>kvstore</artifactId><version>0.1.0</version></parent>
   <artifactId>kvstore-junit</artifactId>
-  <name>Store: for JUnit tests</name>
+  <name>Datastore: JUnit extension</name>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-mvcc</artifactId></dependency>
@@ -12,16 +12,16 @@
     <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <!-- Who uses this has JUnit, of a version of their own. -->
+    <!-- Users of the extension provide their own version of JUnit. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
-      <!-- The store and its libraries lie in the jar under names of their own, so that the versions of
-           gRPC, Protobuf and Netty that a project tests with stay as they are. Left out is what has a
-           native library bound to its name, and what logs to where the project does. -->
+      <!-- Shades the datastore and its libraries, so that they cannot conflict with the versions of gRPC,
+           Protobuf and Netty in the user's project. Libraries with native code and the logging API are
+           not relocated. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
@@ -58,7 +58,7 @@
                 <relocation><pattern>META-INF/native/libnetty</pattern><shadedPattern>META-INF/native/libkontiki_inside_netty</shadedPattern></relocation>
               </relocations>
               <filters>
-                <!-- Large, and never used here. -->
+                <!-- Large and unused. -->
                 <filter>
                   <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
                   <includes><include>com/google/rpc/**</include></includes>

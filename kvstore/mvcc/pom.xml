@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>kvstore</artifactId><version>0.1.0</version></parent>
   <artifactId>kvstore-mvcc</artifactId>
-  <name>Store: state machine</name>
+  <name>Datastore: state machine</name>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>kvstore</artifactId><version>0.1.0</version></parent>
   <artifactId>kvstore-server</artifactId>
-  <name>Store: server</name>
+  <name>Datastore: server</name>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-mvcc</artifactId></dependency>
@@ -27,7 +27,7 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- Elections and timeouts: these tests mostly wait, so two run side by side. -->
+      <!-- These tests mostly wait for elections and timeouts, so two run in parallel. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -38,7 +38,7 @@
     </plugins>
   </build>
   <profiles>
-    <!-- The commands are tested against members like those of the tests here. -->
+    <!-- Shares the test fixtures with the tests of kvstore/cli. -->
     <profile>
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>

@@ -5,7 +5,7 @@
   <artifactId>node-cri</artifactId>
   <name>Node: container runtime interface</name>
   <properties>
-    <!-- Generated sources are not ours to warn about. -->
+    <!-- No lint warnings, because this module compiles generated sources. -->
     <lint>none</lint>
   </properties>
   <dependencies>
@@ -23,7 +23,7 @@
     </plugins>
   </build>
   <profiles>
-    <!-- The contract suite is run on the fake here and on a real engine by the kubelet's tests. -->
+    <!-- Shares the contract suite: it runs against the fake runtime here, and against containerd in node/kubelet. -->
     <profile>
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>

@@ -5,7 +5,7 @@
   <artifactId>node-csi</artifactId>
   <name>Node: container storage interface</name>
   <properties>
-    <!-- Generated sources are not ours to warn about. -->
+    <!-- No lint warnings, because this module compiles generated sources. -->
     <lint>none</lint>
   </properties>
   <dependencies>

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>node</artifactId><version>0.1.0</version></parent>
   <artifactId>node-gateway</artifactId>
-  <name>Node: gateway for HTTP from outside</name>
+  <name>Node: Ingress and Gateway API</name>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>

@@ -38,7 +38,7 @@
       <resource><directory>src/main/resources</directory><filtering>false</filtering><excludes><exclude>**/version.properties</exclude></excludes></resource>
     </resources>
     <plugins>
-      <!-- Everything that runs, in one folder: the launcher's class path. -->
+      <!-- Copies all runtime dependencies to target/lib, the launcher's class path. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -52,8 +52,8 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
-          <!-- picocli's jar is too old a class format for the AOT cache: the launcher's build
-               compiles it anew from its two source files (docs/decisions/0002). -->
+          <!-- The class files in picocli's jar are too old for the AOT cache, so .ci/build
+               recompiles its sources (docs/decisions/0002-start-up.md). -->
           <execution>
             <id>picocli-sources</id>
             <phase>package</phase>

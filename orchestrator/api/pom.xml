@@ -3,9 +3,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>orchestrator</artifactId><version>0.1.0</version></parent>
   <artifactId>orchestrator-api</artifactId>
-  <name>Orchestrator: object trees and codecs</name>
+  <name>Orchestrator: API types and codecs</name>
   <properties>
-    <!-- Whether fuzz tests change the classes that they test: .ci/fuzz does, running known inputs need not. -->
+    <!-- Whether Jazzer instruments the classes under test. .ci/fuzz needs that; replaying known inputs does not. -->
     <jazzer.hooks>false</jazzer.hooks>
   </properties>
   <dependencies>
@@ -16,7 +16,7 @@
       <groupId>dev.cel</groupId>
       <artifactId>cel</artifactId>
       <exclusions>
-        <!-- Reads policy files, which nothing here does. -->
+        <!-- Needed only for CEL policy files, which Kontiki does not read. -->
         <exclusion><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></exclusion>
       </exclusions>
     </dependency>
@@ -33,7 +33,7 @@
           <systemPropertyVariables><jazzer.hooks>${jazzer.hooks}</jazzer.hooks></systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- What the published Java model says of types and fields becomes a resource of this module. -->
+      <!-- Generates the schema resource from the classes of the Kubernetes Java client. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -59,7 +59,7 @@
     </plugins>
   </build>
   <profiles>
-    <!-- Not in the quick build, which would fetch it all the same. -->
+    <!-- In a profile, because the quick build would otherwise download these test dependencies. -->
     <profile>
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>

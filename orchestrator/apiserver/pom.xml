@@ -29,7 +29,7 @@
     </plugins>
   </build>
   <profiles>
-    <!-- The storage contract is run here on a real etcd, and on Kontiki's store by the tests of the host. -->
+    <!-- Shares the storage contract suite: it runs against etcd here, and against Kontiki's datastore in tests/integration. -->
     <profile>
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>

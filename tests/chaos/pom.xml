@@ -19,7 +19,7 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- For members in containers; optional, so that it stays off the class path of other commands. -->
+      <!-- Copies the libraries that run members in containers. They are optional, to keep them off the class path of other commands. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
