@@ -17,6 +17,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
 class ProbeTest {
+  private static final int FAILURE_THRESHOLD = 5;
+
   private static final String WEB =
       "touch /tmp/index.html /tmp/health; exec httpd -f -vv -p 8080 -h /tmp";
   private static final String BECOMES_UNHEALTHY =
@@ -158,9 +160,9 @@ class ProbeTest {
           - -c
           - |
             %s
-          %speriodSeconds: 1, failureThreshold: 5, timeoutSeconds: 10}
+          %speriodSeconds: 1, failureThreshold: %d, timeoutSeconds: 10}
         """
-            .formatted(script, probe));
+            .formatted(script, probe, FAILURE_THRESHOLD));
   }
 
   private static void startGrpc(TestNamespace space, int port) {
@@ -181,10 +183,11 @@ class ProbeTest {
   }
 
   /**
-   * Waits until the log shows five probes, asserts that the pod was not restarted, and returns it.
+   * Waits for several times as many probes as a restart takes, asserts that the container was not
+   * restarted, and returns the pod.
    */
   private static Pod assertNotRestarted(TestNamespace space, String probed) {
-    space.awaitLines("main", probed, 5);
+    space.awaitLines("main", probed, 4 * FAILURE_THRESHOLD);
     Pod pod = space.of(Pod.class).get("main");
     ContainerStatus status = pod.getStatus().getContainerStatuses().getFirst();
     assertThat(status.getRestartCount()).isZero();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.List;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
@@ -29,14 +30,18 @@ class SchedulingTest {
   @Test
   @DisplayName("SchedulerPredicates validates resource limits of pods that are allowed to run")
   void oversizedPodStaysPending(TestNamespace space) {
-    try (ExtendedResourceFixture offer = new ExtendedResourceFixture(space, 5)) {
-      offer.pod("first", 3, "");
-      assertThat(Pods.nodeName(space.awaitReady("first"))).isEqualTo(offer.node());
-      offer.pod("second", 3, "");
-      awaitUnschedulable(space, "second");
-      offer.pod("third", 2, "");
-      assertThat(Pods.nodeName(space.awaitReady("third"))).isEqualTo(offer.node());
-    }
+    // The shares leave CPU for the tests that run at the same time.
+    String node = anyNode(space);
+    requestCpu(space, "first", node, 55);
+    assertThat(Pods.nodeName(space.awaitReady("first"))).isEqualTo(node);
+    requestCpu(space, "second", node, 55);
+    Pod pending = awaitUnschedulable(space, "second");
+    assertThat(Pods.condition(pending, "PodScheduled").orElseThrow().getMessage())
+        .contains("Insufficient cpu");
+    requestCpu(space, "third", node, 5);
+    assertThat(Pods.nodeName(space.awaitReady("third"))).isEqualTo(node);
+    space.delete(Pod.class, "first");
+    assertThat(Pods.nodeName(space.awaitReady("second"))).isEqualTo(node);
   }
 
   @Test
@@ -80,6 +85,21 @@ class SchedulingTest {
     awaitUnschedulable(space, "one");
   }
 
+  /** Creates a pod for a node that requests this share of the node's allocatable CPU. */
+  private static void requestCpu(TestNamespace space, String name, String node, int percent) {
+    Quantity cpu = space.of(Node.class).get(node).getStatus().getAllocatable().get("cpu");
+    long millis = cpu.getNumericalAmount().movePointRight(3).longValue() * percent / 100;
+    var unused =
+        space.create(
+            Pod.class,
+            """
+            metadata: {name: %s}
+            spec: {nodeSelector: {kubernetes.io/hostname: %s}, terminationGracePeriodSeconds: 1,
+              containers: [{name: main, image: '%s', resources: {requests: {cpu: %dm}}}]}
+            """
+                .formatted(name, node, WorkloadFixtures.IDLE, millis));
+  }
+
   private static void hostPort(TestNamespace space, String name, String node, String address) {
     var unused =
         space.create(
@@ -97,17 +117,18 @@ class SchedulingTest {
     return WorkloadFixtures.name(space.of(Node.class).list(ListOptions.ALL).items().getLast());
   }
 
-  private static void awaitUnschedulable(TestNamespace space, String pod) {
+  private static Pod awaitUnschedulable(TestNamespace space, String pod) {
     Pod waiting =
         space.await(
             Pod.class,
             pod,
-            "was found to fit nowhere",
+            "became unschedulable",
             one ->
                 Pods.condition(one, "PodScheduled")
                     .filter(c -> "Unschedulable".equals(c.getReason()))
                     .isPresent());
     assertThat(Pods.nodeName(waiting)).isEmpty();
     assertThat(Pods.phase(waiting)).isEqualTo("Pending");
+    return waiting;
   }
 }

@@ -39,11 +39,12 @@ class StatefulSetsTest {
     recover(space, "web-0");
     await(
         space,
-        "came in order",
+        "started in order",
         pods -> {
           for (int i = 1; i < pods.size(); i++) {
-            assertThat(Pods.isReady(pods.get(i - 1)) || Pods.isReady(pods.get(i)))
-                .as("a pod before %s is ready", WorkloadFixtures.name(pods.get(i)))
+            assertThat(WorkloadFixtures.name(pods.get(i))).isEqualTo("web-" + i);
+            assertThat(Pods.isReady(pods.get(i - 1)))
+                .as("web-%d is ready before web-%d is created", i - 1, i)
                 .isTrue();
           }
           return pods.size() == 3 && pods.stream().allMatch(Pods::isReady);
@@ -55,7 +56,7 @@ class StatefulSetsTest {
     List<Set<String>> states = new ArrayList<>();
     await(
         space,
-        "went in order",
+        "stopped in order",
         pods -> {
           Set<String> left = new TreeSet<>(pods.stream().map(WorkloadFixtures::name).toList());
           if (states.isEmpty() || !states.getLast().equals(left)) {
