@@ -23,6 +23,8 @@
     <!-- The repository root, which tests read as a system property. -->
     <kontiki.root>${maven.multiModuleProjectDirectory}</kontiki.root>
     <test.heap>1g</test.heap>
+    <!-- The JaCoCo agent, set by .ci/coverage. -->
+    <test.agent/>
     <!-- JUnit tags that do not run. "long" tests run with .ci/test all, or by name with -Dtest.
          "cluster" tests need a running cluster: .ci/conformance and .ci/ports run them. -->
     <tests.excluded>long,cluster</tests.excluded>
@@ -251,7 +253,7 @@
         <configuration>
           <!-- Tests run most code only a few times, so profiling it and compiling it with C2 costs more CPU time
                than it saves. Only cryptography reaches C2 early, because it is slow without C2's intrinsics. -->
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx${test.heap} -XX:+UseSerialGC -Djdk.virtualThreadScheduler.parallelism=32
+          <argLine>${test.agent} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx${test.heap} -XX:+UseSerialGC -Djdk.virtualThreadScheduler.parallelism=32
             -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls
             -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts -XX:TypeProfileLevel=0
             -XX:Tier4InvocationThreshold=5000000 -XX:Tier4MinInvocationThreshold=600000 -XX:Tier4CompileThreshold=15000000 -XX:Tier4BackEdgeThreshold=40000000
