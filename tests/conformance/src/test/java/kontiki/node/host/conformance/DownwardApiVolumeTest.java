@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Conformance tests for downward API volumes. */
 @Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)
-class DownwardApiVolumeFixtureTest {
+class DownwardApiVolumeTest {
   private static final DownwardApiVolumeFixture VOLUME = DownwardApiVolumeFixture.DIRECT;
 
   @Test
