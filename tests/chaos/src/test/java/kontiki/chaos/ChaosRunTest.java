@@ -125,7 +125,7 @@ class ChaosRunTest {
             .filter(HistoryEvent.Faulted.class::isInstance)
             .map(event -> ((HistoryEvent.Faulted) event).fault().split(" ", 2)[0])
             .toList();
-    assertThat(steps).as("a fault struck, and its end was recorded").hasSizeGreaterThan(1);
+    assertThat(steps).as("a fault was injected, and its end was recorded").hasSizeGreaterThan(1);
     return steps;
   }
 }

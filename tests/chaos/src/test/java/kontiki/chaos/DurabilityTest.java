@@ -90,7 +90,7 @@ class DurabilityTest {
         .allMatch(CheckerVerdict.Valid.class::isInstance);
     assertThat(acknowledged).as("%s", output).isGreaterThan(ENOUGH);
     assertThat(HistoryFile.read(plan.history()).events())
-        .as("a fault struck, and its end was recorded")
+        .as("a fault was injected, and its end was recorded")
         .filteredOn(HistoryEvent.Faulted.class::isInstance)
         .hasSizeGreaterThan(1);
   }

@@ -151,7 +151,7 @@ public final class EtcdProcess implements AutoCloseable {
     try {
       if (!tool.waitFor(20, TimeUnit.SECONDS)) {
         tool.destroyForcibly();
-        throw new AssertionError("etcdctl does not end: " + arguments);
+        throw new AssertionError("etcdctl did not exit: " + arguments);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

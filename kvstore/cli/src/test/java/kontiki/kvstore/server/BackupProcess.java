@@ -62,7 +62,7 @@ final class BackupProcess implements AutoCloseable {
         "revision " + revision + " in the backup",
         () -> {
           if (!process.isAlive()) {
-            throw new AssertionError("the backup ended: " + output());
+            throw new AssertionError("the backup process exited: " + output());
           }
           return latestRevision(backup) >= revision;
         });
@@ -92,7 +92,7 @@ final class BackupProcess implements AutoCloseable {
 
   int awaitExit() throws InterruptedException {
     if (!process.waitFor(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-      throw new AssertionError("the backup does not end: " + output());
+      throw new AssertionError("the backup process did not exit: " + output());
     }
     return process.exitValue();
   }

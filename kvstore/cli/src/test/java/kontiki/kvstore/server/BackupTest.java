@@ -95,10 +95,10 @@ class BackupTest {
     try (BackupProcess last =
         BackupProcess.start(directory, names.pki(), endpoint, "--once", SMALL[0], SMALL[2])) {
       assertThat(last.awaitExit()).as(last::output).isZero();
-      assertThat(last.output()).as("nothing to tell but problems").isEmpty();
+      assertThat(last.output()).as("a successful backup prints nothing").isEmpty();
     }
     assertThat(backup.newest().revision()).isEqualTo(revision);
-    assertThat(backup.chains()).as("new snapshots, as their limit says").hasSizeGreaterThan(1);
+    assertThat(backup.chains()).as("the size limit triggers new snapshots").hasSizeGreaterThan(1);
     for (Chain chain : backup.chains()) {
       assertThat(chain.read((_, _) -> {}).cutOff()).isFalse();
     }
@@ -262,14 +262,14 @@ class BackupTest {
         assertThat(add(auth, "ann").hasHeader()).isTrue();
         TestCluster.await("ann to be recorded", () -> users(backup).equals(List.of("ann")));
         before = Instant.now();
-        TestCluster.await("time to go by", () -> lastRecordedTime(backup).isAfter(before));
+        TestCluster.await("time to pass", () -> lastRecordedTime(backup).isAfter(before));
         assertThat(add(auth, "bob").hasHeader()).isTrue();
         AuthUserDeleteRequest ann = AuthUserDeleteRequest.newBuilder().setName("ann").build();
         assertThat(auth.userDelete(ann).hasHeader()).isTrue();
         TestCluster.await("bob to be recorded", () -> users(backup).equals(List.of("bob")));
         assertThat(process.stop()).isZero();
       }
-      assertThat(backup.chains()).as("no snapshot is kept for them").hasSize(1);
+      assertThat(backup.chains()).as("auth changes need no new snapshot").hasSize(1);
       assertThat(restoredUsers("then", "--to-time=" + before)).containsExactly("ann");
       assertThat(restoredUsers("now")).containsExactly("bob");
     }
@@ -287,7 +287,8 @@ class BackupTest {
       Instant lastRecorded = lastRecordedTime(backup);
       assertThat(add(auth, "ann").hasHeader()).isTrue();
       TestCluster.await(
-          "a time without the backup", () -> Instant.now().isAfter(lastRecorded.plusSeconds(4)));
+          "time to pass while the backup is stopped",
+          () -> Instant.now().isAfter(lastRecorded.plusSeconds(4)));
       backUpOnce(cluster);
       assertThat(users(backup)).containsExactly("ann");
       assertThat(restore("unheard", "--to-time=" + lastRecorded.plusSeconds(1)))

@@ -108,7 +108,7 @@ class SnapshotTest {
           call.detach(before);
           call.cancel(null);
         }
-        TestCluster.await("the file to vanish", () -> isEmpty(files));
+        TestCluster.await("the file to be deleted", () -> isEmpty(files));
       }
     }
   }

@@ -139,7 +139,7 @@ class KontikiStoreTest {
     @Test
     void fails() {
       recordStore(store);
-      throw new AssertionError("on purpose");
+      throw new AssertionError("injected failure");
     }
   }
 

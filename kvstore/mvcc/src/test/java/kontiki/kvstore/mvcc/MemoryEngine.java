@@ -55,7 +55,7 @@ final class MemoryEngine implements Engine {
 
   @Override
   public void checkpoint(Path directory) {
-    throw new UnsupportedOperationException("memory has no checkpoint");
+    throw new UnsupportedOperationException("the in-memory engine does not support checkpoints");
   }
 
   @Override

@@ -199,15 +199,15 @@ class AuthClusterTest {
       OpensslClientCertificates.issue(cluster.pki(), "nameless", "/O=nobody");
       LockRequest name = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("l")).build();
       try (KvClient root = cluster.client(1);
-          KvClient nobody = cluster.client(1, "nameless")) {
+          KvClient anonymous = cluster.client(1, "nameless")) {
         lock(root);
-        assertThatThrownBy(() -> LockGrpc.newBlockingStub(nobody.channel()).lock(name))
+        assertThatThrownBy(() -> LockGrpc.newBlockingStub(anonymous.channel()).lock(name))
             .hasMessageContaining(EtcdError.USER_EMPTY.message());
         assertThat(
                 LeaseGrpc.newBlockingStub(root.channel())
                     .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
                     .getLeasesCount())
-            .as("made for a lock that was refused")
+            .as("leases granted for a rejected lock request")
             .isZero();
         assertThat(LockGrpc.newBlockingStub(root.channel()).lock(name).getKey().toStringUtf8())
             .startsWith("l/");
@@ -223,9 +223,9 @@ class AuthClusterTest {
       TxnRequest txn =
           TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(PUT)).build();
       try (KvClient root = cluster.client(1);
-          KvClient nobody = cluster.client(1, "nameless")) {
+          KvClient anonymous = cluster.client(1, "nameless")) {
         lock(root);
-        assertThatThrownBy(() -> nobody.put(PUT))
+        assertThatThrownBy(() -> anonymous.put(PUT))
             .hasMessageContaining(EtcdError.PERMISSION_DENIED.message());
         // The alarm is raised for another member; this member has space.
         AlarmRequest full =
@@ -235,11 +235,11 @@ class AuthClusterTest {
                 .setMemberID(4711)
                 .build();
         assertThat(root.maintenance().alarm(full).getAlarmsCount()).isEqualTo(1);
-        assertThatThrownBy(() -> nobody.put(PUT))
+        assertThatThrownBy(() -> anonymous.put(PUT))
             .hasMessageContaining(EtcdError.NO_SPACE.message());
-        assertThatThrownBy(() -> nobody.txn(txn))
+        assertThatThrownBy(() -> anonymous.txn(txn))
             .hasMessageContaining(EtcdError.NO_SPACE.message());
-        assertThatThrownBy(() -> nobody.range(GET))
+        assertThatThrownBy(() -> anonymous.range(GET))
             .hasMessageContaining(EtcdError.PERMISSION_DENIED.message());
       }
     }

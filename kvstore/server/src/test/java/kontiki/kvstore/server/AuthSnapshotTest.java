@@ -50,9 +50,9 @@ class AuthSnapshotTest {
       }
       cluster.startAll();
       String file = directory.resolve("b.db").toString();
-      try (KvClient nobody = cluster.client(1, "nameless");
+      try (KvClient anonymous = cluster.client(1, "nameless");
           KvClient root = cluster.client(1)) {
-        assertAuthPreserved(nobody.channel(), root.channel());
+        assertAuthPreserved(anonymous.channel(), root.channel());
       }
       Etcdctl etcdctl = new Etcdctl(cluster.endpoints(), cluster.pki());
       assertThat(etcdctl.run("snapshot", "save", file)).contains("Snapshot saved at " + file);
@@ -137,12 +137,12 @@ class AuthSnapshotTest {
   }
 
   /** Asserts that the same permissions are enforced and the same passwords work. */
-  private static void assertAuthPreserved(Channel nobody, Channel root) {
-    assertThatThrownBy(() -> login(nobody, "ann", "wrong"))
+  private static void assertAuthPreserved(Channel anonymous, Channel root) {
+    assertThatThrownBy(() -> login(anonymous, "ann", "wrong"))
         .hasMessageContaining(EtcdError.AUTH_FAILED.message());
-    Metadata ann = login(nobody, "ann", "sécret");
+    Metadata ann = login(anonymous, "ann", "sécret");
     var kv =
-        KVGrpc.newBlockingStub(nobody)
+        KVGrpc.newBlockingStub(anonymous)
             .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(ann));
     assertThat(kv.put(put("a/1")).hasHeader()).isTrue();
     assertThatThrownBy(() -> kv.put(put("b")))
@@ -150,7 +150,7 @@ class AuthSnapshotTest {
     AuthBlockingStub auth =
         AuthGrpc.newBlockingStub(root)
             .withInterceptors(
-                MetadataUtils.newAttachHeadersInterceptor(login(nobody, "root", "toor")));
+                MetadataUtils.newAttachHeadersInterceptor(login(anonymous, "root", "toor")));
     assertThat(auth.userList(AuthUserListRequest.getDefaultInstance()).getUsersList())
         .containsExactly("ann", "cn", "root");
     assertThat(

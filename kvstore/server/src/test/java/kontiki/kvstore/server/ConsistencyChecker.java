@@ -36,13 +36,13 @@ final class ConsistencyChecker {
         // Avoids containsAll(), which scans all keys for each key.
         Set<String> lost = new HashSet<>(before);
         lost.removeAll(keys(client));
-        assertThat(lost).as("acknowledged keys that m%d has not", member).isEmpty();
+        assertThat(lost).as("acknowledged keys missing from m%d", member).isEmpty();
         if (revision == 0) {
           revision = client.range(KeyRange.single("none")).getHeader().getRevision();
           hash = hash(client, revision);
         } else {
           assertThat(hash(client, revision))
-              .as("hash of revision %d at m%d", revision, member)
+              .as("hash of revision %d on m%d", revision, member)
               .isEqualTo(hash);
         }
       }

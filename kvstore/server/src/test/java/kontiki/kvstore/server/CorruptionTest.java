@@ -133,7 +133,7 @@ class CorruptionTest {
     }
     long revision = cluster.server(1).node().store().state().revision();
     TestCluster.await(
-        "the same revision everywhere",
+        "the same revision on all members",
         () ->
             cluster.running().stream()
                 .allMatch(m -> cluster.server(m).node().store().state().revision() >= revision));

@@ -32,7 +32,7 @@ record Etcdctl(String endpoints, PkiDirectory pki, String certificate) {
     byte[] out = process.getInputStream().readAllBytes();
     if (!process.waitFor(20, TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new AssertionError("etcdctl did not end: " + List.of(arguments));
+      throw new AssertionError("etcdctl did not exit: " + List.of(arguments));
     }
     return new String(out, StandardCharsets.UTF_8).strip();
   }

@@ -76,7 +76,7 @@ class EtcdctlTest {
         .contains("granted with TTL(2s)", "leased");
     assertThat(etcdctl.run("lease", "keep-alive", "--once", lease)).contains("TTL(2)");
     TestCluster.await(
-        "the lease to run out",
+        "the lease to expire",
         () -> {
           try {
             return etcdctl.run("get", "leased").isEmpty();

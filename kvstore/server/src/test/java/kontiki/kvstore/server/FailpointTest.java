@@ -148,7 +148,7 @@ class FailpointTest {
     long newest =
         others.stream().mapToLong(other -> newestFile(cluster, other)).max().orElseThrow();
     TestCluster.await(
-        "the logs to be cut",
+        "the logs to be truncated",
         () -> {
           for (int other : others) {
             makeLeader(cluster, other);

@@ -172,7 +172,7 @@ class GatewayTest {
             request(url, step("lock/lock", "{'name':'bA==','lease':2}")), BodyHandlers.ofString());
     TestCluster.await("the waiter's key", () -> count(grpc) == 2);
     assertThat(waiting.cancel(true)).isTrue();
-    TestCluster.await("the waiter's key to go", () -> count(grpc) == 1);
+    TestCluster.await("the waiter's key to be deleted", () -> count(grpc) == 1);
   }
 
   private static long count(KvClient client) {

@@ -59,12 +59,14 @@ class KeepAliveTest {
               () -> cluster.running().stream().anyMatch(m -> m != old && leads(cluster, m)));
           unaware = server.role().isLeader();
           stream.send(LEASE + round);
-          TestCluster.await("the old leader to notice", () -> !server.role().isLeader());
-          assertThat(stream.responses).as("promised by a leader that was replaced").isEmpty();
+          TestCluster.await("the old leader to step down", () -> !server.role().isLeader());
+          assertThat(stream.responses).as("TTL granted by a deposed leader").isEmpty();
           partition.heal();
         }
       }
-      assertThat(unaware).as("asked before it noticed, in one of the rounds").isTrue();
+      assertThat(unaware)
+          .as("in at least one round, the request arrived before the old leader stepped down")
+          .isTrue();
     }
   }
 

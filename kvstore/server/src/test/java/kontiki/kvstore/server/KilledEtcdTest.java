@@ -94,8 +94,8 @@ class KilledEtcdTest {
       assertThat(hashes(cluster.dataDirectory(1))).containsAllEntriesOf(files);
 
       try (RealEtcd etcd = RealEtcd.start(copy);
-          KvClient nobody = cluster.client(1, "nameless")) {
-        Channel ours = StoreDump.login(nobody.channel(), "root", "toor");
+          KvClient anonymous = cluster.client(1, "nameless")) {
+        Channel ours = StoreDump.login(anonymous.channel(), "root", "toor");
         List<String> expected =
             StoreDump.of(StoreDump.login(etcd.channel(), "root", "toor"), COMPACTED);
         assertThat(StoreDump.of(ours, COMPACTED))
@@ -106,7 +106,7 @@ class KilledEtcdTest {
         }
         assertThat(acknowledged).hasSizeGreaterThan(WRITES);
         assertThat(stored).containsAllEntriesOf(acknowledged);
-        assertThat(StoreDump.login(nobody.channel(), "late", "sécret")).isNotNull();
+        assertThat(StoreDump.login(anonymous.channel(), "late", "sécret")).isNotNull();
         etcd.kill();
         assertThat(
                 AuthGrpc.newBlockingStub(ours)

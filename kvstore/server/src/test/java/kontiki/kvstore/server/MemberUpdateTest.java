@@ -118,7 +118,8 @@ class MemberUpdateTest {
       follower.members().updateAddresses(List.of(new RaftMember(id, "127.0.0.1:1")));
       assertThat(isRefused(other, follower, id)).isFalse();
       cluster.stop(leader);
-      TestCluster.await("the loss to be seen", () -> isRefused(other, follower, id));
+      TestCluster.await(
+          "the member's failure to be detected", () -> isRefused(other, follower, id));
     }
   }
 

@@ -86,7 +86,7 @@ class MembershipTest {
       long read = freshness.reads();
       long written = freshness.acknowledged();
       TestCluster.await(
-          "reads and writes among those who stay",
+          "reads and writes on the remaining members",
           () -> freshness.reads() > read + 100 && freshness.acknowledged() > written + 10);
       assertThat(freshness.stop()).isEmpty();
       cluster.start(leader);
@@ -114,8 +114,8 @@ class MembershipTest {
               error(() -> client.cluster().memberRemove(remove(cluster.server(2).role().self()))))
           .isEqualTo(EtcdError.UNHEALTHY.message());
       var unused = client.cluster().memberRemove(remove(lost));
-      Member anew = client.cluster().memberAdd(add(cluster.peerUrl(3), false)).getMember();
-      assertThat(anew.getID()).isNotEqualTo(lost);
+      Member replacement = client.cluster().memberAdd(add(cluster.peerUrl(3), false)).getMember();
+      assertThat(replacement.getID()).isNotEqualTo(lost);
       cluster.join(3);
       cluster.awaitReady(3);
       try (KvClient back = cluster.client(3)) {
@@ -124,7 +124,7 @@ class MembershipTest {
       cluster.stop(3);
       cluster.join(3);
       cluster.awaitReady(3);
-      assertThat(cluster.server(3).role().self()).isEqualTo(anew.getID());
+      assertThat(cluster.server(3).role().self()).isEqualTo(replacement.getID());
     }
   }
 
@@ -151,7 +151,7 @@ class MembershipTest {
             .isEqualTo(EtcdError.UNHEALTHY.message());
         cluster.stop(3);
         TestCluster.await(
-            "the removal of one that is away",
+            "the removal of an unreachable member",
             () -> error(() -> client.cluster().memberRemove(remove(last))).equals("none"));
       }
     }

@@ -103,13 +103,13 @@ class MetricsTest {
             String reason = reason(name);
             if (reason != null) {
               unused.remove(reason);
-              assertThat(have).as("%s is there after all", name).doesNotContainKey(name);
+              assertThat(have).as("%s is unexpectedly present", name).doesNotContainKey(name);
             } else if (!family.equals(have.get(name))) {
               different.put(name, family + " but here " + have.get(name));
             }
           });
       assertThat(different).isEmpty();
-      assertThat(unused).as("etcd does not have these either").isEmpty();
+      assertThat(unused).as("metrics that etcd does not export either").isEmpty();
     }
   }
 

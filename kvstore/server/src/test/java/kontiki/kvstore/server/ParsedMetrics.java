@@ -28,7 +28,7 @@ record ParsedMetrics(Map<String, Family> families, Map<String, Double> values) {
         name = words[2];
         if (read.families.put(name, new Family(words[3], new TreeSet<>(), new TreeSet<>()))
             != null) {
-          throw new AssertionError(name + " is there twice");
+          throw new AssertionError(name + " appears twice");
         }
       } else if (!line.startsWith("#")) {
         read.sample(name, line);

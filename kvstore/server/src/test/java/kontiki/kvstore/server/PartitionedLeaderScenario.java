@@ -33,12 +33,12 @@ record PartitionedLeaderScenario(long acknowledged, SortedSet<Long> responses) {
     String old = register.leader();
     register.writeAvoiding("", value);
     // Ratis caches that this index was confirmed.
-    TestCluster.await("the leader to answer", () -> responses(register, old, value));
+    TestCluster.await("the leader to respond", () -> responses(register, old, value));
     partition.isolate(old);
     register.writeAvoiding(old, value + 1);
     long begin = System.nanoTime();
     if (register.readLocal(old) != value) {
-      throw new AssertionError(old + " was not cut off: it has " + register.readLocal(old));
+      throw new AssertionError(old + " was not partitioned: it has " + register.readLocal(old));
     }
     SortedSet<Long> responses = new TreeSet<>();
     while (System.nanoTime() - begin < READ_DURATION.toNanos()) {

@@ -192,7 +192,8 @@ final class ProcessCluster implements AutoCloseable {
     Process process = running.remove(member);
     if (!process.waitFor(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new AssertionError("member m" + member + " goes on; its log:\n" + readLog(member));
+      throw new AssertionError(
+          "member m" + member + " is still running; its log:\n" + readLog(member));
     }
     return process.exitValue();
   }
@@ -215,7 +216,7 @@ final class ProcessCluster implements AutoCloseable {
         throw new AssertionError(e.getMessage() + logTails() + threadDumps(), e);
       }
       if (!isRunning(member)) {
-        throw new AssertionError("member m" + member + " has ended" + logTails());
+        throw new AssertionError("member m" + member + " has exited" + logTails());
       }
     }
   }
@@ -226,7 +227,10 @@ final class ProcessCluster implements AutoCloseable {
     for (int member : running.keySet()) {
       List<String> lines = readLog(member).lines().toList();
       all.append(
-          "\nm" + member + (isRunning(member) ? " runs" : " has ended") + "; it wrote last:");
+          "\nm"
+              + member
+              + (isRunning(member) ? " is running" : " has exited")
+              + "; its last output:");
       lines
           .subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size())
           .forEach(line -> all.append("\n  ").append(line));

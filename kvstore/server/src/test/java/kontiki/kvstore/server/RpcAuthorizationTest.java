@@ -68,8 +68,9 @@ class RpcAuthorizationTest {
 
     private final Map<String, String> expected;
 
-    AllowedCallers(String nobody, String untrusted, String user) {
-      this.expected = Map.of("nobody", nobody, "stranger", untrusted, "ann", user, "root", ALLOWED);
+    AllowedCallers(String anonymous, String untrusted, String user) {
+      this.expected =
+          Map.of("nobody", anonymous, "stranger", untrusted, "ann", user, "root", ALLOWED);
     }
   }
 
@@ -189,7 +190,7 @@ class RpcAuthorizationTest {
                 LeaseGrpc.newBlockingStub(root.channel())
                     .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
                     .getLeasesCount())
-            .as("leases: one of root, and those that ann asked for")
+            .as("leases: one for root, plus those that ann requested")
             .isEqualTo(3);
         call("root", row -> overGrpc(root.channel(), row), wrong);
         users(root.channel());

@@ -75,7 +75,7 @@ class SnapshotCatchUpTest {
         CodeInjectionForTesting.put(INSTALL, (_, _, _) -> false);
         assertThat(twoAtOnce).as("Ratis writes its configuration without a lock").isFalse();
         try (KvClient back = cluster.client(away)) {
-          TestCluster.await("the state", () -> back.range(COUNT).getCount() == KEYS);
+          TestCluster.await("the snapshot", () -> back.range(COUNT).getCount() == KEYS);
           BlockingQueue<Long> seen = new LinkedBlockingQueue<>();
           try (var watch =
               back.watch(
@@ -114,7 +114,7 @@ class SnapshotCatchUpTest {
       }
       awaitState(cluster, away);
       Path member = cluster.dataDirectory(away).resolve("member");
-      TestCluster.await("the old state to go", () -> states(member).size() == 1);
+      TestCluster.await("the old database to be deleted", () -> states(member).size() == 1);
       cluster.stop(away);
       cluster.start(away);
       awaitState(cluster, away);
@@ -138,9 +138,9 @@ class SnapshotCatchUpTest {
       }
       awaitState(cluster, away);
       Path member = cluster.dataDirectory(away).resolve("member");
-      TestCluster.await("the old state to go", () -> states(member).size() == 1);
+      TestCluster.await("the old database to be deleted", () -> states(member).size() == 1);
       assertThat(states(member))
-          .as("one is enough: any of the others may lead by then")
+          .as("one snapshot is enough: any other member may be the leader by then")
           .containsExactly("db.1");
     }
   }
@@ -165,13 +165,13 @@ class SnapshotCatchUpTest {
       }
       int[] left = {45};
       fill(cluster, 1, () -> left[0]-- == 0);
-      TestCluster.await("the leader's log to be cut", () -> cluster.firstLogIndex(1) > 5);
+      TestCluster.await("the leader's log to be truncated", () -> cluster.firstLogIndex(1) > 5);
       AtomicInteger offers = new AtomicInteger();
       CodeInjectionForTesting.put(
           INSTALL,
           (_, _, _) -> {
             if (offers.getAndIncrement() > 0) {
-              throw new IllegalStateException("lost on its way");
+              throw new IllegalStateException("lost in transit");
             }
             return false;
           });
@@ -179,7 +179,7 @@ class SnapshotCatchUpTest {
       Path fetched = cluster.dataDirectory(3).resolve("member/db.incoming/CURRENT");
       Path offered = cluster.dataDirectory(1).resolve("member/checkpoints");
       TestCluster.await(
-          "the state to be fetched",
+          "the snapshot to be fetched",
           () ->
               Files.exists(fetched) && Objects.requireNonNull(offered.toFile().list()).length == 0);
       cluster.stop(1);
@@ -210,7 +210,7 @@ class SnapshotCatchUpTest {
     try (KvClient client = cluster.client(present);
         KvClient follower = cluster.client(away)) {
       put(client, 0);
-      TestCluster.await("one key in the old state", () -> follower.range(COUNT).getCount() == 1);
+      TestCluster.await("one key in the old database", () -> follower.range(COUNT).getCount() == 1);
       cluster.stop(away);
       for (int i = 1; i < KEYS; i++) {
         put(client, i);
@@ -220,7 +220,7 @@ class SnapshotCatchUpTest {
     int[] left = {45};
     fill(cluster, present, () -> left[0]-- == 0);
     for (int other : cluster.running()) {
-      TestCluster.await("the log to be cut", () -> cluster.firstLogIndex(other) > 5);
+      TestCluster.await("the log to be truncated", () -> cluster.firstLogIndex(other) > 5);
     }
     return away;
   }
@@ -236,7 +236,7 @@ class SnapshotCatchUpTest {
 
   private static void awaitState(TestCluster cluster, int member) throws InterruptedException {
     try (KvClient client = cluster.client(member)) {
-      TestCluster.await("the state", () -> client.range(COUNT).getCount() == KEYS);
+      TestCluster.await("the snapshot", () -> client.range(COUNT).getCount() == KEYS);
     }
   }
 

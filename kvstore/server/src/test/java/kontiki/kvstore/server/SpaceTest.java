@@ -49,7 +49,7 @@ class SpaceTest {
         one.leaseGrant(60, 7);
         assertThat(error(() -> fill(one))).isEqualTo(EtcdError.NO_SPACE.message());
         assertThat(alarms(one)).contains(AlarmType.NOSPACE);
-        TestCluster.await("the alarm at the others", () -> !alarms(two).isEmpty());
+        TestCluster.await("the alarm on the other members", () -> !alarms(two).isEmpty());
         assertThat(error(() -> two.put(KEY, KEY))).isEqualTo(EtcdError.NO_SPACE.message());
         assertThat(error(() -> two.leaseGrant(60, 8))).isEqualTo(EtcdError.NO_SPACE.message());
         assertThat(two.range(KeyRange.single("k")).getCount()).isEqualTo(1);

@@ -42,7 +42,7 @@ class StaleReadTest {
         stale = !PartitionedLeaderScenario.run(ratis, partition, 2L * round).stale().isEmpty();
       }
       assertThat(stale)
-          .as("Ratis' own linearizable reads are stale: else look for others that are")
+          .as("Ratis' own linearizable reads must be stale here, or this scenario proves nothing")
           .isTrue();
     }
   }

@@ -111,7 +111,7 @@ class TakeoverTest {
       at += Long.BYTES + log.getInt(at) + (log.get(at + Long.BYTES - 1) & 7);
     }
     assertThat(log.get(last + Long.BYTES + 1))
-        .as("raft's state is the last record")
+        .as("the Raft hard state is the last record")
         .isEqualTo((byte) 3);
     Files.write(file, Arrays.copyOf(log.array(), last));
     assertMigrated(theirs);

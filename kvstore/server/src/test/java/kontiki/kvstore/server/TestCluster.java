@@ -338,7 +338,7 @@ public final class TestCluster implements AutoCloseable {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - end > 0) {
-        throw new AssertionError("waited in vain for " + what);
+        throw new AssertionError("timed out waiting for " + what);
       }
       boolean unused = NEVER.await(5, TimeUnit.MILLISECONDS);
     }

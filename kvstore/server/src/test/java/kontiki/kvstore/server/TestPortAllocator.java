@@ -47,7 +47,7 @@ public final class TestPortAllocator {
         return free.get();
       }
     }
-    throw new IOException("other processes have all blocks of ports below " + END);
+    throw new IOException("other processes hold all port blocks below " + END);
   }
 
   private static Optional<ServerSocket> listen(int port) throws IOException {

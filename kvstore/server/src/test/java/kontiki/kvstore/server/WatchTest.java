@@ -251,7 +251,9 @@ class WatchTest {
     assertThat(stream.next().getCreated()).isTrue();
     stream.progress();
     stream.cancel(0);
-    assertThat(stream.next().getCanceled()).as("the answer after that of the creation").isTrue();
+    assertThat(stream.next().getCanceled())
+        .as("the response that follows the creation response")
+        .isTrue();
   }
 
   @Test

@@ -251,7 +251,7 @@ public final class KubeletUnderTest implements AutoCloseable {
   }
 
   public void awaitGone(String name) {
-    await(() -> name + " is still there", () -> pods().find(name).isEmpty());
+    await(() -> name + " still exists", () -> pods().find(name).isEmpty());
   }
 
   public static boolean is(Pod pod, String conditionType) {

@@ -16,7 +16,7 @@ class PeriodicTaskTest {
             "defective",
             () -> {
               begun.countDown();
-              throw new IllegalStateException("a defect, as this test wants it");
+              throw new IllegalStateException("injected failure");
             })) {
       rounds.start();
       assertThat(begun.await(Duration.ofSeconds(30).toSeconds(), TimeUnit.SECONDS)).isTrue();

@@ -65,7 +65,7 @@ class LoadBalancerAnnouncementsTest {
       List<String> later = announcingNodes(services, List.of(), without, "10.0.0." + i);
       assertThat(later).hasSize(1).doesNotContain("a");
       if (!now.contains("a")) {
-        assertThat(later).as("only what the lost node had moves").isEqualTo(now);
+        assertThat(later).as("only the failed node's addresses move").isEqualTo(now);
       }
     }
     assertThat(before).contains("a", "b", "c");

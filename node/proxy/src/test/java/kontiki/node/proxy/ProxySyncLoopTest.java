@@ -39,7 +39,7 @@ class ProxySyncLoopTest {
     assertThat(after(1)).as("certificates are renewed silently").containsExactly("verify NETWORK");
     loop.markDirty(Stage.RULES);
     assertThat(after(58)).containsExactly("RULES", "verify NETWORK");
-    assertThat(after(1)).as("changes put nothing off").contains("verify RULES");
+    assertThat(after(1)).as("changes do not delay verification").contains("verify RULES");
   }
 
   @Test

@@ -65,7 +65,7 @@ class AdmissionOrderTest {
               Authorizer.alwaysAllow(),
               rules.rbac(),
               () -> {
-                throw new IllegalStateException("nothing is admitted here");
+                throw new IllegalStateException("this test does not run admission");
               },
               callouts,
               InstantSource.system());

@@ -180,7 +180,7 @@ class AdmissionPolicyTest {
         return;
       }
     }
-    throw new AssertionError("the binding still refuses");
+    throw new AssertionError("the binding still denies requests");
   }
 
   @Test

@@ -111,7 +111,7 @@ public record KubectlRunner(Path kubectl, Path kubeconfig, Path directory, Strin
     }
     if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new AssertionError("it hangs: " + command + "\n" + Files.readString(output));
+      throw new AssertionError("kubectl timed out: " + command + "\n" + Files.readString(output));
     }
     return new Result(process.exitValue(), Files.readString(output));
   }

@@ -124,7 +124,7 @@ class PermissionMatrixTest {
         }
       }
     }
-    assertThat(differences).as("what differs from rights.txt").isEmpty();
+    assertThat(differences).as("differences from rights.txt").isEmpty();
   }
 
   /** One request by a subject to a served resource or subresource. */

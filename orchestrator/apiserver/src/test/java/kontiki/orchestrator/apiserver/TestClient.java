@@ -178,7 +178,7 @@ public final class TestClient implements AutoCloseable {
         }
       }
     }
-    throw new AssertionError("the event did not come within " + WATCH_SECONDS + " s: " + path);
+    throw new AssertionError("the event did not arrive within " + WATCH_SECONDS + " s: " + path);
   }
 
   @Override

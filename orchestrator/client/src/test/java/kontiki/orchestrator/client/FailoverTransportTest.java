@@ -150,7 +150,7 @@ class FailoverTransportTest {
       assertThat(body.read()).isEqualTo('1');
       first.readiness.set(500);
       transport.probeServers();
-      assertThat(transport.server()).as("one miss is not enough").isEqualTo(first.url());
+      assertThat(transport.server()).as("one failure is not enough").isEqualTo(first.url());
       transport.probeServers();
       assertThat(transport.server()).isEqualTo(second.url());
       assertThatThrownBy(body::read).isInstanceOf(IOException.class);

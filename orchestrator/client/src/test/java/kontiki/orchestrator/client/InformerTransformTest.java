@@ -51,13 +51,13 @@ class InformerTransformTest {
         .isEqualTo("c");
     assertThat(one.getSpec().getVolumes().getFirst().getEmptyDir()).isNull();
     assertThat(container(kept.getLast()).getImage())
-        .as("the same text in another pod takes no room")
+        .as("an equal string in another pod is shared")
         .isSameAs(container(one).getImage());
     assertThat(container(kept.getLast()))
-        .as("nor does an equal container")
+        .as("an equal container is shared")
         .isSameAs(container(one));
     assertThat(kept.getLast().getSpec().getVolumes())
-        .as("nor an equal list")
+        .as("an equal list is shared")
         .isSameAs(one.getSpec().getVolumes());
   }
 

@@ -99,7 +99,7 @@ class LeaderElectorTest {
         () -> {
           clock.advance(STEP);
           other.tickIfDue();
-          assertThat(cutOff.leads && other.leads).as("both lead").isFalse();
+          assertThat(cutOff.leads && other.leads).as("both are leaders").isFalse();
         };
     cutOff.elector.tick();
     way.hangs = true;

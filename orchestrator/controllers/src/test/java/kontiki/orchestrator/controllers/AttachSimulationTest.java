@@ -192,7 +192,7 @@ class AttachSimulationTest {
                     Map.of("conditions", List.of(Map.of("type", "Ready", "status", "False")))));
     sim.pods().delete("p", DeleteOptions.force(pod.getMetadata().getUid()));
     sim.settle(() -> sim.pods().find("p").isEmpty());
-    assertThat(attachments()).as("it may still write").hasSize(1);
+    assertThat(attachments()).as("the pod may still be writing").hasSize(1);
     return node;
   }
 
@@ -245,7 +245,7 @@ class AttachSimulationTest {
         .delete("v", DeleteOptions.DEFAULT);
     volumes.delete("v", DeleteOptions.DEFAULT);
     sim.settle(() -> volumes.find("v").isEmpty());
-    assertThat(attachments()).as("its node still uses it").hasSize(1);
+    assertThat(attachments()).as("the node still uses the volume").hasSize(1);
     storage.makeUnreachable("");
     sim.settle(() -> attachments().isEmpty());
     assertThat(isReportedAttached(sim.client.resource(Node.class).get(node))).isEmpty();

@@ -119,7 +119,7 @@ class CsrSigningSimulationTest {
   void signsApprovedCsrAndDeletesItAfterAnHour() throws Exception {
     createCsr(CLIENT, "O=dev,CN=eve", List.of("client auth"));
     simulation.settle(() -> true);
-    assertThat(certificate()).as("nobody has approved it").isEmpty();
+    assertThat(certificate()).as("the CSR is not approved").isEmpty();
     decide("Approved");
     simulation.faults(true);
     simulation.run(300);

@@ -182,7 +182,7 @@ class VolumeSimulationTest {
     claims().create(claim("data", "2Gi", "fast"));
     sim.settle(() -> phase("data").equals("Bound"));
     assertThat(claims().get("data").getSpec().getVolumeName())
-        .as("what the old claim wrote is kept")
+        .as("the old PVC's data is retained")
         .isEqualTo("large");
   }
 
@@ -271,7 +271,7 @@ class VolumeSimulationTest {
   void provisionsAndCleansUpNodeDirectory(long seed) {
     String volume = provisionOnNodeDisk(seed);
     assertThat(volumes().get(volume).getSpec().getCsi().getVolumeHandle()).isEqualTo(volume);
-    assertThat(sim.api.proxied()).as("nothing is deleted while there is a claim").isEmpty();
+    assertThat(sim.api.proxied()).as("nothing is deleted while a PVC exists").isEmpty();
     claims().mergePatch("data", Map.of("spec", claim("data", "3Gi", "standard").getSpec()));
     sim.settle(() -> bytes(claims().get("data").getStatus().getCapacity()) == 3L << 30);
     assertThat(bytes(volumes().get(volume).getSpec().getCapacity())).isEqualTo(3L << 30);
@@ -291,7 +291,7 @@ class VolumeSimulationTest {
     sim.settle(() -> volumes().get(volume).getMetadata().getFinalizers().size() == 2);
     volumes().delete(volume, DeleteOptions.DEFAULT);
     sim.run(200);
-    assertThat(sim.api.proxied()).as("the claim still has its data").isEmpty();
+    assertThat(sim.api.proxied()).as("the PVC still has its data").isEmpty();
     assertThat(phase("data")).isEqualTo("Bound");
     claims().delete("data", DeleteOptions.DEFAULT);
     sim.settle(() -> volumes().find(volume).isEmpty());

@@ -181,7 +181,7 @@ class VolumeSchedulingTest {
     assertThat(decide())
         .isEqualTo("0/2 nodes are available: 2 node(s) did not have enough free storage.");
     claims.get(0).getMetadata().setAnnotations(Map.of(Claims.SELECTED_NODE, "b"));
-    assertThat(decide()).as("one is being made there").isEqualTo("b");
+    assertThat(decide()).as("a volume is being provisioned on that node").isEqualTo("b");
   }
 
   @Test
@@ -190,7 +190,7 @@ class VolumeSchedulingTest {
     claims.add(StorageFixtures.bound("data", "one"));
     existingPods.add(pod("other", "data"));
     limits.putAll(Map.of("a", 0, "b", 0));
-    assertThat(decide()).as("what is there already").isIn("a", "b");
+    assertThat(decide()).as("volumes that are already attached do not count").isIn("a", "b");
     volumes.add(StorageFixtures.ofDriver("two"));
     claims.set(0, StorageFixtures.bound("data", "two"));
     claims.add(StorageFixtures.bound("first", "one"));
@@ -280,7 +280,7 @@ class VolumeSchedulingTest {
     claims.removeLast();
     volumes.add(StorageFixtures.volume("begun", "made", node));
     volumes.getLast().getSpec().setClaimRef(VolumeMatch.reference(clone));
-    assertThat(decide()).as("a copy that has begun needs no source").isEqualTo(node);
+    assertThat(decide()).as("a clone in progress no longer needs its source").isEqualTo(node);
   }
 
   @ParameterizedTest

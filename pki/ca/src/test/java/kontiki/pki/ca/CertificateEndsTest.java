@@ -36,7 +36,7 @@ class CertificateEndsTest {
     public SortedMap<String, CertificateEnds> ends(PkiDirectory directory) throws IOException {
       SortedMap<String, CertificateEnds> ends = new TreeMap<>();
       if (betaExpiries == null) {
-        throw new IOException("no API server answers");
+        throw new IOException("no API server responds");
       }
       ends.put("beta", betaExpiries);
       return ends;

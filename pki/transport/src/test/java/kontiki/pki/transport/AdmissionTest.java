@@ -40,13 +40,13 @@ class AdmissionTest {
   @Test
   void rejectsRevokedClientAfterCrlReload() throws IOException, InterruptedException {
     Path lists = tempDir.resolve("crl.pem");
-    OpensslCrlGenerator authority = new OpensslCrlGenerator(tempDir, pki.directory(), SET);
-    authority.write(lists);
+    OpensslCrlGenerator crlGenerator = new OpensslCrlGenerator(tempDir, pki.directory(), SET);
+    crlGenerator.write(lists);
     TlsIdentity identity = identity(new Admission(Optional.of(lists), List.of(), List.of()));
     try (TlsServer server = server(identity)) {
       assertThat(call(server, pki.admin())).isEqualTo("hello");
-      authority.revoke("admin");
-      authority.write(lists);
+      crlGenerator.revoke("admin");
+      crlGenerator.write(lists);
       assertThat(identity.reload()).isTrue();
       assertThatThrownBy(() -> call(server, pki.admin()))
           .isInstanceOf(StatusRuntimeException.class);

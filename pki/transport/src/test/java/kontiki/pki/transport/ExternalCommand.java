@@ -30,7 +30,7 @@ record ExternalCommand(int exitCode, String output) {
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (!process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new IOException(command[0] + " does not end");
+      throw new IOException(command[0] + " did not exit");
     }
     return new ExternalCommand(process.exitValue(), output);
   }

@@ -24,8 +24,8 @@ class ReachTest {
   @TempDir Path tempDir;
 
   private static void assertObstacle(
-      TlsIdentity identity, InetSocketAddress server, Duration patience, Obstacle expected) {
-    assertThatThrownBy(() -> Reach.ask(identity, server, "/livez", patience))
+      TlsIdentity identity, InetSocketAddress server, Duration timeout, Obstacle expected) {
+    assertThatThrownBy(() -> Reach.ask(identity, server, "/livez", timeout))
         .asInstanceOf(InstanceOfAssertFactories.type(UnreachedException.class))
         .extracting(UnreachedException::obstacle)
         .isEqualTo(expected);

@@ -77,7 +77,7 @@ class RevokedClientsTest {
   private void awaitRejected(TlsIdentity client) throws InterruptedException {
     long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
     while (canConnect(client)) {
-      assertThat(System.nanoTime()).as("still let in").isLessThan(deadline);
+      assertThat(System.nanoTime()).as("still accepted").isLessThan(deadline);
     }
   }
 

@@ -361,7 +361,7 @@ class TlsServerGrpcTest {
         last = now;
         steadySince = System.nanoTime();
       }
-      assertThat(System.nanoTime()).as("never steady").isLessThan(deadline);
+      assertThat(System.nanoTime()).as("never stabilized").isLessThan(deadline);
       Thread.onSpinWait();
     }
   }

@@ -204,7 +204,7 @@ class TlsServerHttpTest {
   void turnsAnExceptionInto500(boolean http2) throws Exception {
     handler =
         x -> {
-          throw new IllegalArgumentException("planned by the test");
+          throw new IllegalArgumentException("injected failure");
         };
     try (HttpsClient client = client(http2)) {
       assertThat(client.send(request("/").build()).statusCode()).isEqualTo(500);
@@ -257,9 +257,9 @@ class TlsServerHttpTest {
   @Test
   void optionalClientAuthAllowsAnonymousButRejectsUntrusted() throws Exception {
     handler = x -> x.respond(200, "" + x.peerCertificates().size());
-    try (HttpsClient nobody = HttpsClient.create(pki.anonymous());
+    try (HttpsClient anonymous = HttpsClient.create(pki.anonymous());
         HttpsClient untrusted = HttpsClient.create(pki.untrusted())) {
-      assertThat(text(nobody.send(request("/").build()))).isEqualTo("0");
+      assertThat(text(anonymous.send(request("/").build()))).isEqualTo("0");
       assertThatThrownBy(() -> untrusted.send(request("/").build()))
           .isInstanceOf(IOException.class);
     }

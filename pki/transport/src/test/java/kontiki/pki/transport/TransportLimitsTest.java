@@ -199,7 +199,7 @@ class TransportLimitsTest {
       int at = 0;
       for (int i = 0; i < 100; i++) {
         at = responses.indexOf("\r\n\r\n/" + i, at);
-        assertThat(at).as("answer " + i + " in " + responses).isPositive();
+        assertThat(at).as("response " + i + " in " + responses).isPositive();
       }
       assertThat(responses).endsWith("/last");
     }
@@ -232,7 +232,7 @@ class TransportLimitsTest {
       assertThat(closing.join(Duration.ofSeconds(15))).isTrue();
       long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DEADLINE_MILLIS);
       while (server.connections() > 0) {
-        assertThat(System.nanoTime()).as("a connection is left").isLessThan(deadline);
+        assertThat(System.nanoTime()).as("a connection is still open").isLessThan(deadline);
       }
     }
   }

@@ -50,7 +50,9 @@ class BankCheckerTest {
     balances("", "");
     assertThat(check()).isInstanceOf(CheckerVerdict.Undecided.class);
     add(100, 100);
-    assertThat(check()).as("the read came before").isInstanceOf(CheckerVerdict.Undecided.class);
+    assertThat(check())
+        .as("the read preceded the deposit")
+        .isInstanceOf(CheckerVerdict.Undecided.class);
   }
 
   private CheckerVerdict check() {

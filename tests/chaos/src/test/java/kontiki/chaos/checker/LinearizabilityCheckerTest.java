@@ -39,7 +39,7 @@ class LinearizabilityCheckerTest {
           .as("seed %d %s: %s", seed, model.getClass().getSimpleName(), verdict)
           .isEqualTo(!expected);
       if (seed % 3 == 0) {
-        assertThat(expected).as("seed %d: a true store's history", seed).isTrue();
+        assertThat(expected).as("seed %d: the history of a correct store", seed).isTrue();
       }
       valid += expected ? 1 : 0;
     }

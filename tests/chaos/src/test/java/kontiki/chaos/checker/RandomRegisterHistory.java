@@ -86,7 +86,7 @@ final class RandomRegisterHistory {
         yield new OperationOutcome.Deleted(revision, previous);
       }
       case ClientOperation.Transaction _, ClientOperation.Lock _, ClientOperation.Api _ ->
-          throw new IllegalStateException("none was asked for");
+          throw new IllegalStateException("none was requested");
     };
   }
 

@@ -36,7 +36,7 @@ class SerializabilityCheckerTest {
       var history = RandomTransactionHistory.of(random, 2 + random.nextInt(5), fault);
       boolean expected = BruteForceSerializability.isSerializable(history.calls());
       if (fault == RandomTransactionHistory.Fault.NONE) {
-        assertThat(expected).as("seed %d: a true store's history", seed).isTrue();
+        assertThat(expected).as("seed %d: the history of a correct store", seed).isTrue();
       }
       var verdict = new SerializabilityChecker().check(history);
       assertThat(verdict instanceof CheckerVerdict.Invalid)

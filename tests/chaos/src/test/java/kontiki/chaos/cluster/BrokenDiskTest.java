@@ -46,7 +46,7 @@ class BrokenDiskTest {
         assertThatThrownBy(() -> client.put(ByteString.copyFromUtf8("other"), STORED))
             .isInstanceOf(StatusRuntimeException.class);
       }
-      assertThat(cluster.awaitExit("m1", TIMEOUT)).as("it ends").isTrue();
+      assertThat(cluster.awaitExit("m1", TIMEOUT)).as("the member exits").isTrue();
       assertThat(Files.readAllLines(directory.resolve("m1.log")))
           .anyMatch(line ->
               line.startsWith(

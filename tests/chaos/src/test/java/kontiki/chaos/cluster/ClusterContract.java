@@ -110,7 +110,7 @@ public abstract class ClusterContract {
       assertThat(get(cluster, "m1")).isEqualTo("kept");
       cluster.pause("m1");
       cluster.kill("m1");
-      assertThat(cluster.isRunning("m1")).as("killed while it stood still").isFalse();
+      assertThat(cluster.isRunning("m1")).as("killed while paused").isFalse();
     }
   }
 

@@ -77,7 +77,7 @@ class MutantTest {
                 found -> !found.isEmpty(),
                 System.out);
     assertThat(verdicts)
-        .as("how much is answered depends on the machine")
+        .as("the number of responses depends on the host")
         .filteredOn(verdict -> !verdict.checker().equals("work"))
         .isNotEmpty()
         .allMatch(CheckerVerdict.Valid.class::isInstance);

@@ -68,7 +68,7 @@ class AutoscalerTest {
         }
       }
     }
-    throw new AssertionError("the autoscaler does not come to say " + reason);
+    throw new AssertionError("the autoscaler never reported " + reason);
   }
 
   private static boolean hasCondition(

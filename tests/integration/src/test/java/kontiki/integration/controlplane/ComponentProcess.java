@@ -90,7 +90,7 @@ final class ComponentProcess implements AutoCloseable {
       }
       if (last) {
         throw new AssertionError(
-            name + " has not written what was waited for; its log:\n" + String.join("\n", lines()));
+            name + " did not log the expected text; its log:\n" + String.join("\n", lines()));
       }
       boolean unused = NEVER.await(10, TimeUnit.MILLISECONDS);
     }

@@ -116,7 +116,9 @@ class EtcdMembershipChangeTest {
         two = two.withJoined(new EtcdJoinState(all, through));
         try (ComponentProcess second = start(two, pkiOfTwo)) {
           awaitServing(second);
-          assertThat(members.promoteWhenReady(peer(two))).as("two would both be needed").isFalse();
+          assertThat(members.promoteWhenReady(peer(two)))
+              .as("a two-member cluster would need both for quorum")
+              .isFalse();
         }
         // The member is down, and the datastore still serves requests.
         assertThat(voters(members.all())).isOne();

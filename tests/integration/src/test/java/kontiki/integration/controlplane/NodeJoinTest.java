@@ -120,7 +120,7 @@ class NodeJoinTest {
     try (ApiClient node = ApiClient.connect(KubeConfig.load(kubeconfig))) {
       order.requestServingCertificate(node, List.of("10.9.9.1"));
       order.requestNodeToNodeCertificate(node, List.of("10.9.9.1"));
-      assertThat(signer(own, cluster)).as("other nodes know it by its name").isEqualTo("n1");
+      assertThat(signer(own, cluster)).as("other nodes identify it by name").isEqualTo("n1");
       assertThat(node.resource(Service.class).list(ListOptions.ALL).items()).isNotEmpty();
       assertThatThrownBy(() -> node.resource(Secret.class).list(ListOptions.ALL))
           .isInstanceOf(ApiException.class)

@@ -23,7 +23,7 @@ final class SharedControlPlaneExtension implements ParameterResolver {
         throw new UncheckedIOException(e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new IllegalStateException("interrupted while the house was built", e);
+        throw new IllegalStateException("interrupted while starting the shared control plane", e);
       }
     }
 

@@ -127,7 +127,7 @@ abstract class NamespaceIsolationProperty {
     }
     Object expected = plan(snapshot(fixed, initial));
     assertThat(String.valueOf(expected))
-        .as("the bystander's result")
+        .as("the other namespace's result")
         .isNotIn("null", "", "[]", "{}");
     Random random = new Random(seed);
     ObjectMutator mutations = new ObjectMutator(random, vocabulary());
@@ -168,7 +168,7 @@ abstract class NamespaceIsolationProperty {
     assertThat(THREADS.getCurrentThreadAllocatedBytes() - before)
         .as("allocated bytes with %s", context)
         .isLessThanOrEqualTo(memoryBudgetBytes());
-    assertThat(result).as("the bystander's result with %s", context).isEqualTo(expected);
+    assertThat(result).as("the other namespace's result with %s", context).isEqualTo(expected);
   }
 
   private static Snapshot snapshot(List<JsonObject> fixed, List<JsonObject> tenants) {

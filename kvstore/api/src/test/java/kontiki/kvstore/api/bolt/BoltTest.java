@@ -103,7 +103,7 @@ class BoltTest {
       assertThat(file.read(second, BoltFormat.PAGE)).isEqualTo(BoltFormat.PAGE);
       assertThat(read(file, "key")).hasSize(10);
       file.write(ByteBuffer.allocate(BoltFormat.PAGE), 0);
-      assertThat(read(file, "key")).as("the first is damaged").hasSize(10);
+      assertThat(read(file, "key")).as("the first meta page is damaged").hasSize(10);
       // The newer meta page points to a root beyond the end of the file.
       second.order(ByteOrder.LITTLE_ENDIAN).putLong(BoltFormat.HEADER + 16, 1L << 40);
       second.putLong(

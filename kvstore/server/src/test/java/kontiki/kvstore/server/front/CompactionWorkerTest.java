@@ -48,7 +48,7 @@ class CompactionWorkerTest {
         compaction.replaced(FEW);
         compaction.whenFinished(FEW).get(1, TimeUnit.MINUTES);
         assertThat(compaction.removedCount()).isBetween(FEW - 1L, MANY - 1L);
-        assertThat(new Compactor(second.engine()).step(1)).as("nothing is left to do").isTrue();
+        assertThat(new Compactor(second.engine()).step(1)).as("no work is pending").isTrue();
       }
     }
   }

@@ -77,7 +77,7 @@ final class BidiStream<Q, R> implements StreamObserver<R> {
     if (next() instanceof Message message) {
       return message;
     }
-    throw new AssertionError("the stream ended after " + sent);
+    throw new AssertionError("the stream closed after " + sent);
   }
 
   /** Returns the next response, or the final status as text. Fails on timeout. */
@@ -85,7 +85,7 @@ final class BidiStream<Q, R> implements StreamObserver<R> {
     try {
       Object next = responses.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       if (next == null) {
-        throw new AssertionError("no answer to " + sent + " after " + session.exchanges());
+        throw new AssertionError("no response to " + sent + " after " + session.exchanges());
       }
       return next;
     } catch (InterruptedException e) {

@@ -147,7 +147,7 @@ final class ClusterChecks {
       // The write is acknowledged before the last follower has applied it.
       session.useMember(member);
       ParityCluster.await(
-          "m at each",
+          "key m on every member",
           () -> session.sendUnrecorded("Range key:'m' serializable:true").contains("kvs"));
     }
     int leader = leader(session, running(session));

@@ -16,7 +16,7 @@ final class ResponseFields {
 
   static ResponseHeader header(@Nullable Message response) {
     if (response == null) {
-      throw new AssertionError("there was no answer");
+      throw new AssertionError("there was no response");
     }
     FieldDescriptor field = response.getDescriptorForType().findFieldByName("header");
     return (ResponseHeader) response.getField(field);
@@ -30,7 +30,7 @@ final class ResponseFields {
   /** Returns the keys of a lease, sorted, because etcd returns them in any order. */
   static String keys(@Nullable Message lease) {
     if (!(lease instanceof LeaseTimeToLiveResponse known)) {
-      throw new AssertionError("there was no answer");
+      throw new AssertionError("there was no response");
     }
     return known.getKeysList().stream().map(ByteString::toStringUtf8).sorted().toList().toString();
   }

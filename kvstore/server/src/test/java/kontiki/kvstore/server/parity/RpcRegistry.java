@@ -48,7 +48,7 @@ public final class RpcRegistry {
   static MethodDescriptor<?, ?> named(String name) {
     MethodDescriptor<?, ?> method = METHODS.get(name);
     if (method == null) {
-      throw new IllegalArgumentException("no RPC is called " + name);
+      throw new IllegalArgumentException("no RPC is named " + name);
     }
     return method;
   }

@@ -114,7 +114,7 @@ public final class RatisRegister implements ReplicatedRegister {
             Long.parseLong(name, 16),
             links,
             new CommitNotifier(),
-            (_, _) -> CompletableFuture.failedFuture(new IOException("nobody asks")),
+            (_, _) -> CompletableFuture.failedFuture(new IOException("unexpected request")),
             () -> {},
             () -> true,
             () -> {},

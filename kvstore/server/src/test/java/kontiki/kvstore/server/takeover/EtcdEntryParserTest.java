@@ -75,7 +75,7 @@ class EtcdEntryParserTest {
     assertThat(members.all()).containsExactly(PUBLISHED);
     assertThat(members.isSoleMember(9)).isTrue();
     members.apply(change(3, 10, "{\"id\":10,\"peerURLs\":[\"http://a:1\"]}"));
-    assertThat(members.all()).as("two have the same URL").hasSize(1);
+    assertThat(members.all()).as("two members have the same URL").hasSize(1);
     members.apply(change(3, 10, "{\"id\":10,\"peerURLs\":[\"http://b:1\"],\"isLearner\":true}"));
     assertThat(members.isSoleMember(9)).isFalse();
     members.apply(change(0, 10, "{\"id\":10,\"isPromote\":true}"));
@@ -84,7 +84,7 @@ class EtcdEntryParserTest {
         .isEqualTo(Member.newBuilder().setID(10).addPeerURLs("http://c:1").build());
     members.apply(change(1, 9, ""));
     members.apply(change(0, 9, MEMBER));
-    assertThat(members.all()).as("who was removed stays away").hasSize(1);
+    assertThat(members.all()).as("a removed member cannot be added again").hasSize(1);
   }
 
   @Test

@@ -35,7 +35,9 @@ class ApiServerListTest {
     ClusterSpec spec = machine("n", 1, "10.0.0.2:6443");
     assertThat(ApiServerList.read(spec)).containsExactly("10.0.0.2:6443");
     assertThat(ApiServerList.write(spec.layout(), THREE)).isTrue();
-    assertThat(ApiServerList.write(spec.layout(), THREE.reversed())).as("no news").isFalse();
+    assertThat(ApiServerList.write(spec.layout(), THREE.reversed()))
+        .as("the list is unchanged")
+        .isFalse();
     assertThat(ApiServerList.read(spec))
         .containsExactly("10.0.0.2:6443", "10.0.0.1:6443", "10.0.0.3:6443");
     assertThat(CertificatePlanner.plan(spec).allApiServerSans())

@@ -76,7 +76,7 @@ class GatewayApiTranslatorTest {
 
     route.getSpec().getParentRefs().getFirst().setName("other");
     assertThat(cluster.translate().status("default/r", HTTPRouteStatus.class).getParents())
-        .as("a parent that is gone")
+        .as("a deleted parent")
         .isEmpty();
   }
 

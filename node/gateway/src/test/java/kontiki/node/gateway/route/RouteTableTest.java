@@ -86,7 +86,9 @@ class RouteTableTest {
     assertThat(found(table, "A.B.example:8080", "/x/z")).isEqualTo("a.b.example /x");
     assertThat(found(table, "a.b.example", "/")).isEqualTo("*.b.example /");
     assertThat(found(table, "z.b.example", "/x")).isEqualTo("*.b.example /");
-    assertThat(found(table, "y.z.b.example", "/x")).as("a * is one label").isEqualTo("* /");
+    assertThat(found(table, "y.z.b.example", "/x"))
+        .as("a wildcard matches one label")
+        .isEqualTo("* /");
     assertThat(found(table, "b.example", "/x")).isEqualTo("* /");
     assertThat(found(table, "", "/x")).isEqualTo("* /");
   }

@@ -151,7 +151,7 @@ class GatewayServerTest {
       assertThat(two).containsSubsequence("/1\n", "/2\n", "/3\n");
       int kept = connections.get();
       assertThat(get("/4").body()).isEqualTo("/4\n");
-      assertThat(connections).as("the connection to the pod is kept").hasValue(kept);
+      assertThat(connections).as("the connection to the pod is reused").hasValue(kept);
     }
   }
 
@@ -234,8 +234,8 @@ class GatewayServerTest {
                 .build();
         broken += client.send(post, BodyHandlers.ofString()).statusCode() == 502 ? 1 : 0;
       }
-      assertThat(asked).as("requests that the first pod broke off").hasPositiveValue();
-      assertThat(broken).as("what must not arrive twice is not sent twice").isPositive();
+      assertThat(asked).as("requests that the first pod aborted").hasPositiveValue();
+      assertThat(broken).as("non-idempotent requests are not retried").isPositive();
       assertThat(ending.isDone()).isFalse();
     }
   }
@@ -318,7 +318,9 @@ class GatewayServerTest {
               return null;
             });
         awaitStall(sent);
-        assertThat(sent.get()).as("bytes taken while nobody reads them").isLessThan(size / 2);
+        assertThat(sent.get())
+            .as("bytes accepted while the receiver is not reading")
+            .isLessThan(size / 2);
         go.countDown();
         String head = TestGateway.readUntil(socket.getInputStream(), "\r\n\r\n");
         assertThat(head).startsWith("HTTP/1.1 200 ");

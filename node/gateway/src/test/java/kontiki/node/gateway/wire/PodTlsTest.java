@@ -70,7 +70,7 @@ class PodTlsTest {
     for (int i = 0; i < 20; i++) {
       assertThat(request(tls, false)).startsWith("HTTP/1.1 200 ").endsWith("hello");
     }
-    assertThat(connections).as("one for each event loop at most").hasSizeLessThan(20);
+    assertThat(connections).as("at most one per event loop").hasSizeLessThan(20);
     assertThat(request(tls, true)).startsWith("HTTP/1.1 200 ").endsWith("hello");
   }
 

@@ -115,7 +115,7 @@ class ProtocolsTest {
     assertThat(names(shown)).contains("a.example");
     assertThat(names(presentedCertificate("b.example"))).contains("nobody.example");
     gateway.serveCertificate("a.example", TestGateway.pair("a.example"));
-    assertThat(presentedCertificate("a.example")).as("a renewed one").isNotEqualTo(shown);
+    assertThat(presentedCertificate("a.example")).as("a renewed certificate").isNotEqualTo(shown);
   }
 
   private static String names(X509Certificate certificate) throws Exception {
@@ -268,7 +268,7 @@ class ProtocolsTest {
               channel.newCall(TALK, CallOptions.DEFAULT), new RecordingListener(received));
       for (String word : List.of("one", "two")) {
         talk.onNext(word);
-        assertThat(received.take()).as("while the call goes on").isEqualTo(word);
+        assertThat(received.take()).as("while the call is in progress").isEqualTo(word);
       }
       talk.onCompleted();
       assertThat(received.take()).isEqualTo("end");

@@ -142,7 +142,7 @@ final class TestGateway implements AutoCloseable {
     while (read.indexOf(end) < 0) {
       int next = in.read();
       if (next < 0) {
-        throw new IOException("ended after: " + read);
+        throw new IOException("connection closed after: " + read);
       }
       read.append((char) next);
     }

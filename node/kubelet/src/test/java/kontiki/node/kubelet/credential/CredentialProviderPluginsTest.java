@@ -85,7 +85,9 @@ class CredentialProviderPluginsTest {
     assertThat(of(programs, "b.registry.example/web:1")).isEqualTo("token-north 2");
     clock.advance(Duration.ofMinutes(10));
     assertThat(of(programs, "a.registry.example/web:1")).isEqualTo("token-north 3");
-    assertThat(of(programs, "cloud.example:5000/team/web")).as("for others").isEqualTo("none");
+    assertThat(of(programs, "cloud.example:5000/team/web"))
+        .as("an image that no provider matches")
+        .isEqualTo("none");
   }
 
   @Test

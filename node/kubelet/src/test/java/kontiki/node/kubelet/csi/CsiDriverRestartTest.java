@@ -68,7 +68,8 @@ class CsiDriverRestartTest {
     KubeletUnderTest.await(() -> "still registered", () -> !names().contains(NAME));
     kubelet.delete("deserted");
     KubeletUnderTest.await(
-        () -> "it does not end", () -> node.runtime().listContainers(of(pod)).isEmpty());
+        () -> "the container is still present",
+        () -> node.runtime().listContainers(of(pod)).isEmpty());
     assertThat(new LinuxMounter().isMounted(pods.mountPath(pod, "orphaned"))).isTrue();
     assertThat(kubelet.pods().find("deserted")).isPresent();
     driver.start();
@@ -112,7 +113,7 @@ class CsiDriverRestartTest {
         () -> {
           long before = registrations();
           driver.register();
-          KubeletUnderTest.await(() -> "not registered anew", () -> registrations() > before);
+          KubeletUnderTest.await(() -> "not registered again", () -> registrations() > before);
         });
     pods.run("unmoved", "steady");
     pods.delete("unmoved");

@@ -230,7 +230,7 @@ class CsiManagerTest {
         StorageObjectFactory.pod(
             FakeNode.container().build(), StorageObjectFactory.volume("lonely")));
     KubeletUnderTest.await(
-        () -> "nobody is told: " + messages("lonely"),
+        () -> "no matching event: " + messages("lonely"),
         () ->
             messages("lonely").stream()
                 .anyMatch(message -> message.contains("driver name nobody.test not found")));
@@ -245,7 +245,7 @@ class CsiManagerTest {
             FakeNode.container().build(),
             new VolumeBuilder().withName("data").withNewGlusterfs("files", "/srv", false).build()));
     KubeletUnderTest.await(
-        () -> "nobody is told: " + messages("network"),
+        () -> "no matching event: " + messages("network"),
         () -> messages("network").stream().anyMatch(message -> message.contains("\"glusterfs\"")));
     pods.delete("network");
   }
@@ -274,7 +274,8 @@ class CsiManagerTest {
           StorageObjectFactory.pod(
               FakeNode.container().build(), StorageObjectFactory.volume("far")));
       String volume = "kubernetes.io/csi/" + ATTACHED + "^far";
-      KubeletUnderTest.await(() -> "not asked for", () -> inUse().contains(volume));
+      KubeletUnderTest.await(
+          () -> "the volume is not reported as in use", () -> inUse().contains(volume));
       assertThat(remote.calls("far")).isEmpty();
       attach("far", volume);
       kubelet.await("remote", "ready", KubeletUnderTest::ready);
@@ -341,7 +342,7 @@ class CsiManagerTest {
       // The restarted kubelet syncs every pod immediately.
       kubelet.restart();
       KubeletUnderTest.await(
-          () -> "not asked again: " + locked.calls("safe"),
+          () -> "the call was not retried: " + locked.calls("safe"),
           () -> locked.secrets("publish", "safe").equals(Map.of("key", "four")));
       pods.delete("guard");
       assertThat(locked.calls("safe"))

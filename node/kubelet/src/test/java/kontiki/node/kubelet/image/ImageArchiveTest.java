@@ -63,7 +63,9 @@ class ImageArchiveTest {
     assertThat(pause.toFile().setExecutable(true)).isTrue();
     Process process = new ProcessBuilder(pause.toString()).start();
     try {
-      assertThat(process.waitFor(200, TimeUnit.MILLISECONDS)).as("ended by itself").isFalse();
+      assertThat(process.waitFor(200, TimeUnit.MILLISECONDS))
+          .as("the process exited on its own")
+          .isFalse();
       assertThat(Files.readString(Path.of("/proc/" + process.pid() + "/status")))
           .contains("State:\tS")
           // A bit mask: SIGCHLD is 17.

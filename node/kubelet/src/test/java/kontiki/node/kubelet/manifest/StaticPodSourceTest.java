@@ -67,7 +67,7 @@ class StaticPodSourceTest {
   private Pod running(String image) {
     return kubelet.await(
         MIRROR,
-        "runs " + image,
+        "running " + image,
         pod ->
             KubeletUnderTest.ready(pod)
                 && pod.getSpec().getContainers().getFirst().getImage().equals(image));
@@ -89,16 +89,16 @@ class StaticPodSourceTest {
     String uid = first.getMetadata().getUid();
     kubelet.await(
         MIRROR,
-        "is there again",
+        "recreated",
         pod -> !pod.getMetadata().getUid().equals(uid) && KubeletUnderTest.ready(pod));
-    assertThat(containers()).as("what runs has not noticed").hasSize(1);
+    assertThat(containers()).as("the running container is unaffected").hasSize(1);
 
     manifest("web:2");
     running("web:2");
     kubelet.restart();
     Files.delete(manifests.resolve("web.yaml"));
     kubelet.awaitGone(MIRROR);
-    KubeletUnderTest.await(() -> "containers are left", () -> containers().isEmpty());
+    KubeletUnderTest.await(() -> "containers remain", () -> containers().isEmpty());
   }
 
   @Test
@@ -107,7 +107,7 @@ class StaticPodSourceTest {
     kubelet.restart();
     manifest("web:1");
     KubeletUnderTest.await(
-        () -> "nothing runs",
+        () -> "no container is running",
         () -> containers().stream().anyMatch(one -> one.getMetadata().getName().equals("c")));
     kubelet.setApiServerUnreachable(false);
     assertThat(running("web:1").getStatus().getContainerStatuses()).hasSize(1);

@@ -153,7 +153,7 @@ class PodActionPlannerTest {
     sandbox("s", 0, true);
     run("s", "a", 0, ContainerInstance.State.EXITED, 1);
     PodActions first = decide(spec);
-    assertThat(first.starts()).as("the first restart is at once").hasSize(1);
+    assertThat(first.starts()).as("the first restart is immediate").hasSize(1);
     assertThat(first.crashLoops())
         .containsEntry("a", new CrashLoopBackoff(Duration.ofSeconds(10), NOW));
 
@@ -248,7 +248,7 @@ class PodActionPlannerTest {
     containers.remove(target);
     run("s", "a", 0, ContainerInstance.State.EXITED, 0);
     PodSpec once = new PodSpecBuilder(spec).withRestartPolicy("Never").build();
-    assertThat(decide(once).stopPod()).as("it does not keep the pod alive").isTrue();
+    assertThat(decide(once).stopPod()).as("the container does not keep the pod alive").isTrue();
   }
 
   @Test

@@ -66,7 +66,9 @@ class PodAdmissionChecksTest {
             .endSecurityContext()
             .endContainer()
             .build();
-    assertThat(PodAdmissionChecks.check(unconfined, NONE)).as("its own profile counts").isEmpty();
+    assertThat(PodAdmissionChecks.check(unconfined, NONE))
+        .as("the container's own profile takes precedence")
+        .isEmpty();
   }
 
   @Test

@@ -60,7 +60,7 @@ class CachingClusterObjectsTest {
   void newPodSeesLatestObjects() {
     assertThat(read()).isEqualTo("old");
     maps.mergePatch("settings", Map.of("data", Map.of("a", "new")));
-    assertThat(read()).as("asked for a moment ago").isEqualTo("old");
+    assertThat(read()).as("fetched recently").isEqualTo("old");
     objects.invalidate("other");
     assertThat(read()).isEqualTo("old");
     objects.invalidate("default");
@@ -103,7 +103,7 @@ class CachingClusterObjectsTest {
     api.faults(MemoryApi.Faults.NONE);
     maps.mergePatch("settings", Map.of("data", Map.of("a", "new")));
     assertThat(next.configMap("default", "settings").orElseThrow().getData())
-        .as("the server is asked when it is there")
+        .as("the API server is queried when it is reachable")
         .containsEntry("a", "new");
   }
 

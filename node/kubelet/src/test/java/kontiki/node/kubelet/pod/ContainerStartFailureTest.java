@@ -97,7 +97,7 @@ class ContainerStartFailureTest {
       kubelet.await("host", "ready", KubeletUnderTest::ready);
       kubelet.create("own", spec.build());
       KubeletUnderTest.await(
-          () -> "nobody has said why the pod waits",
+          () -> "no waiting reason was reported",
           () ->
               kubelet.client().resource(Event.class).listAll(ListOptions.ALL).items().stream()
                   .anyMatch(one -> "network is not ready: policies fail".equals(one.getMessage())));

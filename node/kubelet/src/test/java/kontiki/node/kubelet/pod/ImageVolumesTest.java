@@ -50,7 +50,7 @@ class ImageVolumesTest {
     try (FakeNode node = FakeNode.start(directory)) {
       KubeletUnderTest kubelet = node.kubelet();
       kubelet.create("reader", mounting(FakeNode.IMAGE, "IfNotPresent").build());
-      Pod pod = kubelet.await("reader", "told", one -> waiting(one).isPresent());
+      Pod pod = kubelet.await("reader", "waiting", one -> waiting(one).isPresent());
       assertThat(waiting(pod).orElseThrow().getReason()).isEqualTo("CreateContainerError");
       assertThat(waiting(pod).orElseThrow().getMessage()).isEqualTo(UNSUPPORTED_MESSAGE);
       KubeletUnderTest.await(
@@ -74,7 +74,7 @@ class ImageVolumesTest {
     try (FakeNode node = FakeNode.start(directory)) {
       KubeletUnderTest kubelet = node.kubelet();
       kubelet.create("reader", mounting("docker.io/kontiki/none:1", "Never").build());
-      Pod pod = kubelet.await("reader", "told", one -> waiting(one).isPresent());
+      Pod pod = kubelet.await("reader", "waiting", one -> waiting(one).isPresent());
       assertThat(waiting(pod).orElseThrow().getReason()).isEqualTo("ErrImageNeverPull");
       assertThat(waiting(pod).orElseThrow().getMessage())
           .isEqualTo(

@@ -98,7 +98,7 @@ class PodAdmissionManagerTest {
         .isEqualTo("runs");
     kubelet.await(
         "old",
-        "started again",
+        "restarted",
         pod -> pod.getStatus().getContainerStatuses().getFirst().getRestartCount() == 1);
   }
 

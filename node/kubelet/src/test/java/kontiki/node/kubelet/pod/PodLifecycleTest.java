@@ -123,7 +123,7 @@ class PodLifecycleTest {
             .build());
     calls.await(EXEC, List.of("slow-hook"));
 
-    Pod pod = kubelet.await("hooked", "the first runs", now -> running(now, "before"));
+    Pod pod = kubelet.await("hooked", "the first is running", now -> running(now, "before"));
 
     assertThat(status(pod, "c").getState().getWaiting()).isNotNull();
     assertThat(status(pod, "after").getContainerID()).isNull();
@@ -206,7 +206,7 @@ class PodLifecycleTest {
     kubelet.pods().delete("forced", DeleteOptions.force(uid));
 
     assertThat(calls.await(STOP, id(pod, "c"))).contains(2L);
-    KubeletUnderTest.await(() -> "the directory stays", () -> !directory.toFile().exists());
+    KubeletUnderTest.await(() -> "the directory still exists", () -> !directory.toFile().exists());
     assertThat(sandboxes()).doesNotContain("forced");
   }
 
@@ -283,7 +283,8 @@ class PodLifecycleTest {
     kubelet.pods().mergePatch("escaping", Map.of("metadata", Map.of("annotations", annotations)));
 
     calls.await(STOP, id(pod, "c"));
-    KubeletUnderTest.await(() -> "the sandbox stays", () -> !sandboxes().contains("escaping"));
+    KubeletUnderTest.await(
+        () -> "the sandbox still exists", () -> !sandboxes().contains("escaping"));
   }
 
   private static List<String> sandboxes() {

@@ -73,13 +73,13 @@ class PodResizeManagerTest {
       assertThat(shares(node, first)).isEqualTo(102);
 
       requestResize(kubelet, "cpu", "200m");
-      Pod second = kubelet.await("a", "more processors", pod -> has(pod, "cpu", "200m"));
+      Pod second = kubelet.await("a", "more CPU", pod -> has(pod, "cpu", "200m"));
       assertThat(status(second).getContainerID()).isEqualTo(status(first).getContainerID());
       assertThat(shares(node, second)).isEqualTo(204);
 
       requestResize(kubelet, "memory", "128Mi");
       Pod third = kubelet.await("a", "more memory", pod -> has(pod, "memory", "128Mi"));
-      assertThat(status(third).getRestartCount()).as("as its policy says").isEqualTo(1);
+      assertThat(status(third).getRestartCount()).as("according to the resize policy").isEqualTo(1);
 
       requestResize(kubelet, "cpu", "100k");
       Pod fourth = kubelet.await("a", "too much", pod -> pending(pod).equals("Infeasible"));

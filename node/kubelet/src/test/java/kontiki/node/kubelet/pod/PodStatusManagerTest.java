@@ -126,7 +126,7 @@ class PodStatusManagerTest {
 
     statuses.finished(pod);
 
-    KubeletUnderTest.await(() -> "the pod stays", () -> pods.find("a").isEmpty());
+    KubeletUnderTest.await(() -> "the pod still exists", () -> pods.find("a").isEmpty());
   }
 
   @Test

@@ -124,7 +124,7 @@ class PullSecretCredentialsTest {
 
     time.advance(Duration.ofMinutes(1));
     assertThat(pulls.nextRetryTime("u"))
-        .as("a time gone by would let the pod spin")
+        .as("a retry time in the past would cause a busy loop")
         .isAfter(time.instant());
     assertThat(ask.get()).isInstanceOf(ImagePullManager.State.Pulling.class);
     ended.acquire();

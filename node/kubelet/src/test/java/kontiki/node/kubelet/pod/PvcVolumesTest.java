@@ -164,7 +164,7 @@ class PvcVolumesTest {
     Path place = volumePath();
     assertThat(place).isDirectory().hasFileName(handle);
     Files.writeString(place.resolve("file"), "kept");
-    assertThat(volumePath().resolve("file")).as("the next pod finds it").hasContent("kept");
+    assertThat(volumePath().resolve("file")).as("the next pod sees the data").hasContent("kept");
     disks().delete(handle);
     disks().delete(handle);
     assertThat(directory.resolve("disks")).isEmptyDirectory();
@@ -172,7 +172,9 @@ class PvcVolumesTest {
         .hasMessageContaining("invalid volume handle");
     Files.createDirectories(directory.resolve("disks/.gone-pvc-1/half"));
     assertThat(disks()).isNotNull();
-    assertThat(directory.resolve("disks")).as("what was interrupted is ended").isEmptyDirectory();
+    assertThat(directory.resolve("disks"))
+        .as("an interrupted deletion is completed")
+        .isEmptyDirectory();
   }
 
   @Test

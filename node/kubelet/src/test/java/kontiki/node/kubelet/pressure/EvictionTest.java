@@ -55,7 +55,7 @@ class EvictionTest {
             JsonObject.of("memory.available", "1s"))) {
       KubeletUnderTest kubelet = node.kubelet();
       KubeletUnderTest.await(
-          () -> "the node says nothing",
+          () -> "the node does not report pressure",
           () ->
               kubelet.client().resource(Node.class).find(KubeletUnderTest.NODE).stream()
                   .anyMatch(EvictionTest::underPressure));
@@ -79,7 +79,7 @@ class EvictionTest {
                   .volume(evicted.getMetadata().getUid(), "kubernetes.io/empty-dir", "scratch"))
           .doesNotExist();
       KubeletUnderTest.await(
-          () -> "containers are left",
+          () -> "containers remain",
           () ->
               node.runtime().listContainers(ContainerFilter.getDefaultInstance()).stream()
                   .noneMatch(one -> one.getState() == ContainerState.CONTAINER_RUNNING));

@@ -65,10 +65,12 @@ class PressureStateTest {
             settings,
             Map.of(EvictionSignal.MEMORY, new SignalObservation(2 * GIB - 1, 8 * GIB)),
             START.plusSeconds(70));
-    assertThat(third.worst()).as("more is to be reclaimed").isPresent();
+    assertThat(third.worst()).as("more must be reclaimed").isPresent();
     PressureState over = third.next(settings, enough, START.plusSeconds(80));
     assertThat(over.worst()).isEmpty();
-    assertThat(over.pressures()).as("told for a while").containsExactly(PressureCondition.MEMORY);
+    assertThat(over.pressures())
+        .as("the condition remains during the transition period")
+        .containsExactly(PressureCondition.MEMORY);
     assertThat(over.next(settings, enough, START.plusSeconds(189)).pressures()).isNotEmpty();
     assertThat(over.next(settings, enough, START.plusSeconds(190)).pressures()).isEmpty();
   }

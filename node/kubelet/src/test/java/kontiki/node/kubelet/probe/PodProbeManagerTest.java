@@ -115,7 +115,7 @@ class PodProbeManagerTest {
 
     hold.release();
     await(
-        () -> "some never had a turn",
+        () -> "some probes never ran",
         () ->
             events.stream().map(PodProbeManager.ProbeEvent::container).distinct().count() == count);
   }

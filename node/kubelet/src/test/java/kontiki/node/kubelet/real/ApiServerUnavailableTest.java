@@ -98,9 +98,9 @@ class ApiServerUnavailableTest {
     kubelet.startAgain();
     fixture.node().client().stopContainer(running("c").getFirst().getId(), 0);
     KubeletUnderTest.await(
-        () -> "the container that ended was not started again",
+        () -> "the exited container was not restarted",
         () -> running("c").stream().anyMatch(run -> run.getMetadata().getAttempt() == 1));
-    assertThat(running("other")).as("nobody has said that it is deleted").hasSize(1);
+    assertThat(running("other")).as("no deletion of the pod has been observed").hasSize(1);
 
     kubelet.setApiServerUnreachable(false);
     kubelet.await(
@@ -109,7 +109,8 @@ class ApiServerUnavailableTest {
         pod -> pod.getStatus().getContainerStatuses().getFirst().getRestartCount() == 1);
     // Reading logs through the kubelet would need authorization from the API server.
     assertThat(kubelet.text("/containerLogs/default/stays/c")).isEqualTo("blue hello\n");
-    KubeletUnderTest.await(() -> "it runs on", () -> running("other").isEmpty());
+    KubeletUnderTest.await(
+        () -> "the container is still running", () -> running("other").isEmpty());
   }
 
   private static List<Container> running(String name) {

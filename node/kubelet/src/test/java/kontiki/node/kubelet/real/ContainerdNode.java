@@ -283,7 +283,7 @@ final class ContainerdNode implements AutoCloseable {
     try {
       cleanUp();
     } catch (Exception failure) {
-      throw new IllegalStateException("the test node " + name + " left something", failure);
+      throw new IllegalStateException("the test node " + name + " left resources behind", failure);
     }
   }
 

@@ -78,13 +78,13 @@ class CsiOnContainerdTest {
             .withFsGroup(2000L)
             .endSecurityContext()
             .build());
-    kubelet.await("writer", "over", pod -> "Succeeded".equals(pod.getStatus().getPhase()));
+    kubelet.await("writer", "terminated", pod -> "Succeeded".equals(pod.getStatus().getPhase()));
     assertThat(log("writer")).isEqualTo("2000\n");
     Path files = driver.files("written");
     assertThat(files.resolve("file")).hasContent("mine");
     assertThat(files.resolve("a/b/file")).hasContent("deep");
     KubeletUnderTest.await(
-        () -> "a pod that is over keeps its volume: " + driver.calls("written"),
+        () -> "a terminated pod still has its volume: " + driver.calls("written"),
         () -> driver.calls("written").contains("unstage"));
     kubelet.delete("writer");
     kubelet.awaitGone("writer");
@@ -120,7 +120,8 @@ class CsiOnContainerdTest {
             .build());
     LinuxMounter mounts = new LinuxMounter();
     Path place = kubelet.config().rootDir().resolve("plugins/here");
-    KubeletUnderTest.await(() -> "only the container has it", () -> mounts.isMounted(place));
+    KubeletUnderTest.await(
+        () -> "the mount did not propagate to the host", () -> mounts.isMounted(place));
     kubelet.delete("mounter");
     kubelet.awaitGone("mounter");
     mounts.unmountBelow(place);
@@ -140,7 +141,7 @@ class CsiOnContainerdTest {
             .addToContainers(container)
             .addToVolumes(StorageObjectFactory.volume("raw"))
             .build());
-    kubelet.await("reader", "over", pod -> !"Pending".equals(pod.getStatus().getPhase()));
+    kubelet.await("reader", "terminated", pod -> !"Pending".equals(pod.getStatus().getPhase()));
     KubeletUnderTest.await(() -> "not read", () -> log("reader").equals("3\n"));
     kubelet.delete("reader");
     kubelet.awaitGone("reader");

@@ -59,7 +59,7 @@ class ImageVolumeTest {
       assertThat(new LinuxMounter().isMounted(place)).isTrue();
       kubelet.delete("reader");
       kubelet.awaitGone("reader");
-      KubeletUnderTest.await(() -> "it is left", () -> Files.notExists(place));
+      KubeletUnderTest.await(() -> "the volume still exists", () -> Files.notExists(place));
     } finally {
       all.close();
     }

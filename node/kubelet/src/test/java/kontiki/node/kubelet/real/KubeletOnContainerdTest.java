@@ -142,10 +142,10 @@ class KubeletOnContainerdTest {
     kubelet.awaitGone("web");
     assertThat(node.client().listContainers(ContainerFilter.getDefaultInstance())).isEmpty();
     KubeletUnderTest.await(
-        () -> "the sandbox is still there",
+        () -> "the sandbox still exists",
         () -> node.client().listPodSandboxes(PodSandboxFilter.getDefaultInstance()).isEmpty());
     KubeletUnderTest.await(
-        () -> "files are left",
+        () -> "files remain",
         () ->
             Files.notExists(
                     kubelet.config().rootDir().resolve("pods/" + pod.getMetadata().getUid()))
@@ -192,7 +192,8 @@ class KubeletOnContainerdTest {
     PodSpec spec = spec(shell("c", "trap 'exit 0' TERM; while :; do sleep 0.2; done"));
     spec.setActiveDeadlineSeconds(3L);
     kubelet.create("late", spec);
-    Pod pod = kubelet.await("late", "ended", one -> "Failed".equals(one.getStatus().getPhase()));
+    Pod pod =
+        kubelet.await("late", "terminated", one -> "Failed".equals(one.getStatus().getPhase()));
     assertThat(pod.getStatus().getReason()).isEqualTo("DeadlineExceeded");
     String finished =
         pod.getStatus()
@@ -204,7 +205,7 @@ class KubeletOnContainerdTest {
     assertThat(
             Duration.between(
                 Instant.parse(pod.getStatus().getStartTime()), Instant.parse(finished)))
-        .as("not only at the next look at all pods")
+        .as("detected before the next resync")
         .isLessThan(KubeletConfig.RESYNC_PERIOD);
     kubelet.delete("late");
     kubelet.awaitGone("late");
@@ -220,7 +221,7 @@ class KubeletOnContainerdTest {
     kubelet.pods().delete("leave", DeleteOptions.force(null));
     kubelet.startAgain();
     KubeletUnderTest.await(
-        () -> "the pod deleted meanwhile still runs",
+        () -> "the pod that was deleted in the meantime is still running",
         () -> node.client().listPodSandboxes(PodSandboxFilter.getDefaultInstance()).size() == 1);
     Pod after = kubelet.await("stay", "ready", KubeletUnderTest::ready);
     assertThat(id(after)).isEqualTo(id(before));

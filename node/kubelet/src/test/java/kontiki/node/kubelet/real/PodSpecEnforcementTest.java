@@ -97,7 +97,7 @@ class PodSpecEnforcementTest {
   void podWithHostUsersFalseStaysPendingWithEvent() {
     kubelet.create("apart", new PodSpecBuilder(sleeping()).withHostUsers(false).build());
     KubeletUnderTest.await(
-        () -> "nobody is told: " + messages("apart"),
+        () -> "no matching event: " + messages("apart"),
         () -> messages("apart").stream().anyMatch(message -> message.contains("hostUsers: false")));
     assertThat(kubelet.pods().get("apart").getStatus().getPhase()).isEqualTo("Pending");
     kubelet.delete("apart");
@@ -131,7 +131,7 @@ class PodSpecEnforcementTest {
             .addToVolumes(
                 new VolumeBuilder().withName("data").withNewEmptyDir().endEmptyDir().build())
             .build());
-    kubelet.await("told", "over", pod -> "Succeeded".equals(pod.getStatus().getPhase()));
+    kubelet.await("told", "terminated", pod -> "Succeeded".equals(pod.getStatus().getPhase()));
     assertThat(log("told")).isEqualTo("written before\n");
   }
 
@@ -180,7 +180,7 @@ class PodSpecEnforcementTest {
             .pods()
             .mergePatch("growing", Map.of("spec", Map.of("containers", List.of(container))));
     KubeletUnderTest.await(
-        () -> "as little as before",
+        () -> "the memory limit was not raised",
         () -> memoryLimit(its).equals("100663296") && memoryLimit(cgroup).equals("100663296"));
   }
 
@@ -225,7 +225,7 @@ class PodSpecEnforcementTest {
             .addToVolumes(
                 new VolumeBuilder().withName("data").withNewEmptyDir().endEmptyDir().build())
             .build());
-    kubelet.await("writer", "over", pod -> !"Pending".equals(pod.getStatus().getPhase()));
+    kubelet.await("writer", "terminated", pod -> !"Pending".equals(pod.getStatus().getPhase()));
     KubeletUnderTest.await(
         () -> "not written: " + log("writer"), () -> log("writer").equals("2777 0:2000\nmine\n"));
     kubelet.delete("writer");
@@ -246,14 +246,14 @@ class PodSpecEnforcementTest {
             .resolve("default_chatty_" + pod.getMetadata().getUid())
             .resolve("c");
     KubeletUnderTest.await(
-        () -> "it only grows",
+        () -> "the log is not rotated",
         () -> {
           try (Stream<Path> files = Files.list(logs)) {
             return files.count() == 2;
           }
         });
     KubeletUnderTest.await(
-        () -> "not all lines",
+        () -> "lines are missing",
         () -> log("chatty").endsWith("\nend\n") && log("chatty").lines().count() == 200_001);
   }
 

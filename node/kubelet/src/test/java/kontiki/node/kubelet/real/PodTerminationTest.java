@@ -68,7 +68,8 @@ class PodTerminationTest {
     Instant hurried = Instant.now();
     kubelet.pods().delete("stubborn", DeleteOptions.force(null));
     Pod ended =
-        kubelet.await("stubborn", "ended", pod -> status(pod).getState().getTerminated() != null);
+        kubelet.await(
+            "stubborn", "terminated", pod -> status(pod).getState().getTerminated() != null);
     Instant finished = Instant.parse(status(ended).getState().getTerminated().getFinishedAt());
     assertThat(Duration.between(hurried, finished)).isLessThan(Duration.ofSeconds(10));
     kubelet.pods().mergePatch("stubborn", finalizers(List.of()));
@@ -93,7 +94,7 @@ class PodTerminationTest {
                     .build())
             .build());
     KubeletUnderTest.await(
-        () -> "the hook does not run",
+        () -> "the hook did not run",
         () -> ProcessHandle.allProcesses().anyMatch(PodTerminationTest::isHook));
     kubelet.delete("slow");
     kubelet.awaitGone("slow");

@@ -124,7 +124,8 @@ class StreamsTest {
       SpdyClient.Stream in = client.open("stdin");
       SpdyClient.Stream out = client.open("stdout");
       in.write("hello\n".getBytes(UTF_8), false);
-      KubeletUnderTest.await(() -> "no answer", () -> out.receivedSoFar().equals("heard hello\n"));
+      KubeletUnderTest.await(
+          () -> "no response", () -> out.receivedSoFar().equals("heard hello\n"));
     }
   }
 
@@ -219,7 +220,7 @@ class StreamsTest {
     try (SpdyClient client =
         new SpdyClient(kubelet.apiServer(), kubelet.address("/portForward/default/gone"), PORTS)) {
       KubeletUnderTest.await(
-          () -> "kubia does not answer", () -> hit(client, 100).contains("You've hit gone"));
+          () -> "kubia does not respond", () -> hit(client, 100).contains("You've hit gone"));
       List<SpdyClient.Stream> responses = new ArrayList<>();
       for (int request = 0; request < 5; request++) {
         responses.add(request(client, request));

@@ -58,7 +58,7 @@ class ContainerConfigBuilderTest {
   void passesProfilesAndLabelsToRuntime() {
     Container container = new ContainerBuilder().withName("c").withImage("i").build();
     assertThat(of(container, false).getLinux().getSecurityContext().hasApparmor())
-        .as("the engine's own profile")
+        .as("the runtime's default profile")
         .isFalse();
     Container confined =
         new ContainerBuilder(container)

@@ -100,7 +100,9 @@ class PodResourcesTest {
     LinuxContainerResources free = PodResources.of(spec, FREE, NODE);
     assertThat(free.getMemoryLimitInBytes()).isEqualTo(1024 * MIB);
     assertThat(free.getCpuQuota()).isEqualTo(100_000);
-    assertThat(free.getOomScoreAdj()).as("half of the 200 Mi that nobody claims").isEqualTo(900);
+    assertThat(free.getOomScoreAdj())
+        .as("half of the 200 Mi that no container requests")
+        .isEqualTo(900);
     LinuxContainerResources modest = PodResources.of(spec, MODEST, NODE);
     assertThat(modest.getMemoryLimitInBytes()).isEqualTo(200 * MIB);
     assertThat(modest.getOomScoreAdj()).isEqualTo(800);
@@ -114,7 +116,7 @@ class PodResourcesTest {
     assertThat(PodResources.of(spec, FREE, unified).getUnifiedMap())
         .containsExactly(Map.entry("memory.oom.group", "1"));
     assertThat(PodResources.of(spec, FREE, NODE).getUnifiedMap())
-        .as("version 1 has no such file")
+        .as("cgroup v1 has no such file")
         .isEmpty();
   }
 

@@ -76,8 +76,8 @@ class KubeletServerTest {
                 new LinuxMounter(),
                 new CgroupManager(directory.resolve("cgroup")),
                 clock));
-    String authority = Files.readString(pki.authority(set));
-    https = HttpsClient.create(TlsIdentity.ofPem(null, null, authority));
+    String caPem = Files.readString(pki.authority(set));
+    https = HttpsClient.create(TlsIdentity.ofPem(null, null, caPem));
     apiServer = HttpsClient.create(identity(pki, "apiserver"));
   }
 

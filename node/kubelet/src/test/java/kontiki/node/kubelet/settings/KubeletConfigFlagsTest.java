@@ -93,7 +93,7 @@ class KubeletConfigFlagsTest {
         .isEqualTo("/ca.crt");
     assertThat(choice.text("--port", "10250", "port")).isEqualTo("10250");
     assertThat(fields.keys())
-        .as("what is left")
+        .as("the remaining fields")
         .containsExactlyInAnyOrder(
             "staticPodPath", "shutdownGracePeriod", "evictionHard", "rotateCertificates");
   }

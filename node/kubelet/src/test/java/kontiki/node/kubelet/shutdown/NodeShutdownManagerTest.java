@@ -123,7 +123,7 @@ class NodeShutdownManagerTest {
             .isEqualTo("Pod was terminated in response to imminent node shutdown.");
       }
       KubeletUnderTest.await(
-          () -> "the node says nothing",
+          () -> "the node does not report pressure",
           () ->
               kubelet
                   .client()

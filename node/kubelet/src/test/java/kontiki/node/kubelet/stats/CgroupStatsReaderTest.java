@@ -84,7 +84,7 @@ class CgroupStatsReaderTest {
     assertThat(rates.nanoCores("a", used(NOW, 0))).isEmpty();
     assertThat(rates.nanoCores("a", used(NOW.plusSeconds(2), 1_000_000_000))).hasValue(500_000_000);
     assertThat(rates.nanoCores("a", used(NOW.plusMillis(2_500), 1_000_000_000)))
-        .as("too soon to tell")
+        .as("too early to compute a rate")
         .hasValue(500_000_000);
   }
 

@@ -58,7 +58,7 @@ class BuiltInVolumesTest {
     Pod pod = inMemory("1Mi", null);
     Path place = node.prepare(pod);
     VolumeOwnership.mode(place, 0750);
-    assertThat(ownership(node.prepare(pod))).as("what the pod has chosen").isEqualTo("0:7 750");
+    assertThat(ownership(node.prepare(pod))).as("the value set by the pod").isEqualTo("0:7 750");
     new LinuxMounter().unmountBelow(place);
     assertThat(ownership(node.prepare(pod))).isEqualTo("0:7 2777");
     assertThatThrownBy(() -> Files.write(place.resolve("large"), new byte[2 << 20]))

@@ -100,7 +100,7 @@ class ClonesTest {
     assertThat(copies.startOrPoll(CLONE, new CompletableFuture<Path>()::get)).isFalse();
     copies.cancel(CLONE);
     KubeletUnderTest.await(
-        () -> "the first still runs", () -> copies.startOrPoll(CLONE, () -> root));
+        () -> "the first is still running", () -> copies.startOrPoll(CLONE, () -> root));
   }
 
   @Test

@@ -59,7 +59,7 @@ class NfsTest {
           directory, "ip address add 198.18.20.1/30 dev kontiki-nfs; ip link set kontiki-nfs up");
       share(node);
     }
-    assertThat(output.lines()).as("it outlives the pods").contains("written");
+    assertThat(output.lines()).as("the data outlives the pods").contains("written");
   }
 
   private static void share(VolumeFixture node) throws IOException {

@@ -44,8 +44,10 @@ class ProjectQuotasTest {
       KubeletUnderTest.await(() -> "not copied", () -> node.disks().copy(VOLUME, CLONE));
       node.createBoundClaim(NodeDisk.DRIVER, CLONE, "{'capacity':{'storage':'5Mi'}}");
       Path clone = node.prepare(node.pod("q", CLONE, "{}"));
-      assertThat(canWriteTwoMebibytes(clone, "two")).as("its limit is its own").isTrue();
-      assertThat(canWriteTwoMebibytes(clone, "three")).as("what was copied counts").isFalse();
+      assertThat(canWriteTwoMebibytes(clone, "two")).as("the volume has its own limit").isTrue();
+      assertThat(canWriteTwoMebibytes(clone, "three"))
+          .as("copied data counts toward the quota")
+          .isFalse();
       node.tearDown(pod);
       node.disks().delete(VOLUME);
       assertThat(directory.resolve("node/disks").toFile().list()).containsExactly(CLONE);

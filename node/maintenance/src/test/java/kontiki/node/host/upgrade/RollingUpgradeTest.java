@@ -138,7 +138,7 @@ class RollingUpgradeTest {
         .hasMessageContaining("last error: error: no such flag")
         .hasMessageEndingWith("install the previous release and run it with that");
     assertThat(plan.runningProcesses().getLast().process().isAlive())
-        .as("the next one runs on")
+        .as("the next process keeps running")
         .isTrue();
   }
 

@@ -230,7 +230,7 @@ class ClusterDnsZoneTest {
             .lookup(DnsName.of("_http._tcp.big.default.svc.cluster.local"), DnsRecordData.SRV)
             .orElseThrow();
     assertThat(answer.answers()).hasSize(20_000);
-    assertThat(answer.additional()).as("those that would fit").hasSize(32);
+    assertThat(answer.additional()).as("only the additional records that fit").hasSize(32);
   }
 
   @Test

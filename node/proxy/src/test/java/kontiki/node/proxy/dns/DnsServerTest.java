@@ -133,7 +133,9 @@ class DnsServerTest {
         idle.add(new Socket(address.getAddress(), address.getPort()));
       }
       assertThat(server.dig("+tcp +short web.default.svc.cluster.local")).isEqualTo("10.96.0.80\n");
-      assertThat(idle.getFirst().getInputStream().read()).as("the oldest was ended").isEqualTo(-1);
+      assertThat(idle.getFirst().getInputStream().read())
+          .as("the oldest connection was closed")
+          .isEqualTo(-1);
     } finally {
       for (Socket socket : idle) {
         socket.close();

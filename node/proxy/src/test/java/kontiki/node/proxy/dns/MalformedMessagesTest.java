@@ -56,7 +56,7 @@ class MalformedMessagesTest {
       if (answer.isPresent()) {
         answered++;
         assertThat(answer.get()).hasSizeBetween(12, 1232).startsWith(message[0], message[1]);
-        assertThat(answer.get()[2]).as("it is an answer").isNegative();
+        assertThat(answer.get()[2]).as("the QR bit marks a response").isNegative();
       }
     }
     assertThat(answered).isGreaterThan(ROUNDS / 2);

@@ -69,7 +69,7 @@ class UpstreamDnsResolverTest {
     advanceClock(Duration.ofSeconds(2));
     assertThat(server.dig("+noall +answer WEB.default.svc.example.COM"))
         .containsPattern("WEB.default.svc.example.COM.\\s+3\\s+IN\\s+A\\s+10.96.0.80");
-    assertThat(server.dig("AAAA " + WEB)).as("another question").contains("status: SERVFAIL");
+    assertThat(server.dig("AAAA " + WEB)).as("a different query").contains("status: SERVFAIL");
     advanceClock(Duration.ofSeconds(3));
     assertThat(server.dig(WEB)).contains("status: SERVFAIL");
   }
@@ -192,7 +192,9 @@ class UpstreamDnsResolverTest {
           .isEqualTo("web.default.svc.cluster.local.\n10.96.0.80\n");
       assertThat(client.dig("+short web.old.org")).isEqualTo(WEB + ".\n10.96.0.80\n");
       assertThat(client.dig("none.old.org")).contains("status: NOERROR", "ANSWER: 1");
-      assertThat(client.dig("+short " + WEB)).as("as it is").isEqualTo("10.96.0.80\n");
+      assertThat(client.dig("+short " + WEB))
+          .as("a name that is not rewritten")
+          .isEqualTo("10.96.0.80\n");
     }
   }
 }

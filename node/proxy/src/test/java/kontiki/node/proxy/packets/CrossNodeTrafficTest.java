@@ -138,7 +138,7 @@ class CrossNodeTrafficTest {
   private static List<Packet> exchange(TwoNodeNetwork lab) throws Exception {
     try (PacketCapture capture = new PacketCapture(lab.nodes.getFirst(), "eth0")) {
       assertThat(lab.tcp(lab.pods.getFirst(), TwoNodeNetwork.podAddress(2), 8080, TIMEOUT_MILLIS))
-          .as("the pod's own address is seen")
+          .as("the pod's source address is preserved")
           .isEqualTo(SECRET + " 10.244.1.2");
       DatagramChannel last = lab.udp(lab.nodes.getFirst(), lab.addresses.get(1), 9);
       last.write(ByteBuffer.wrap(LAST.getBytes(StandardCharsets.UTF_8)));
@@ -176,7 +176,7 @@ class CrossNodeTrafficTest {
           .anyMatch(packet -> packet.has(SECRET))
           .allMatch(packet -> packet.udpPort() == 8472 && packet.source().startsWith("10.201."));
       assertThat(lab.tcp(lab.nodes.getFirst(), TwoNodeNetwork.podAddress(2), 8080, TIMEOUT_MILLIS))
-          .as("the node itself comes by the tunnel, too")
+          .as("traffic from the node also uses the tunnel")
           .isEqualTo(SECRET + " 10.244.1.0");
       assertThat(Files.readString(dir.resolve("cni1/10-kontiki.conflist")))
           .contains("\"mtu\": 1450");
@@ -210,7 +210,7 @@ class CrossNodeTrafficTest {
     try (TwoNodeNetwork lab = new TwoNodeNetwork(true)) {
       serve(lab);
       apply(lab, PodNetworkMode.ENCRYPTED);
-      assertThat(annotations).as("each node tells its key").containsOnlyKeys("n1", "n2");
+      assertThat(annotations).as("each node publishes its key").containsOnlyKeys("n1", "n2");
       apply(lab, PodNetworkMode.ENCRYPTED);
       Map<String, String> reported = Map.copyOf(annotations);
       List<Packet> packets = exchange(lab);
@@ -221,7 +221,7 @@ class CrossNodeTrafficTest {
       assertThat(lab.tcp(lab.nodes.getFirst(), TwoNodeNetwork.podAddress(2), 8080, TIMEOUT_MILLIS))
           .isEqualTo(SECRET + " 10.244.1.0");
       apply(lab, PodNetworkMode.ENCRYPTED);
-      assertThat(annotations).as("keys stay").isEqualTo(reported);
+      assertThat(annotations).as("the keys are unchanged").isEqualTo(reported);
 
       apply(lab, PodNetworkMode.VXLAN);
       assertThat(lab.leftovers(1))
@@ -260,7 +260,7 @@ class CrossNodeTrafficTest {
             .isEqualTo(SECRET + " " + here);
         if (mode != PodNetworkMode.ROUTES) {
           assertThat(lab.tcp(lab.nodes.getFirst(), pod, 8080, TIMEOUT_MILLIS))
-              .as("the node itself comes by the tunnel, too")
+              .as("traffic from the node also uses the tunnel")
               .startsWith(SECRET + " " + here.substring(0, here.length() - 1));
         }
       }

@@ -127,7 +127,7 @@ class DualStackPacketTest {
             service(Protocol.TCP, "10.96.0.80", 0, "10.244.1.2")));
     assertThat(responses(lab.podB, SERVICE, 80)).containsExactly("a " + B, "remote " + B);
     assertThat(responses(lab.podA, SERVICE, 80))
-        .as("one reaches itself")
+        .as("a pod reaches itself")
         .containsExactly("a " + ipv6Of("10.244.1.1"), "remote " + A);
     assertThat(responses(lab.node, SERVICE, 80)).hasSize(2);
     assertThat(responses(lab.outside, NODE, 30080)).hasSize(2);
@@ -135,7 +135,7 @@ class DualStackPacketTest {
     DatagramChannel client = lab.udp(lab.podB, SERVICE, 80);
     assertThat(NetworkLab.request(client)).isEqualTo("a " + B);
     assertThatThrownBy(() -> lab.tcp(lab.podB, "fd00:10:96::99", 80))
-        .as("an address that nobody owns")
+        .as("an unassigned address")
         .isInstanceOf(ConnectException.class);
     proxy.verify();
   }
@@ -215,7 +215,7 @@ class DualStackPacketTest {
           "{\"podSelector\": {}, \"ingress\": [{\"from\": [{\"ipBlock\": {\"cidr\":"
               + " \"0.0.0.0/0\"}}]}]}");
       assertThatThrownBy(() -> lab.tcp(lab.podB, A, 8080))
-          .as("a range of IPv4 lets nobody in by IPv6")
+          .as("an IPv4 CIDR allows no IPv6 traffic")
           .isInstanceOf(SocketTimeoutException.class);
     } finally {
       table.remove();

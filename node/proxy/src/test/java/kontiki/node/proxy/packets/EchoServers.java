@@ -137,7 +137,7 @@ class EchoServers implements AutoCloseable {
       try {
         socket.close();
       } catch (Exception failed) {
-        throw new IOException("cannot close a socket of the lab", failed);
+        throw new IOException("cannot close a socket of the test network", failed);
       }
     }
   }

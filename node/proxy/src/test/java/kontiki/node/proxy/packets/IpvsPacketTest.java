@@ -85,7 +85,7 @@ class IpvsPacketTest extends ServiceProxyContract {
     try {
       assertThatThrownBy(() -> lab.tcp(lab.podB, SERVICE, 80))
           .isInstanceOf(SocketTimeoutException.class);
-      assertThat(lab.tcp(lab.node, SERVICE, 80)).as("its node reaches a pod").startsWith("a ");
+      assertThat(lab.tcp(lab.node, SERVICE, 80)).as("a node reaches its own pod").startsWith("a ");
     } finally {
       table.remove();
     }

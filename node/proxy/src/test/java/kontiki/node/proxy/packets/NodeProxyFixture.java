@@ -136,7 +136,7 @@ final class NodeProxyFixture implements AutoCloseable {
     long start = System.nanoTime();
     while (!condition.call()) {
       assertThat(Duration.ofNanos(System.nanoTime() - start))
-          .as("waiting, while the proxy says %s", proxy.syncError())
+          .as("waiting; the proxy reports %s", proxy.syncError())
           .isLessThan(Duration.ofMinutes(1));
       boolean unused = NEVER.await(20, TimeUnit.MILLISECONDS);
     }

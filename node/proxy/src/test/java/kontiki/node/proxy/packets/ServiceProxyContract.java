@@ -222,7 +222,7 @@ abstract class ServiceProxyContract {
         .containsExactly(expectedResponse("a 10.200.0.1"));
     assertThat(responses(lab.podB, SERVICE, 80)).containsExactly(expectedResponse("a 10.244.1.3"));
     assertThat(responses(lab.podB, NetworkLab.NODE_ADDRESS, 30080))
-        .as("pods are inside: any endpoint")
+        .as("traffic from pods is internal and may use any endpoint")
         .containsExactly(expectedResponse("a 10.244.1.3", "remote 10.244.1.3"));
     if (reachesFromLoopback()) {
       assertThat(responses(lab.node, "127.0.0.1", 30080)).hasSize(2);
@@ -304,7 +304,7 @@ abstract class ServiceProxyContract {
     List<String> unanswered =
         lab.nodeCommand("conntrack", "-L", "-p", "tcp", "--dst-nat", gone.address());
     while (!CommandRunner.tryRun("", unanswered).output().contains("SYN_SENT")) {
-      assertThat(response.isDone()).as("it waits").isFalse();
+      assertThat(response.isDone()).as("the connection is still pending").isFalse();
     }
     applyAndClearConntrack(before, service(0, B));
     assertThat(response.get()).startsWith("b ");
@@ -395,7 +395,7 @@ abstract class ServiceProxyContract {
         .map(response -> response.split(" ")[0])
         .containsExactly(reached.split(" "));
     assertThat(lab.tcp(lab.outside, NetworkLab.NODE_ADDRESS, 30080))
-        .as("Local comes first")
+        .as("Local takes precedence")
         .startsWith("a ");
   }
 }

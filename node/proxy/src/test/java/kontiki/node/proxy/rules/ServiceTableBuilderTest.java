@@ -218,7 +218,7 @@ class ServiceTableBuilderTest {
                 .mapToObj(number -> ready("10.244.1." + number, true))
                 .toArray(ServiceEndpoint[]::new));
     assertThat(ConntrackCleanupPlanner.between(List.of(many), List.of()))
-        .as("one call for all of them")
+        .as("a single call for all Services")
         .containsExactly(List.of("-D", "-p", "tcp", "--state", "SYN_SENT", "--dst-nat"));
   }
 }

@@ -112,7 +112,7 @@ class CustomVersionTest {
   void rejectsWithKubernetesMessages(String schema, String value, String message) {
     CustomVersion version = version("'f':" + schema);
     assertThat(errors(version, "'f':" + value, null)).containsExactly(message);
-    assertThat(errors(version, "'f':" + value, "'f':" + value)).as("left as it was").isEmpty();
+    assertThat(errors(version, "'f':" + value, "'f':" + value)).as("unchanged").isEmpty();
   }
 
   @Test

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * any thread may read. No I/O or callback runs under the lock.
  *
  * <p>Watchers have no queues. Each is a {@link Cursor} into the shared history, so a slow watcher
- * costs nothing and blocks no other. A watcher that falls behind the history is told to relist.
+ * costs nothing and blocks no other. A watcher that falls behind the history must relist.
  */
 public final class WatchCache {
   /** The maximum number of events buffered while a newly added cache waits for its initial list. */

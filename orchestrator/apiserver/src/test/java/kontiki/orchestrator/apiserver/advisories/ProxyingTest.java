@@ -168,7 +168,7 @@ class ProxyingTest extends SharedApiServerTestBase {
     StringBuilder text = new StringBuilder();
     while (text.indexOf(end) < 0) {
       int next = in.read();
-      assertThat(next).as("the connection ended after: %s", text).isNotNegative();
+      assertThat(next).as("the connection closed after: %s", text).isNotNegative();
       text.append((char) next);
     }
     return text.toString();

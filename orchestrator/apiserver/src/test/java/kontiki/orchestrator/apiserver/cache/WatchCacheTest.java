@@ -132,7 +132,9 @@ class WatchCacheTest {
       CachedObject object =
           CachedObject.of(new Storage.Entry(PREFIX + "x/a", value, i), each -> Map.of());
       history.add(new WatchCacheEvent(WatchCacheEvent.Type.MODIFIED, object, null));
-      assertThat(history.firstAfter(i - 1)).as("the newest is always there").isEqualTo(i - 1);
+      assertThat(history.firstAfter(i - 1))
+          .as("the latest version is always available")
+          .isEqualTo(i - 1);
     }
     assertThat(history.next() - history.first()).isBetween(5L, 15L);
     assertThat(history.completeAfter()).isEqualTo(100 - (history.next() - history.first()));

@@ -56,7 +56,7 @@ class ClientCompatibilityTest {
 
     api.client().patch(map + "?fieldManager=edit", "merge-patch", "{'data':{'a':'3'}}").ok();
     assertThat(api.client().patch(map + "?fieldManager=kubectl", "apply-patch", next).rejected(409))
-        .as("somebody else has changed it since")
+        .as("another manager has changed the field since")
         .contains("conflict with \"edit\"");
   }
 

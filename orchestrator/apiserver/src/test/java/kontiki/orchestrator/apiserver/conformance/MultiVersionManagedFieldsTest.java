@@ -49,7 +49,7 @@ class MultiVersionManagedFieldsTest {
     String rest = NEW.replaceFirst("'metrics'.*", REST.substring(1)) + "}}";
     JsonObject left = apply(api, now, "ann", rest).ok();
     assertThat(left.integerAt("spec", "minReplicas")).as("the default").isEqualTo(1);
-    assertThat(left.objectAt("spec").objects("metrics")).as("of bob").hasSize(1);
+    assertThat(left.objectAt("spec").objects("metrics")).as("owned by bob").hasSize(1);
   }
 
   @Test

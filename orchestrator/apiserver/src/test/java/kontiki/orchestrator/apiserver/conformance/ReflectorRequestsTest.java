@@ -64,7 +64,9 @@ class ReflectorRequestsTest {
     assertThat(second.objects("items")).hasSize(count - PAGE);
     assertThat(ApiFixture.version(second)).isEqualTo(ApiFixture.version(first));
     JsonObject cached = api.get(maps + "&resourceVersion=0");
-    assertThat(cached.stringAt("metadata", "continue")).as("the cache gives all at once").isNull();
+    assertThat(cached.stringAt("metadata", "continue"))
+        .as("the watch cache does not paginate")
+        .isNull();
   }
 
   @Test

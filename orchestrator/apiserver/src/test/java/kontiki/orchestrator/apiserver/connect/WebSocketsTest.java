@@ -175,7 +175,9 @@ class WebSocketsTest {
       while (node.floodChunks.tryAcquire(1, TimeUnit.SECONDS)) {
         written++;
       }
-      assertThat(written).as("pieces written that nobody has read").isBetween(1, LARGE_SIZE / 2);
+      assertThat(written)
+          .as("chunks written while the receiver is not reading")
+          .isBetween(1, LARGE_SIZE / 2);
       long read = 0;
       for (byte[] piece = exec.receive(); piece[0] == 1; piece = exec.receive()) {
         read += piece.length - 1;

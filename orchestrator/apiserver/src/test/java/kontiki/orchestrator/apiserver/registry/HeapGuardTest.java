@@ -54,7 +54,7 @@ class HeapGuardTest {
     for (int i = 0; i < 100; i++) {
       assertThatThrownBy(guard::checkCapacity).isInstanceOf(StatusException.class);
     }
-    assertThat(collections).as("not one for each refusal").isEqualTo(1);
+    assertThat(collections).as("not one per rejected request").isEqualTo(1);
     live = 890;
     garbage = 20;
     assertThatThrownBy(guard::checkCapacity).isInstanceOf(StatusException.class);

@@ -122,12 +122,16 @@ class ServiceAllocatorTest {
     CachedObject known =
         CachedObject.of(new Storage.Entry(key, StorageCodec.encode(service), 1), _ -> Map.of());
     allocator.repairAddresses(List.of(known));
-    assertThat(storage.get(ADDRESSES + "10.0.0.1").entry()).as("its service may come").isNotNull();
+    assertThat(storage.get(ADDRESSES + "10.0.0.1").entry())
+        .as("its Service may still be created")
+        .isNotNull();
     assertThat(storage.get(ADDRESSES + "10.5.0.1").entry()).isNotNull();
     now = now.plusSeconds(120);
     allocator.repairAddresses(List.of(known));
     assertThat(storage.get(ADDRESSES + "10.0.0.1").entry()).isNull();
-    assertThat(storage.get(ADDRESSES + "10.0.0.2").entry()).as("not ours").isNotNull();
+    assertThat(storage.get(ADDRESSES + "10.0.0.2").entry())
+        .as("not managed by this allocator")
+        .isNotNull();
   }
 
   private static JsonObject loadBalancerWithoutAllocation() {

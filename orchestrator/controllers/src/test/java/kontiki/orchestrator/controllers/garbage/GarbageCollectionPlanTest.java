@@ -26,7 +26,7 @@ class GarbageCollectionPlanTest {
             new OwnerGraph.Item(
                 "set", sets, "default", "web", List.of(deployment), List.of(), false),
             () -> {
-              throw new AssertionError("all its pods were asked for");
+              throw new AssertionError("unexpected lookup of all pods");
             },
             List.of(
                 new GarbageCollectionPlan.ClassifiedOwner(

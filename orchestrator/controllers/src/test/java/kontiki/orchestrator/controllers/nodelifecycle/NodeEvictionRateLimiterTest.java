@@ -70,7 +70,9 @@ class NodeEvictionRateLimiterTest {
     add("a", 2, 3);
     add("b", 1, 2);
     assertThat(countEvicted("a", START, 600)).isZero();
-    assertThat(countEvicted("b", START, 600)).as("two are not many").isEqualTo(60);
+    assertThat(countEvicted("b", START, 600))
+        .as("two unhealthy nodes are below the threshold")
+        .isEqualTo(60);
   }
 
   @Test

@@ -47,7 +47,7 @@ class CronJobsTest {
         space,
         Event.class,
         "",
-        "told of a job that was not started",
+        "reported a job that was not started",
         events -> events.stream().anyMatch(event -> event.getReason().equals("JobAlreadyActive")));
     assertThat(WorkloadFixtures.all(space, Job.class, ""))
         .map(WorkloadFixtures::name)

@@ -257,7 +257,7 @@ class DaemonSetsTest {
             space,
             Pod.class,
             "app=web",
-            "had a successor of " + WorkloadFixtures.name(gone),
+            "had a replacement for " + WorkloadFixtures.name(gone),
             pods ->
                 pods.stream()
                     .anyMatch(pod ->

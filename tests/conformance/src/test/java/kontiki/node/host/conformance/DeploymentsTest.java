@@ -60,12 +60,12 @@ class DeploymentsTest {
         space,
         Pod.class,
         "app=web",
-        "were two new ones",
+        "were two new pods",
         pods -> {
           List<Pod> fresh = pods.stream().filter(pod -> hasImage(pod, IDLE)).toList();
           assertThat(pods)
               .filteredOn(pod -> !fresh.isEmpty() && !hasImage(pod, IDLE))
-              .as("old pods that run while there are new ones")
+              .as("old pods running alongside new pods")
               .allMatch(Pods::isFinished);
           return fresh.stream().filter(Pods::isReady).count() == 2;
         });
@@ -102,7 +102,7 @@ class DeploymentsTest {
         space,
         Pod.class,
         "app=web",
-        "had one of the absent image",
+        "had a pod with the missing image",
         pods -> pods.stream().anyMatch(pod -> hasImage(pod, ABSENT)));
     setImage(space, IDLE);
     awaitRollout(space, "web", 1);

@@ -26,16 +26,16 @@ class DisruptionBudgetTest {
   @DisplayName("DisruptionController should create a PodDisruptionBudget")
   void createsUpdatesAndDeletesBudget(TestNamespace space) {
     create(space, "minAvailable: 1%");
-    awaitStatus(space, "was seen", status -> status.getObservedGeneration() == 1);
+    awaitStatus(space, "was observed", status -> status.getObservedGeneration() == 1);
     PodDisruptionBudget budget = space.of(PodDisruptionBudget.class).get("budget");
     budget.getSpec().setMinAvailable(new IntOrString("2%"));
     assertThat(space.of(PodDisruptionBudget.class).update(budget)).isNotNull();
-    awaitStatus(space, "was seen again", status -> status.getObservedGeneration() == 2);
+    awaitStatus(space, "was observed again", status -> status.getObservedGeneration() == 2);
     PodDisruptionBudget patched =
         WorkloadFixtures.patch(
             space, PodDisruptionBudget.class, "budget", "{\"spec\":{\"minAvailable\":\"3%\"}}");
     assertThat(patched.getSpec().getMinAvailable()).isEqualTo(new IntOrString("3%"));
-    awaitStatus(space, "was seen once more", status -> status.getObservedGeneration() == 3);
+    awaitStatus(space, "was observed once more", status -> status.getObservedGeneration() == 3);
     space.of(PodDisruptionBudget.class).delete("budget", DeleteOptions.DEFAULT);
     space.awaitDeleted(PodDisruptionBudget.class, "budget");
   }
@@ -47,7 +47,7 @@ class DisruptionBudgetTest {
     createPods(space);
     awaitStatus(
         space,
-        "allowed two of three to go",
+        "allowed two of three disruptions",
         status ->
             status.getDisruptionsAllowed() == 2
                 && status.getCurrentHealthy() == 3
@@ -60,7 +60,7 @@ class DisruptionBudgetTest {
   void updatesAndPatchesStatus(TestNamespace space) {
     create(space, "minAvailable: 1");
     createPods(space);
-    awaitStatus(space, "allowed two pods to go", status -> status.getDisruptionsAllowed() == 2);
+    awaitStatus(space, "allowed two disruptions", status -> status.getDisruptionsAllowed() == 2);
     PodDisruptionBudget budget = space.of(PodDisruptionBudget.class).get("budget");
     budget.getStatus().getDisruptedPods().put("gone", "2026-01-01T00:00:00Z");
     assertThat(space.of(PodDisruptionBudget.class).updateStatus(budget).getStatus())
@@ -82,11 +82,11 @@ class DisruptionBudgetTest {
     createPods(space);
     List<Pod> pods = WorkloadFixtures.awaitReady(space, "web", 3);
     String first = WorkloadFixtures.name(pods.getFirst());
-    awaitStatus(space, "saw three pods", status -> status.getCurrentHealthy() == 3);
+    awaitStatus(space, "counted three pods", status -> status.getCurrentHealthy() == 3);
     assertThatThrownBy(() -> evict(space, first))
         .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.code()).isEqualTo(429));
     space.merge(PodDisruptionBudget.class, "budget", "{\"spec\":{\"minAvailable\":2}}");
-    awaitStatus(space, "allowed one to go", status -> status.getDisruptionsAllowed() == 1);
+    awaitStatus(space, "allowed one disruption", status -> status.getDisruptionsAllowed() == 1);
     evict(space, first);
     space.awaitDeleted(Pod.class, first);
   }

@@ -25,7 +25,7 @@ class EndpointsTest {
           + " matches no pods")
   void serviceWithoutPodsHasEmptyEndpoints(TestNamespace space) {
     createService(space, "selector: {app: nobody}, ");
-    Endpoints endpoints = space.await(Endpoints.class, "web", "was there", _ -> true);
+    Endpoints endpoints = space.await(Endpoints.class, "web", "existed", _ -> true);
     assertThat(endpoints.getSubsets()).isEmpty();
     space.of(Service.class).delete("web", DeleteOptions.DEFAULT);
     space.awaitDeleted(Endpoints.class, "web");
@@ -39,9 +39,9 @@ class EndpointsTest {
     createService(space, "selector: {app: nobody}, ");
     List<EndpointSlice> slices =
         WorkloadFixtures.awaitAll(
-            space, EndpointSlice.class, SLICES, "was there", all -> all.size() == 1);
+            space, EndpointSlice.class, SLICES, "existed", all -> all.size() == 1);
     assertThat(slices.getFirst().getEndpoints()).isEmpty();
-    assertThat(space.await(Endpoints.class, "web", "was there", _ -> true).getSubsets()).isEmpty();
+    assertThat(space.await(Endpoints.class, "web", "existed", _ -> true).getSubsets()).isEmpty();
     space.of(Service.class).delete("web", DeleteOptions.DEFAULT);
     WorkloadFixtures.awaitNone(space, EndpointSlice.class, SLICES);
     space.awaitDeleted(Endpoints.class, "web");

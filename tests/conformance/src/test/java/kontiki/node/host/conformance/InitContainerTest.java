@@ -57,7 +57,7 @@ class InitContainerTest {
         space.await(
             Pod.class,
             "main",
-            "started its second container again",
+            "restarted its second container",
             one ->
                 one.getStatus().getInitContainerStatuses().size() == 2
                     && inits(one).getLast().getRestartCount() >= 2);

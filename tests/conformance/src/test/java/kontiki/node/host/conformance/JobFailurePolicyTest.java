@@ -62,7 +62,7 @@ class JobFailurePolicyTest {
                 space,
                 Pod.class,
                 "app=work",
-                "had a successor",
+                "had a replacement",
                 pods -> pods.stream().anyMatch(pod -> isAfter(first, pod)))
             .stream()
             .filter(pod -> isAfter(first, pod))
@@ -127,7 +127,7 @@ class JobFailurePolicyTest {
             space,
             Pod.class,
             "app=work",
-            "had all ended",
+            "had all terminated",
             pods -> pods.stream().allMatch(Pods::isFinished));
   }
 

@@ -56,7 +56,7 @@ class NamespacesTest {
             space.await(
                 Pod.class,
                 "web",
-                "was asked to go",
+                "was marked for deletion",
                 one -> one.getMetadata().getDeletionTimestamp() != null))
         .satisfies(
             one -> assertThat(WorkloadFixtures.uid(one)).isEqualTo(WorkloadFixtures.uid(pod)));
@@ -70,7 +70,7 @@ class NamespacesTest {
             space.await(
                 ConfigMap.class,
                 "web",
-                "was asked to go",
+                "was marked for deletion",
                 one -> one.getMetadata().getDeletionTimestamp() != null))
         .isNotNull();
     assertThat(space.of(Pod.class).find("web")).isEmpty();
@@ -87,7 +87,7 @@ class NamespacesTest {
         space.await(
             ConfigMap.class,
             CA,
-            "was made again",
+            "was recreated",
             one -> !WorkloadFixtures.uid(one).equals(WorkloadFixtures.uid(first)));
     assertThat(second.getData()).isEqualTo(first.getData());
     assertThat(space.of(ConfigMap.class).mergePatch(CA, Map.of("data", Map.of("ca.crt", ""))))
@@ -108,7 +108,7 @@ class NamespacesTest {
         space.await(
             Namespace.class,
             space.name(),
-            "said " + type,
+            "reported " + type,
             one ->
                 one.getStatus().getConditions().stream()
                     .anyMatch(c -> c.getType().equals(type) && c.getStatus().equals("True")));

@@ -84,7 +84,7 @@ class PodGenerationTest {
         space.await(
             Pod.class,
             "main",
-            "was seen in generation " + generation,
+            "was observed at generation " + generation,
             pod -> pod.getStatus().getObservedGeneration() == generation);
   }
 }

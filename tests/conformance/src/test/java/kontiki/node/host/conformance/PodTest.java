@@ -40,7 +40,7 @@ class PodTest {
       space.of(Pod.class).delete("main", DeleteOptions.DEFAULT);
       while (event.type() != WatchEvent.Type.DELETED) {
         event = watch.next();
-        assertThat(event).as("the next change before the pod is gone").isNotNull();
+        assertThat(event).as("the next change before the pod is deleted").isNotNull();
       }
       assertThat(event.object().getMetadata().getDeletionTimestamp()).isNotNull();
     }
@@ -117,7 +117,7 @@ class PodTest {
         space.await(
             Pod.class,
             "main",
-            "got ready with another image",
+            "became ready with another image",
             one ->
                 Pods.isReady(one)
                     && one.getStatus().getContainerStatuses().getFirst().getRestartCount() == 1);

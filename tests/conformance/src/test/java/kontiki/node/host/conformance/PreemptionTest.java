@@ -82,7 +82,8 @@ class PreemptionTest {
       String finalizers = "{\"metadata\":{\"finalizers\":%s}}";
       setFinalizers(namespace, finalizers.formatted("[\"conformance/test\"]"));
       var unused = offer.pod("preemptor", 1, priorities.of(4));
-      Pod preempted = namespace.await(Pod.class, "victim", "was to go", Pods::isTerminating);
+      Pod preempted =
+          namespace.await(Pod.class, "victim", "was marked for deletion", Pods::isTerminating);
       assertThat(WorkloadFixtures.uid(preempted)).isEqualTo(WorkloadFixtures.uid(victim));
       assertThat(Pods.condition(preempted, "DisruptionTarget"))
           .map(PodCondition::getReason)
@@ -124,7 +125,7 @@ class PreemptionTest {
             namespace,
             Pod.class,
             "app=" + app,
-            "had a successor",
+            "had a replacement",
             all -> all.size() == 1 && !WorkloadFixtures.uid(all.getFirst()).equals(uid));
     return !Pods.nodeName(pods.getFirst()).isEmpty();
   }

@@ -143,15 +143,18 @@ class ReplicasTest {
     assertThat(counted.getStatus().getHard()).containsKey("pods");
     createController(space, IDLE, 3);
     var failed =
-        space.await(ReplicationController.class, "web", "said so", one -> failure(one).isPresent());
+        space.await(
+            ReplicationController.class,
+            "web",
+            "reported the condition",
+            one -> failure(one).isPresent());
     assertThat(failure(failed).orElseThrow().getReason()).isEqualTo("FailedCreate");
     assertThat(
             WorkloadFixtures.patch(
                 space, ReplicationController.class, "web", "{\"spec\":{\"replicas\":2}}"))
         .isNotNull();
     var well =
-        space.await(
-            ReplicationController.class, "web", "was well again", one -> failure(one).isEmpty());
+        space.await(ReplicationController.class, "web", "recovered", one -> failure(one).isEmpty());
     assertThat(well.getSpec().getReplicas()).isEqualTo(2);
   }
 

@@ -40,7 +40,7 @@ class ResourceQuotaTest {
   @Test
   @DisplayName("ResourceQuota should create a ResourceQuota and capture the life of a configMap.")
   void tracksConfigMaps(TestNamespace space) {
-    var unused = space.await(ConfigMap.class, "kube-root-ca.crt", "was there", _ -> true);
+    var unused = space.await(ConfigMap.class, "kube-root-ca.crt", "existed", _ -> true);
     create(space, "quota", "hard: {configmaps: '10'}");
     awaitUsed(space, "quota", Map.of("configmaps", "1"));
     assertTracksUsage(space, ConfigMap.class, "configmaps", 1, "data: {a: b}");

@@ -43,7 +43,7 @@ class RuntimeClassTest {
           "runtimeClassName: %s\ncontainers: [{name: main, image: kontiki/kubia}]"
               .formatted(space.name()));
       return space
-          .await(Pod.class, "main", "got a node", pod -> !Pods.nodeName(pod).isEmpty())
+          .await(Pod.class, "main", "was scheduled", pod -> !Pods.nodeName(pod).isEmpty())
           .getSpec()
           .getOverhead();
     } finally {

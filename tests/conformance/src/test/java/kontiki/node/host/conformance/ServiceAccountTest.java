@@ -77,8 +77,8 @@ class ServiceAccountTest {
     Map<String, Boolean> silent = Map.of("default", true, "says-true", true, "says-false", false);
     silent.forEach((account, mounted) -> {
       assertThat(mounts(space, account, "null")).as("as %s has it", account).isEqualTo(mounted);
-      assertThat(mounts(space, account, "true")).as("the pod wants it").isTrue();
-      assertThat(mounts(space, account, "false")).as("the pod does not want it").isFalse();
+      assertThat(mounts(space, account, "true")).as("the pod opts in").isTrue();
+      assertThat(mounts(space, account, "false")).as("the pod opts out").isFalse();
     });
   }
 

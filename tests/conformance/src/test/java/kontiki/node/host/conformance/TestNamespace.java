@@ -60,7 +60,7 @@ final class TestNamespace implements AutoCloseable {
     this.name = "conformance-" + ProcessHandle.current().pid() + "-" + COUNT.incrementAndGet();
     Namespace fresh = new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build();
     assertThat(admin.resource(Namespace.class).create(fresh)).isNotNull();
-    await(ServiceAccount.class, "default", "is there", _ -> true);
+    await(ServiceAccount.class, "default", "exists", _ -> true);
   }
 
   String name() {
@@ -207,12 +207,12 @@ final class TestNamespace implements AutoCloseable {
         }
       }
     }
-    throw new AssertionError(object + " is never gone");
+    throw new AssertionError(object + " was never deleted");
   }
 
   /** Waits until a pod's containers are ready. */
   Pod awaitReady(String pod) {
-    return await(Pod.class, pod, "got ready", Pods::isReady);
+    return await(Pod.class, pod, "became ready", Pods::isReady);
   }
 
   /**
@@ -277,9 +277,9 @@ final class TestNamespace implements AutoCloseable {
       process.getOutputStream().close();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS))
-          .as("%s ends", command)
+          .as("%s exits", command)
           .isTrue();
-      assertThat(process.exitValue()).as("%s says %s", command, output).isZero();
+      assertThat(process.exitValue()).as("%s prints %s", command, output).isZero();
       return output;
     } catch (IOException e) {
       throw new AssertionError("kubectl cannot be run", e);

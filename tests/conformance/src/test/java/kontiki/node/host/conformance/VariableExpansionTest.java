@@ -104,7 +104,7 @@ class VariableExpansionTest {
         space.await(
             Pod.class,
             "main",
-            "was refused",
+            "was rejected",
             pod -> TestNamespace.isWaitingWithReason(pod, "CreateContainerConfigError"));
   }
 

@@ -117,14 +117,14 @@ final class WorkloadFixtures {
         space,
         Pod.class,
         "app=" + app,
-        "were " + count + " ready ones",
+        "were " + count + " ready pods",
         pods ->
             pods.size() == count
                 && pods.stream().allMatch(pod -> Pods.isReady(pod) && Pods.isActive(pod)));
   }
 
   static <T extends HasMetadata> void awaitNone(TestNamespace space, Class<T> type, String labels) {
-    assertThat(awaitAll(space, type, labels, "were gone", List::isEmpty)).isEmpty();
+    assertThat(awaitAll(space, type, labels, "were deleted", List::isEmpty)).isEmpty();
   }
 
   /** Returns a JSON patch for the container of a {@link #template}. */

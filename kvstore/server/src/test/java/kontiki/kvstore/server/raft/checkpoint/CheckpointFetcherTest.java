@@ -51,7 +51,7 @@ class CheckpointFetcherTest {
   @Test
   void retriesEveryLostResponse() throws IOException, InterruptedException {
     fetch();
-    assertThat(opened).as("once more than its answer arrived").isEqualTo(2);
+    assertThat(opened).as("the request is retried after its response is lost").isEqualTo(2);
     try (MvccStore fetched =
         new MvccStore(RocksEngine.open(incoming, RocksSettings.TINY), new HeaderIds(1, 2))) {
       assertThat(fetched.state()).isEqualTo(store.state());

@@ -18,7 +18,9 @@ class SnapshotCatchUpTrackerTest {
   void retainsLogUntilMemberCatchesUp() {
     assertThat(isNeeded(0)).isFalse();
     tracker.recordActivity(MEMBER, false);
-    assertThat(isNeeded(CAUGHT_UP_INDEX)).as("it has not fetched everything").isTrue();
+    assertThat(isNeeded(CAUGHT_UP_INDEX))
+        .as("the member has not fetched the whole snapshot")
+        .isTrue();
     tracker.recordActivity(MEMBER, true);
     assertThat(isNeeded(CAUGHT_UP_INDEX - 1)).isTrue();
     assertThat(finished).isEmpty();
@@ -43,7 +45,7 @@ class SnapshotCatchUpTrackerTest {
     tracker.recordActivity(MEMBER, true);
     for (int committed = 1; committed < 4; committed++) {
       now += SnapshotCatchUpTracker.INACTIVITY_TIMEOUT.toNanos();
-      assertThat(isNeeded(committed)).as("it catches up").isTrue();
+      assertThat(isNeeded(committed)).as("the member is catching up").isTrue();
     }
     now += SnapshotCatchUpTracker.INACTIVITY_TIMEOUT.toNanos() + 1;
     assertThat(isNeeded(3)).isFalse();
