@@ -95,7 +95,7 @@ public final class SuperviseCommand implements Callable<Integer> {
         ApiServerMonitor watch = new ApiServerMonitor(spec, pki, clock, onSpecChange);
         Thread.ofVirtual().name("servers").start(watch::run);
         CaSyncLoop caWatch = new CaSyncLoop(spec, pki, renewal, clock);
-        Thread.ofVirtual().name("authorities").start(caWatch::run);
+        Thread.ofVirtual().name("ca-sync").start(caWatch::run);
       }
       supervisor.run();
     }

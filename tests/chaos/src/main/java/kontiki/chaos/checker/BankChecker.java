@@ -33,7 +33,7 @@ public final class BankChecker implements HistoryChecker {
             .toList();
     var deposit = calls.stream().filter(call -> netDeposit(call) != 0).findFirst();
     if (deposit.isEmpty()) {
-      return new CheckerVerdict.Undecided(name(), "nobody paid anything in");
+      return new CheckerVerdict.Undecided(name(), "no deposit was acknowledged");
     }
     long total = netDeposit(deposit.get());
     var accounts = accounts(calls);
@@ -57,7 +57,7 @@ public final class BankChecker implements HistoryChecker {
           name(), problems.size() + " of " + reads + " totals", problems);
     }
     return reads == 0
-        ? new CheckerVerdict.Undecided(name(), "nobody read all accounts")
+        ? new CheckerVerdict.Undecided(name(), "no read covered all accounts")
         : new CheckerVerdict.Valid(name(), "a total of " + total + " in " + reads + " reads");
   }
 

@@ -67,7 +67,7 @@ public final class LinearizabilityChecker<S> implements HistoryChecker {
       return new CheckerVerdict.Undecided(name(), String.join("; ", undecided));
     }
     if (calls == 0) {
-      return new CheckerVerdict.Undecided(name(), "the history holds no call that was answered");
+      return new CheckerVerdict.Undecided(name(), "the history has no completed call");
     }
     return new CheckerVerdict.Valid(name(), calls + " calls on " + byKey.size() + " keys");
   }
@@ -143,14 +143,14 @@ public final class LinearizabilityChecker<S> implements HistoryChecker {
     var evidence = new ArrayList<String>();
     var longest = impossible.longest();
     int hidden = Math.max(0, longest.size() - EVIDENCE_CALLS);
-    evidence.add("longest order that fits: " + longest.size() + " calls, the last of them:");
+    evidence.add("longest valid linearization: " + longest.size() + " calls, the last of them:");
     longest.stream().skip(hidden).forEach(call -> evidence.add("  " + describe(call)));
     evidence.add("after which none of these can follow:");
     impossible.stuck().stream()
         .limit(EVIDENCE_CALLS)
         .forEach(c -> evidence.add("  " + describe(c)));
     return new CheckerVerdict.Invalid(
-        name(), "no order explains the answers of key " + key, evidence);
+        name(), "no linearization explains the responses for key " + key, evidence);
   }
 
   private static String describe(HistoryCall call) {

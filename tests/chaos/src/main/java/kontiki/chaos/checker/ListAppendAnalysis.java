@@ -149,7 +149,8 @@ final class ListAppendAnalysis {
       var element = new Element(read.key, text);
       var writer = writers.get(element);
       if (writer == null) {
-        report("garbage read", reader, "saw " + describe(element) + ", which nobody appended");
+        report(
+            "garbage read", reader, "saw " + describe(element) + ", which no transaction appended");
         return;
       }
       var by = calls.get(writer.transaction);

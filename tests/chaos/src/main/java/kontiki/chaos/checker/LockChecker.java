@@ -54,7 +54,7 @@ public final class LockChecker implements HistoryChecker {
     checkEarlyExpiry(history, calls, problems);
     checkAbandonedLeases(history, calls, problems);
     if (!problems.isEmpty()) {
-      return new CheckerVerdict.Invalid(name(), problems.size() + " broken promises", problems);
+      return new CheckerVerdict.Invalid(name(), problems.size() + " violations", problems);
     }
     long writes =
         calls.stream().filter(c -> c.outcome() instanceof OperationOutcome.Transacted).count();
@@ -143,7 +143,7 @@ public final class LockChecker implements HistoryChecker {
         long seen = history.events().get((int) call.returned()).nanos();
         if (seen < deadline.nanos) {
           problems.add(
-              "a lease ended %d ms early: %s, after %s"
+              "a lease expired %d ms early: %s, after %s"
                   .formatted(
                       TimeUnit.NANOSECONDS.toMillis(deadline.nanos - seen),
                       describe(call),
@@ -164,7 +164,7 @@ public final class LockChecker implements HistoryChecker {
         long lasted = nanos - first.computeIfAbsent(owner, _ -> nanos);
         if (lasted > MAX_ABANDONED_LEASE_AGE.toNanos()) {
           problems.add(
-              "a lease goes on %d s after the last client left: %s of %s"
+              "a lease still exists %d s after the last client left: %s of %s"
                   .formatted(TimeUnit.NANOSECONDS.toSeconds(lasted), owner, describe(call)));
           return;
         }

@@ -27,8 +27,7 @@ public final class LostWriteChecker implements HistoryChecker {
   public CheckerVerdict check(RunHistory history) {
     var log = history.changeLog();
     if (!log.isComplete()) {
-      return new CheckerVerdict.Undecided(
-          name(), "the store's changes were never read to their end");
+      return new CheckerVerdict.Undecided(name(), "the store's change log was not read completely");
     }
     var calls = history.calls();
     var problems = new ArrayList<String>();
@@ -125,7 +124,7 @@ public final class LostWriteChecker implements HistoryChecker {
             case DELETE -> deletedKeys.contains(change.key());
           };
       if (!requested) {
-        problems.add("in the store, but refused, written twice or never asked for: " + change);
+        problems.add("in the store, but rejected, written twice or never requested: " + change);
       }
     }
   }

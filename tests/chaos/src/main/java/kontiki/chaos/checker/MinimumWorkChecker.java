@@ -35,7 +35,7 @@ public final class MinimumWorkChecker implements HistoryChecker {
           name(),
           "only "
               + share
-              + ", which says nothing: it takes "
+              + ", too few for a verdict: it needs "
               + MIN_ACKNOWLEDGED
               + ", and "
               + MIN_PERCENT

@@ -30,15 +30,15 @@ public final class RevisionOrderChecker implements HistoryChecker {
             .filter(call -> !(call.outcome() instanceof OperationOutcome.Leased))
             .toList();
     if (acknowledged.isEmpty()) {
-      return new CheckerVerdict.Undecided(name(), "the history holds no call that was answered");
+      return new CheckerVerdict.Undecided(name(), "the history has no completed call");
     }
     var problems = new ArrayList<String>();
     checkRealTimeOrder(acknowledged, problems);
     checkDistinctWrites(acknowledged, problems);
     acknowledged.forEach(call -> checkNoFutureReads(call, problems));
     return problems.isEmpty()
-        ? new CheckerVerdict.Valid(name(), acknowledged.size() + " answers")
-        : new CheckerVerdict.Invalid(name(), problems.size() + " answers out of order", problems);
+        ? new CheckerVerdict.Valid(name(), acknowledged.size() + " responses")
+        : new CheckerVerdict.Invalid(name(), problems.size() + " responses out of order", problems);
   }
 
   private static void checkRealTimeOrder(List<HistoryCall> acknowledged, List<String> problems) {
@@ -58,7 +58,7 @@ public final class RevisionOrderChecker implements HistoryChecker {
             writes(call) ? revision(call) > revision(highest) : revision(call) >= revision(highest);
         if (!inOrder) {
           problems.add(
-              "revision %d (%s, line %d) after revision %d was answered in line %d"
+              "revision %d (%s, line %d) after revision %d was returned in line %d"
                   .formatted(
                       revision(call),
                       call.operation(),
@@ -97,7 +97,7 @@ public final class RevisionOrderChecker implements HistoryChecker {
       if (each instanceof KeyObservation.Present present
           && present.modRevision() > revision(call)) {
         problems.add(
-            "line %d: mod revision %d is beyond the answer's revision %d"
+            "line %d: mod revision %d is beyond the response's revision %d"
                 .formatted(call.returned() + 1, present.modRevision(), revision(call)));
       }
     }

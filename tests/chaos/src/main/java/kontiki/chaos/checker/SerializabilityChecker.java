@@ -60,7 +60,7 @@ public final class SerializabilityChecker implements HistoryChecker {
                 case WRITE_WRITE -> "wrote before " + edge.detail() + " was appended by";
                 case WRITE_READ -> "appended " + edge.detail() + ", which was seen by";
                 case READ_WRITE -> "did not see " + edge.detail() + ", appended by";
-                case TIME -> "had ended before the begin of";
+                case TIME -> "completed before the start of";
               });
     }
     evidence.add("the first of these");

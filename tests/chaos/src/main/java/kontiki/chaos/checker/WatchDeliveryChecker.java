@@ -41,8 +41,7 @@ public final class WatchDeliveryChecker implements HistoryChecker {
   public CheckerVerdict check(RunHistory history) {
     var log = history.changeLog();
     if (!log.isComplete()) {
-      return new CheckerVerdict.Undecided(
-          name(), "the store's changes were never read to their end");
+      return new CheckerVerdict.Undecided(name(), "the store's change log was not read completely");
     }
     var problems = new ArrayList<String>();
     var watches = collectWatches(history, problems);
@@ -55,7 +54,7 @@ public final class WatchDeliveryChecker implements HistoryChecker {
       return new CheckerVerdict.Invalid(name(), problems.size() + " differences", problems);
     }
     if (seen == 0) {
-      return new CheckerVerdict.Undecided(name(), "no watch was told of any change");
+      return new CheckerVerdict.Undecided(name(), "no watch received an event");
     }
     return new CheckerVerdict.Valid(name(), seen + " events on " + watches.size() + " watches");
   }
@@ -72,7 +71,7 @@ public final class WatchDeliveryChecker implements HistoryChecker {
         var watch = watches.get(saw.watch());
         if (watch == null || saw.change().revision() <= watch.progressRevision) {
           problems.add(
-              "line %d: watch %d saw %s, which it had been promised not to"
+              "line %d: watch %d saw %s, after a progress notification had passed it"
                   .formatted(line, saw.watch(), saw.change()));
         } else {
           watch.changes.add(saw.change());
@@ -96,7 +95,7 @@ public final class WatchDeliveryChecker implements HistoryChecker {
             .toList();
     if (end > log.end()) {
       problems.add(
-          "watch %d was told of revision %d, but the store ends at %d"
+          "watch %d received revision %d, but the store ends at %d"
               .formatted(watch.watch, end, log.end()));
     }
     if (!expected.equals(watch.changes)) {

@@ -77,7 +77,7 @@ class LockCheckerTest {
         .as("two seconds after the keep-alive was sent")
         .isInstanceOf(CheckerVerdict.Valid.class);
     call(2 * SECOND, 3 * SECOND - 5_000_000, new LockStep.Write("l", 1, 10, "c"), late);
-    assertFound("a lease ended 5 ms early");
+    assertFound("a lease expired 5 ms early");
   }
 
   @Test
@@ -88,7 +88,7 @@ class LockCheckerTest {
     call(3, 4, new LockStep.KeepAlive("l", 1), new OperationOutcome.Leased(13, 1, 0));
     assertThat(check()).isInstanceOf(CheckerVerdict.Valid.class);
     events.addAll(2, List.of(events.removeLast(), events.removeLast()).reversed());
-    assertFound("a lease ended");
+    assertFound("a lease expired");
   }
 
   @Test
@@ -99,7 +99,7 @@ class LockCheckerTest {
     call(60 * SECOND, 60 * SECOND, new LockStep.Look("l"), owner);
     assertThat(check()).isInstanceOf(CheckerVerdict.Valid.class);
     call(61 * SECOND, 61 * SECOND, new LockStep.Look("l"), owner);
-    assertFound("a lease goes on 61 s after the last client left");
+    assertFound("a lease still exists 61 s after the last client left");
   }
 
   @Test

@@ -152,7 +152,7 @@ class SerializabilityCheckerTest {
       done(n, "append x " + n);
     }
     done(100, "read x", "1");
-    assertFound("G-single-realtime: 2 transactions", "had ended before the begin of");
+    assertFound("G-single-realtime: 2 transactions", "completed before the start of");
   }
 
   @Test

@@ -35,8 +35,7 @@ public final class ApiObjectChecker implements HistoryChecker {
   public CheckerVerdict check(RunHistory history) {
     var log = history.changeLog();
     if (!log.isComplete()) {
-      return new CheckerVerdict.Undecided(
-          name(), "the store's changes were never read to their end");
+      return new CheckerVerdict.Undecided(name(), "the store's change log was not read completely");
     }
     var calls = calls(history);
     var versions = new ObjectVersionIndex(log.changes());
@@ -155,12 +154,12 @@ public final class ApiObjectChecker implements HistoryChecker {
         long version = found.modRevision();
         var expected = new Change(version, Change.Kind.PUT, get.key(), found.value());
         if (!versions.at(get.key(), version).equals(Optional.of(expected))) {
-          yield Optional.of("read what never was: " + expected);
+          yield Optional.of("read a version that was never written: " + expected);
         }
         yield versions
             .after(get.key(), version)
             .filter(next -> next.revision() <= reached)
-            .map(next -> "read version " + version + ", but revision " + reached + " was answered");
+            .map(next -> "read version " + version + ", but revision " + reached + " was returned");
       }
       case KeyObservation.Absent _ -> {
         long version = versions.versionAt(get.key(), reached);
@@ -199,7 +198,7 @@ public final class ApiObjectChecker implements HistoryChecker {
     return revision >= reached || versions.list(resource, reached).equals(listed)
         ? Optional.empty()
         : Optional.of(
-            "listed %s at %d, but revision %d was answered".formatted(resource, revision, reached));
+            "listed %s at %d, but revision %d was returned".formatted(resource, revision, reached));
   }
 
   private static String difference(String expected, String listed) {
@@ -252,7 +251,7 @@ public final class ApiObjectChecker implements HistoryChecker {
             case DELETE -> new Deleted(change.key(), replaced);
           };
       if (ours.contains(change.key()) && !possible.remove(requested)) {
-        problems.add("in the store, but refused, done twice or never asked for: " + change);
+        problems.add("in the store, but rejected, applied twice or never requested: " + change);
       }
     }
   }

@@ -43,7 +43,7 @@ public final class ApiWatchChecker implements HistoryChecker {
       }
       isUndecided |= verdict instanceof CheckerVerdict.Undecided;
     }
-    String summary = texts.isEmpty() ? "nobody watched" : String.join("; ", texts);
+    String summary = texts.isEmpty() ? "no watch was recorded" : String.join("; ", texts);
     if (!evidence.isEmpty()) {
       return new CheckerVerdict.Invalid(name(), summary, evidence);
     }

@@ -43,7 +43,7 @@ public final class ConvergenceChecker implements HistoryChecker {
       return new CheckerVerdict.Invalid(name(), problems.size() + " workloads", problems);
     }
     return settled.isEmpty()
-        ? new CheckerVerdict.Undecided(name(), "nobody waited for a workload")
+        ? new CheckerVerdict.Undecided(name(), "no workload was checked for convergence")
         : new CheckerVerdict.Valid(name(), String.join(", ", settled));
   }
 }

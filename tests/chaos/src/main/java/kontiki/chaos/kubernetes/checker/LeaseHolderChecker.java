@@ -67,11 +67,11 @@ public final class LeaseHolderChecker implements HistoryChecker {
       return new CheckerVerdict.Invalid(name(), problems.size() + " times two holders", problems);
     }
     if (changes == 0) {
-      return new CheckerVerdict.Undecided(name(), "no lease went from one holder to another");
+      return new CheckerVerdict.Undecided(name(), "no lease changed its holder");
     }
     return new CheckerVerdict.Valid(
         name(),
-        "%d leases, %d holders, %d changes of hands".formatted(tenures.size(), holders, changes));
+        "%d leases, %d holders, %d holder changes".formatted(tenures.size(), holders, changes));
   }
 
   private void addTenure(RunHistory history, HistoryCall call, ApiStep step, List<Tenure> tenures) {

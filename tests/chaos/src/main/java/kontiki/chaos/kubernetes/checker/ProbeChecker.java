@@ -41,7 +41,7 @@ public record ProbeChecker(String name, String prefix, int minRequests) implemen
           values.add(found.value());
         } else {
           problems.add(
-              "line %d: %s did not answer: %s"
+              "line %d: %s did not respond: %s"
                   .formatted(call.invoked() + 1, ask.key(), call.outcome()));
         }
       }
@@ -52,7 +52,7 @@ public record ProbeChecker(String name, String prefix, int minRequests) implemen
     }
     return succeeded < minRequests
         ? new CheckerVerdict.Undecided(
-            name, "only " + succeeded + " requests, it takes " + minRequests)
-        : new CheckerVerdict.Valid(name, succeeded + " answers, " + values.size() + " different");
+            name, "only " + succeeded + " requests, it needs " + minRequests)
+        : new CheckerVerdict.Valid(name, succeeded + " responses, " + values.size() + " different");
   }
 }

@@ -121,7 +121,7 @@ class ApiObjectCheckerTest {
         .put(5, KEY, "1")
         .put(6, KEY, "2")
         .end(9)
-        .isInvalidFor(new ApiObjectChecker(), "read version 5, but revision 6 was answered");
+        .isInvalidFor(new ApiObjectChecker(), "read version 5, but revision 6 was returned");
     new HistoryBuilder()
         .call(CREATE, new OperationOutcome.Written(5))
         .call(GET, NOT_FOUND)
@@ -129,7 +129,7 @@ class ApiObjectCheckerTest {
         .end(9)
         .isInvalidFor(new ApiObjectChecker(), "found no configmaps/a");
     logged(validHistory().call(GET, HistoryBuilder.read("9", 6)))
-        .isInvalidFor(new ApiObjectChecker(), "never was");
+        .isInvalidFor(new ApiObjectChecker(), "never written");
   }
 
   @Test
@@ -139,7 +139,7 @@ class ApiObjectCheckerTest {
     logged(validHistory().call(LIST, list(8, "")))
         .isInvalidFor(new ApiObjectChecker(), "without [other@7]");
     logged(validHistory().call(LIST, list(7, "a@6 other@7")))
-        .isInvalidFor(new ApiObjectChecker(), "but revision 8 was answered");
+        .isInvalidFor(new ApiObjectChecker(), "but revision 8 was returned");
   }
 
   @Test

@@ -68,7 +68,7 @@ class WorkloadCheckersTest {
     history.call(ask, HistoryBuilder.read("web-2", 0)).isValidFor(ProbeChecker.SERVICE);
     history
         .call(ask, new OperationOutcome.Failed("exit code 124"))
-        .isInvalidFor(ProbeChecker.SERVICE, "did not answer");
+        .isInvalidFor(ProbeChecker.SERVICE, "did not respond");
   }
 
   @Test
@@ -91,7 +91,7 @@ class WorkloadCheckersTest {
     history.call(late, HistoryBuilder.read("nobody knows", 0)).isValidFor(ProbeChecker.DNS);
     history
         .call(late, new OperationOutcome.Failed("exit code 124"))
-        .isInvalidFor(ProbeChecker.DNS, "outside.example did not answer");
+        .isInvalidFor(ProbeChecker.DNS, "outside.example did not respond");
     history.isUndecidedFor(ProbeChecker.SERVICE);
   }
 
