@@ -120,7 +120,7 @@ public final class Main implements Runnable {
     return line.execute(arguments);
   }
 
-  private static Optional<CommandTable.Entry> findCommand(String... arguments) {
+  static Optional<CommandTable.Entry> findCommand(String... arguments) {
     for (String argument : arguments) {
       if (!argument.startsWith("-")) {
         return CommandTable.find(argument);
