@@ -264,7 +264,7 @@ final class ChaosRunCommand implements Callable<Integer> {
       missing.put(Requirement.DISKS, String.valueOf(e.getMessage()));
     }
     try {
-      var unused = MemberClocks.library();
+      var _ = MemberClocks.library();
     } catch (IOException e) {
       missing.put(Requirement.CLOCKS, String.valueOf(e.getMessage()));
     }

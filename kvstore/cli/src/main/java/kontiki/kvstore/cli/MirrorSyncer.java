@@ -164,10 +164,9 @@ final class MirrorSyncer {
   private void send(TxnRequest txn) throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
-        var unused =
-            KVGrpc.newBlockingStub(destination)
-                .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .txn(txn);
+        KVGrpc.newBlockingStub(destination)
+            .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
+            .txn(txn);
         total.addAndGet(txn.getSuccessCount());
         return;
       } catch (StatusRuntimeException e) {

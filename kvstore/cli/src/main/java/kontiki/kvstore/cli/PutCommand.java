@@ -35,7 +35,7 @@ final class PutCommand extends AbstractKvCommand {
   public void execute() throws IOException {
     var printer = printer(OutputFormat.ResponseKind.MESSAGE);
     // Read the password first, because it may precede the value on standard input.
-    var unused = options().credentials();
+    var _ = options().credentials();
     var request = request(arguments.get().size() == 1 && !ignoreValue.get());
     try (var store = options().connection().open()) {
       printer.put(store.call(KVGrpc.getPutMethod(), request));

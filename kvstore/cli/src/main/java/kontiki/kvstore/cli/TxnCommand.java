@@ -36,7 +36,7 @@ final class TxnCommand extends AbstractKvCommand {
   public void execute() throws IOException {
     var printer = printer(OutputFormat.ResponseKind.MESSAGE);
     // Read the password first, because it may be the first line of standard input.
-    var unused = options().credentials();
+    var _ = options().credentials();
     var input = new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8));
     var request = new TxnReader(input, interactive ? this::prompt : _ -> {}).read();
     try (var store = options().connection().open()) {

@@ -110,7 +110,7 @@ final class WatchCommand extends AbstractKvCommand {
   private void runInteractive(Channel channel, ResponsePrinter printer)
       throws InterruptedException {
     // Read the password first, because it may be the first line of standard input.
-    var unused = options().credentials();
+    var _ = options().credentials();
     var done = new CompletableFuture<Void>();
     Thread.ofVirtual()
         .name("watch-input")

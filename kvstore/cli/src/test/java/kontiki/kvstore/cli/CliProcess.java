@@ -69,7 +69,7 @@ public record CliProcess(Process process, BufferedReader out) implements AutoClo
 
   public int terminate() throws InterruptedException {
     // Avoid Process.destroy, which closes the streams.
-    boolean unused = process.toHandle().destroy();
+    var _ = process.toHandle().destroy();
     return awaitExit();
   }
 

@@ -25,7 +25,7 @@ class MakeMirrorTest {
     long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
     while (!keys(etcd, prefix).equals(expected)) {
       assertThat(System.nanoTime() - end).as(() -> "mirrored: " + expected).isNegative();
-      boolean unused = NEVER.await(20, TimeUnit.MILLISECONDS);
+      NEVER.await(20, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -141,12 +141,11 @@ class BackupTest {
       switch (random.nextInt(10)) {
         case 0 -> {
           ByteString from = key(random);
-          var unused =
-              kv.deleteRange(
-                  DeleteRangeRequest.newBuilder()
-                      .setKey(from)
-                      .setRangeEnd(from.concat(bytes("9")))
-                      .build());
+          kv.deleteRange(
+              DeleteRangeRequest.newBuilder()
+                  .setKey(from)
+                  .setRangeEnd(from.concat(bytes("9")))
+                  .build());
         }
         case 1, 2 -> {
           TxnRequest.Builder txn = TxnRequest.newBuilder();
@@ -154,21 +153,20 @@ class BackupTest {
             txn.addSuccess(
                 RequestOp.newBuilder().setRequestPut(put(random).setKey(bytes("t/" + n))));
           }
-          var unused =
-              kv.txn(
-                  txn.addSuccess(
-                          RequestOp.newBuilder()
-                              .setRequestDeleteRange(
-                                  DeleteRangeRequest.newBuilder().setKey(key(random))))
-                      .build());
+          kv.txn(
+              txn.addSuccess(
+                      RequestOp.newBuilder()
+                          .setRequestDeleteRange(
+                              DeleteRangeRequest.newBuilder().setKey(key(random))))
+                  .build());
         }
         case 3 -> {
           long lease =
               leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(6000).build()).getID();
-          var unused = kv.put(put(random).setLease(lease).build());
+          kv.put(put(random).setLease(lease).build());
         }
         default -> {
-          var unused = kv.put(put(random).build());
+          kv.put(put(random).build());
         }
       }
     }
@@ -329,18 +327,17 @@ class BackupTest {
   private static List<String> users(Backup backup) {
     List<String> names = new ArrayList<>();
     try {
-      var unused =
-          backup
-              .chains()
-              .getLast()
-              .read((record, _) -> {
-                if (record.hasAuth()) {
-                  names.clear();
-                  record.getAuth().getUsersList().stream()
-                      .map(user -> user.getName().toStringUtf8())
-                      .forEach(names::add);
-                }
-              });
+      backup
+          .chains()
+          .getLast()
+          .read((record, _) -> {
+            if (record.hasAuth()) {
+              names.clear();
+              record.getAuth().getUsersList().stream()
+                  .map(user -> user.getName().toStringUtf8())
+                  .forEach(names::add);
+            }
+          });
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

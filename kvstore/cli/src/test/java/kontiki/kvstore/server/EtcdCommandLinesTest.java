@@ -231,16 +231,15 @@ class EtcdCommandLinesTest {
 
   private void certificates() {
     ClusterPlan.Member member = new ClusterPlan.Member("m1", List.of("127.0.0.1", "localhost"));
-    var _ =
-        PkiDirectory.create(
-            directory.resolve("pki"),
-            ClusterPlan.of(List.of(member), List.of(), List.of()),
-            InstantSource.system());
+    PkiDirectory.create(
+        directory.resolve("pki"),
+        ClusterPlan.of(List.of(member), List.of(), List.of()),
+        InstantSource.system());
   }
 
   private static EtcdConfig config(String... arguments) {
     EtcdCommand command = new EtcdCommand();
-    var _ = new CommandLine(command).parseArgs(arguments);
+    new CommandLine(command).parseArgs(arguments);
     return command.config();
   }
 

@@ -34,8 +34,7 @@ record TempStoreDirectory(Path root) implements AutoCloseable {
   void issueCertificates() {
     ClusterPlan.Member member = new ClusterPlan.Member(MEMBER, List.of());
     ClusterPlan plan = ClusterPlan.of(List.of(member), List.of(), List.of());
-    var unused =
-        PkiDirectory.create(pkiPath(), plan, EnumSet.of(CERTIFICATE_SET), InstantSource.system());
+    PkiDirectory.create(pkiPath(), plan, EnumSet.of(CERTIFICATE_SET), InstantSource.system());
   }
 
   private Path pkiPath() {

@@ -27,7 +27,7 @@ final class JetcdTestClient implements AutoCloseable {
   }
 
   void write(String name, String text) throws Exception {
-    var unused =
+    var _ =
         client.getKVClient().put(bytes(name), bytes(text)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
@@ -53,7 +53,7 @@ final class JetcdTestClient implements AutoCloseable {
             () -> auth.roleAdd(root),
             () -> auth.userGrantRole(root, root),
             auth::authEnable)) {
-      var unused = step.get().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      var _ = step.get().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
   }
 

@@ -79,7 +79,7 @@ final class CorruptionOptions {
       throw new StartException("--feature-gates: expected NAME=true or NAME=false, not " + gate);
     }
     if (name.equals(INITIAL_CORRUPT_CHECK) || name.equals(COMPACT_HASH_CHECK)) {
-      boolean unused = enable ? enabled.add(name) : enabled.remove(name);
+      var _ = enable ? enabled.add(name) : enabled.remove(name);
     } else if (!IGNORED_GATES.containsKey(name)) {
       throw new StartException(
           "--feature-gates: etcd has no feature "

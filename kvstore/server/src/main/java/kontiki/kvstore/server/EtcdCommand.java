@@ -289,7 +289,7 @@ public final class EtcdCommand implements Callable<Integer> {
     command.environment = Map.of();
     CommandLine line = new CommandLine(command).setDefaultValueProvider(_ -> null);
     try {
-      var unused = line.parseArgs(EtcdConfigFile.arguments(file).toArray(String[]::new));
+      line.parseArgs(EtcdConfigFile.arguments(file).toArray(String[]::new));
     } catch (CommandLine.ParameterException e) {
       throw new StartException("--config-file " + file + ": " + e.getMessage(), e);
     }

@@ -360,7 +360,7 @@ public final class EtcdServer implements AutoCloseable {
 
   private void expireLease(long lease, long term) {
     meters.leaseExpired();
-    var unused = node.proposer().proposeAsLeader(new Command.LeaseExpire(lease), term);
+    var _ = node.proposer().proposeAsLeader(new Command.LeaseExpire(lease), term);
   }
 
   /**

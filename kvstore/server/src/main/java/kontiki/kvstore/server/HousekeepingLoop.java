@@ -107,7 +107,7 @@ final class HousekeepingLoop implements AutoCloseable {
         flush();
         detectLogPurge();
         node.updateWatermark();
-        var unused = node.writtenBytes();
+        var _ = node.writtenBytes();
         quota.measure();
         idleGc.tick(node.store().state().appliedIndex());
         compact(compaction);
@@ -130,7 +130,7 @@ final class HousekeepingLoop implements AutoCloseable {
     lock.lock();
     try {
       if (!closed) {
-        boolean unused = closeSignal.await(TICK_MILLIS, TimeUnit.MILLISECONDS);
+        closeSignal.await(TICK_MILLIS, TimeUnit.MILLISECONDS);
       }
       return !closed;
     } catch (InterruptedException e) {

@@ -55,7 +55,7 @@ public final class OfflineMaintenance {
    * @throws StartException if the member is running or the directory has no member
    */
   public static void defragment(Path directory) throws IOException {
-    var unused =
+    var _ =
         withEngine(
             directory,
             engine -> {

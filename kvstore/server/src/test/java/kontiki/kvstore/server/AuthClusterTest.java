@@ -159,7 +159,7 @@ class AuthClusterTest {
           KvClient root = cluster.client(1)) {
         kv(client, token).put(PUT);
         assertThat(kv(client, "Bearer " + token).range(GET).getKvsCount()).isEqualTo(1);
-        var unused =
+        var _ =
             AuthGrpc.newBlockingStub(root.channel())
                 .roleAdd(AuthRoleAddRequest.newBuilder().setName("new").build());
         assertThatThrownBy(() -> kv(client, token).put(PUT))

@@ -63,7 +63,7 @@ class ConcurrencyTest {
         var client = cluster.client(1)) {
       Script script = new Script(client.channel());
       script.grant(1, 2);
-      var unused = script.lock("a", 1).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      var _ = script.lock("a", 1).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       ListenableFuture<LockResponse> waiting = script.lock("a", 2);
       script.awaitKey("a/2", true);
       ListenableFuture<?> candidate =
@@ -97,7 +97,7 @@ class ConcurrencyTest {
         Process next = etcdctl.start("", "lock", "a");
         try (var nextOut = reader(next)) {
           script.awaitCount("a/", 2);
-          var unused = new Script(third.channel()).unlock("a/1");
+          var _ = new Script(third.channel()).unlock("a/1");
           assertThat(nextOut.readLine()).startsWith("a/").isNotEqualTo("a/1");
         } finally {
           next.destroy();
@@ -305,16 +305,15 @@ class ConcurrencyTest {
 
     void grant(long... leases) {
       for (long lease : leases) {
-        var unused =
+        var _ =
             LeaseGrpc.newBlockingStub(channel)
                 .leaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(600).build());
       }
     }
 
     void revoke(long lease) {
-      var unused =
-          LeaseGrpc.newBlockingStub(channel)
-              .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+      LeaseGrpc.newBlockingStub(channel)
+          .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
 
     void awaitKey(String key, boolean there) throws InterruptedException {

@@ -96,7 +96,7 @@ final class EtcdParityCluster implements ParityCluster {
 
   @Override
   public void stop(int member) throws InterruptedException {
-    int unused = members.remove(member).destroyForcibly().waitFor();
+    members.remove(member).destroyForcibly().waitFor();
   }
 
   @Override

@@ -252,10 +252,7 @@ class FailpointTest {
         try (KvClient client = cluster.client(List.of(other), DEADLINE)) {
           var status = client.status();
           if (other != member && status.getLeader() == status.getHeader().getMemberId()) {
-            var unused =
-                client
-                    .maintenance()
-                    .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(id).build());
+            client.maintenance().moveLeader(MoveLeaderRequest.newBuilder().setTargetID(id).build());
           }
         }
       }
@@ -273,7 +270,7 @@ class FailpointTest {
   private static void compact(ProcessCluster cluster, int victim) {
     try (KvClient client = cluster.client(List.of(1 + victim % 3), DEADLINE)) {
       long revision = client.range(KeyRange.single("none")).getHeader().getRevision();
-      var unused = client.compact(CompactionRequest.newBuilder().setRevision(revision - 1).build());
+      client.compact(CompactionRequest.newBuilder().setRevision(revision - 1).build());
     } catch (StatusRuntimeException notNow) {
       System.out.println("not compacted: " + notNow.getMessage());
     }

@@ -161,7 +161,7 @@ class FlagsTest {
 
   private static CorruptionCheck.Settings features(String gates) {
     EtcdCommand command = new EtcdCommand();
-    var unused = new CommandLine(command).parseArgs("--feature-gates", gates);
+    new CommandLine(command).parseArgs("--feature-gates", gates);
     return command.corruption.settings();
   }
 
@@ -221,7 +221,7 @@ class FlagsTest {
     assertThatThrownBy(() -> config("client-transport-security: {cert-file: c}\n"))
         .hasMessageContaining("missing --key-file");
     EtcdCommand command = new EtcdCommand();
-    var unused = new CommandLine(command).parseArgs("--config-file", "/no/such/file");
+    new CommandLine(command).parseArgs("--config-file", "/no/such/file");
     assertThatThrownBy(command::config).hasMessageContaining("/no/such/file cannot be read");
   }
 
@@ -255,7 +255,7 @@ class FlagsTest {
     EtcdCommand command = new EtcdCommand();
     List<String> all = new ArrayList<>(Arrays.asList(arguments));
     all.add("--config-file=" + file);
-    var unused = new CommandLine(command).parseArgs(all.toArray(String[]::new));
+    new CommandLine(command).parseArgs(all.toArray(String[]::new));
     return command.config();
   }
 

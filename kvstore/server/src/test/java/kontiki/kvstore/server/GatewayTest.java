@@ -160,7 +160,7 @@ class GatewayTest {
   private static void assertCanceledWaiterDeletesKey(HttpsClient client, URI url, KvClient grpc)
       throws Exception {
     for (String lease : List.of("1", "2")) {
-      var unused =
+      var _ =
           normalizedResponse(
               client::send, url, step("lease/grant", "{'TTL':600,'ID':" + lease + "}"));
     }

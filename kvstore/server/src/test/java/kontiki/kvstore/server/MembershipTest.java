@@ -113,7 +113,7 @@ class MembershipTest {
       assertThat(
               error(() -> client.cluster().memberRemove(remove(cluster.server(2).role().self()))))
           .isEqualTo(EtcdError.UNHEALTHY.message());
-      var unused = client.cluster().memberRemove(remove(lost));
+      var _ = client.cluster().memberRemove(remove(lost));
       Member replacement = client.cluster().memberAdd(add(cluster.peerUrl(3), false)).getMember();
       assertThat(replacement.getID()).isNotEqualTo(lost);
       cluster.join(3);
@@ -207,7 +207,7 @@ class MembershipTest {
           .hasSize(2)
           .noneMatch(Member::getIsLearner);
       // When one of two members is removed, the other must not wait for it forever.
-      var unused = client.cluster().memberRemove(remove(id));
+      var _ = client.cluster().memberRemove(remove(id));
       assertThat(cluster.awaitFault(2)).hasMessageContaining("was removed from the cluster");
       client.put(KEY, KEY);
     }
@@ -235,7 +235,7 @@ class MembershipTest {
     try (TestCluster cluster = TestCluster.started(directory, 1);
         KvClient client = cluster.client(1);
         HttpsClient http = HttpsClient.create(cluster.clientIdentity())) {
-      var unused = client.cluster().memberAdd(add(cluster.peerUrl(2), true));
+      var _ = client.cluster().memberAdd(add(cluster.peerUrl(2), true));
       cluster.join(2);
       cluster.awaitReady(2);
       TestCluster.await(
@@ -276,7 +276,7 @@ class MembershipTest {
       cluster.startAll();
       try (KvClient client = cluster.client(1)) {
         client.put(KEY, KEY);
-        var unused = client.cluster().memberAdd(add(cluster.peerUrl(2), true));
+        var _ = client.cluster().memberAdd(add(cluster.peerUrl(2), true));
         cluster.join(2);
         cluster.awaitReady(2);
         TestCluster.await(
@@ -300,7 +300,7 @@ class MembershipTest {
 
   private static String error(Callable<?> call) {
     try {
-      Object unused = call.call();
+      var _ = call.call();
       return "none";
     } catch (StatusRuntimeException e) {
       return String.valueOf(e.getStatus().getDescription());

@@ -194,11 +194,11 @@ class MetricsTest {
     var kv = KVGrpc.newBlockingStub(channel);
     var leases = LeaseGrpc.newBlockingStub(channel);
     ByteString key = ByteString.copyFromUtf8("a");
-    var unused1 = kv.put(put("a"));
-    var unused2 = kv.put(put("b"));
+    kv.put(put("a"));
+    kv.put(put("b"));
     assertThat(Assertions.catchThrowable(() -> kv.put(put("")))).isNotNull();
     RangeRequest range = RangeRequest.newBuilder().setKey(key).build();
-    var unused3 = kv.range(range);
+    kv.range(range);
     RequestOp write = RequestOp.newBuilder().setRequestPut(put("a")).build();
     RequestOp read = RequestOp.newBuilder().setRequestRange(range).build();
     Compare exists =
@@ -207,20 +207,19 @@ class MetricsTest {
             .setTarget(Compare.CompareTarget.VERSION)
             .setResult(Compare.CompareResult.GREATER)
             .build();
-    var unused4 = kv.txn(TxnRequest.newBuilder().addCompare(exists).addSuccess(write).build());
-    var unused5 =
-        kv.txn(
-            TxnRequest.newBuilder()
-                .addCompare(exists)
-                .addCompare(exists)
-                .addSuccess(read)
-                .addSuccess(write)
-                .build());
-    var unused6 = kv.txn(TxnRequest.newBuilder().addCompare(exists).addSuccess(read).build());
-    var unused7 = kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
+    kv.txn(TxnRequest.newBuilder().addCompare(exists).addSuccess(write).build());
+    kv.txn(
+        TxnRequest.newBuilder()
+            .addCompare(exists)
+            .addCompare(exists)
+            .addSuccess(read)
+            .addSuccess(write)
+            .build());
+    kv.txn(TxnRequest.newBuilder().addCompare(exists).addSuccess(read).build());
+    kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
     long lease = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()).getID();
-    var unused8 = kv.put(put("c").toBuilder().setLease(lease).build());
-    var unused9 = leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+    kv.put(put("c").toBuilder().setLease(lease).build());
+    leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
   }
 
   private static PutRequest put(String key) {

@@ -47,7 +47,7 @@ public final class NetworkPartition implements AutoCloseable {
       while (victim != null
           && victim.equals(isolated)
           && local.equals(victim) != remote.equals(victim)) {
-        boolean unused = never.await(5, TimeUnit.MILLISECONDS);
+        never.await(5, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -36,10 +36,9 @@ class PeerAdmissionTest {
   }
 
   private static void add(KvClient client, String peerUrl, boolean learner) {
-    var unused =
-        client
-            .cluster()
-            .memberAdd(
-                MemberAddRequest.newBuilder().addPeerURLs(peerUrl).setIsLearner(learner).build());
+    client
+        .cluster()
+        .memberAdd(
+            MemberAddRequest.newBuilder().addPeerURLs(peerUrl).setIsLearner(learner).build());
   }
 }

@@ -48,8 +48,7 @@ class RangeStreamTest {
         KVBlockingStub stub = KVGrpc.newBlockingStub(client.channel());
         ByteString value = ByteString.copyFrom(new byte[VALUE_BYTES]);
         for (int i = 100; i < 100 + KEYS; i++) {
-          var unused =
-              stub.put(PutRequest.newBuilder().setKey(bytes("k" + i)).setValue(value).build());
+          stub.put(PutRequest.newBuilder().setKey(bytes("k" + i)).setValue(value).build());
         }
         assertThatThrownBy(() -> stub.range(all().build()))
             .hasMessage(

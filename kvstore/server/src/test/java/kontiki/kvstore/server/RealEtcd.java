@@ -125,10 +125,9 @@ final class RealEtcd implements AutoCloseable {
 
   static boolean isServing(ManagedChannel channel) {
     try {
-      var unused =
-          KVGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(2, TimeUnit.SECONDS)
-              .range(RangeRequest.newBuilder().setKey(KeyRange.ZERO).build());
+      KVGrpc.newBlockingStub(channel)
+          .withDeadlineAfter(2, TimeUnit.SECONDS)
+          .range(RangeRequest.newBuilder().setKey(KeyRange.ZERO).build());
       return true;
     } catch (StatusRuntimeException e) {
       // etcd is up but requires authentication.
@@ -168,7 +167,7 @@ final class RealEtcd implements AutoCloseable {
 
   /** Sends SIGKILL and waits for the process to exit. */
   void kill() {
-    var unused = process.destroyForcibly().onExit().join();
+    var _ = process.destroyForcibly().onExit().join();
   }
 
   @Override

@@ -102,10 +102,10 @@ class RequestLogTest {
     try (TestCluster cluster = started(Duration.ZERO);
         KvClient client = cluster.client(1)) {
       var kv = KVGrpc.newBlockingStub(client.channel());
-      var unused1 = kv.range(range);
-      var unused2 = kv.range(range.toBuilder().setSerializable(true).build());
+      kv.range(range);
+      kv.range(range.toBuilder().setSerializable(true).build());
       RequestOp read = RequestOp.newBuilder().setRequestRange(range).build();
-      var unused3 = kv.txn(TxnRequest.newBuilder().addSuccess(read).addFailure(read).build());
+      kv.txn(TxnRequest.newBuilder().addSuccess(read).addFailure(read).build());
       assertThat(texts())
           .satisfiesExactly(
               line ->

@@ -240,7 +240,7 @@ class RpcAuthorizationTest {
         """
             .lines()
             .toList()) {
-      String unused = overGrpc(root, Row.parse(step));
+      var _ = overGrpc(root, Row.parse(step));
     }
   }
 

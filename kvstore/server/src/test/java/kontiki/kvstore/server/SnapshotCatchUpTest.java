@@ -193,10 +193,7 @@ class SnapshotCatchUpTest {
     if (leader != member) {
       try (KvClient client = cluster.client(leader)) {
         long target = cluster.server(member).role().self();
-        var unused =
-            client
-                .maintenance()
-                .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build());
+        client.maintenance().moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build());
       }
     }
     TestCluster.await("the leader", () -> cluster.server(member).role().isLeader());
@@ -270,7 +267,7 @@ class SnapshotCatchUpTest {
           }
           try {
             Duration response = SHORT_LOG.peerLimits().response().multipliedBy(2);
-            boolean unused = second.await(response.toMillis(), TimeUnit.MILLISECONDS);
+            second.await(response.toMillis(), TimeUnit.MILLISECONDS);
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           } finally {

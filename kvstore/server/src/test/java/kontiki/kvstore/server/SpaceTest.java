@@ -72,7 +72,7 @@ class SpaceTest {
       }
       for (int member = 1; member <= 3; member++) {
         try (KvClient client = cluster.client(member)) {
-          var unused = client.maintenance().defragment(DefragmentRequest.getDefaultInstance());
+          client.maintenance().defragment(DefragmentRequest.getDefaultInstance());
           assertThat(client.status().getDbSize()).isLessThan(1 << 20);
         }
       }
@@ -100,7 +100,7 @@ class SpaceTest {
         assertThat(revision).isGreaterThan(3);
         client.compact(
             CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
-        var unused = client.maintenance().defragment(DefragmentRequest.getDefaultInstance());
+        client.maintenance().defragment(DefragmentRequest.getDefaultInstance());
         disarm(client);
         client.put(KEY, KEY);
         assertThat(alarms(client)).isEmpty();
@@ -178,7 +178,7 @@ class SpaceTest {
       long begin = System.nanoTime();
       FutureTask<Long> defragmentation =
           new FutureTask<>(() -> {
-            var unused = client.maintenance().defragment(DefragmentRequest.getDefaultInstance());
+            client.maintenance().defragment(DefragmentRequest.getDefaultInstance());
             return System.nanoTime();
           });
       Thread.ofVirtual().start(defragmentation);
@@ -227,7 +227,7 @@ class SpaceTest {
 
   private static String error(Callable<?> call) {
     try {
-      Object unused = call.call();
+      var _ = call.call();
       return "none";
     } catch (StatusRuntimeException e) {
       return String.valueOf(e.getStatus().getDescription());
@@ -245,15 +245,14 @@ class SpaceTest {
   private static void disarm(KvClient client) {
     for (AlarmMember alarm :
         client.maintenance().alarm(AlarmRequest.getDefaultInstance()).getAlarmsList()) {
-      var unused =
-          client
-              .maintenance()
-              .alarm(
-                  AlarmRequest.newBuilder()
-                      .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                      .setAlarm(alarm.getAlarm())
-                      .setMemberID(alarm.getMemberID())
-                      .build());
+      client
+          .maintenance()
+          .alarm(
+              AlarmRequest.newBuilder()
+                  .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                  .setAlarm(alarm.getAlarm())
+                  .setMemberID(alarm.getMemberID())
+                  .build());
     }
   }
 }

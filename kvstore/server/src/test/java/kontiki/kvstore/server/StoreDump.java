@@ -131,7 +131,7 @@ final class StoreDump {
       throws Exception {
     BlockingClientCall<WatchRequest, WatchResponse> watch =
         WatchGrpc.newBlockingV2Stub(channel).watch();
-    boolean unused =
+    var _ =
         watch.write(
             WatchRequest.newBuilder()
                 .setCreateRequest(

@@ -119,7 +119,7 @@ class TakeoverTest {
 
   @Test
   void reportsCorruptLogAndServesNothing() throws IOException, InterruptedException {
-    var unused = populateAndKillEtcd(200);
+    var _ = populateAndKillEtcd(200);
     Path file = WalDirectory.files(directory.resolve("etcd/member/wal")).getLast();
     byte[] bytes = Files.readAllBytes(file);
     int value = new String(bytes, StandardCharsets.ISO_8859_1).indexOf("of k0100");
@@ -239,7 +239,7 @@ class TakeoverTest {
             MemberAddRequest.newBuilder().addPeerURLs(cluster.peerUrl(2)).build();
         assertThat(client.cluster().memberAdd(add).getMembersCount()).isEqualTo(2);
       }
-      var unused = cluster.join(2);
+      var _ = cluster.join(2);
       cluster.awaitReady(2);
       try (KvClient client = cluster.client(2)) {
         assertThat(client.range(ALL).getKvsList()).isEqualTo(theirs);

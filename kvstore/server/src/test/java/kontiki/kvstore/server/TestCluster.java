@@ -340,7 +340,7 @@ public final class TestCluster implements AutoCloseable {
       if (System.nanoTime() - end > 0) {
         throw new AssertionError("timed out waiting for " + what);
       }
-      boolean unused = NEVER.await(5, TimeUnit.MILLISECONDS);
+      NEVER.await(5, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -122,7 +122,7 @@ final class ContainerdSnapshotClient {
   }
 
   void release(String snapshotter, String key) {
-    var unused = stubWithDeadline().remove(request(snapshotter, key));
+    var _ = stubWithDeadline().remove(request(snapshotter, key));
   }
 
   private SnapshotsGrpc.SnapshotsBlockingStub stubWithDeadline() {

@@ -47,6 +47,6 @@ public final class UnixSockets implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = loop.shutdownGracefully(0, 1, SECONDS);
+    var _ = loop.shutdownGracefully(0, 1, SECONDS);
   }
 }

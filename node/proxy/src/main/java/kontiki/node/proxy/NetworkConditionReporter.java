@@ -87,7 +87,7 @@ public final class NetworkConditionReporter {
             .build();
     byte[] patch = Json.write(Map.of("status", Map.of("conditions", List.of(condition))));
     nodeClient.withClient(nodes -> {
-      Node unused = nodes.patch(node.getMetadata().getName(), PatchType.STRATEGIC, patch, "status");
+      nodes.patch(node.getMetadata().getName(), PatchType.STRATEGIC, patch, "status");
     });
   }
 }

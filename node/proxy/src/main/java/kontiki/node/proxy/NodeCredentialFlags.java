@@ -88,7 +88,7 @@ final class NodeCredentialFlags {
       throws IOException {
     Map<String, String> annotations = Map.of(WireGuardKeys.ANNOTATION, annotation);
     nodeClient.withClient(nodes -> {
-      Node unused = nodes.mergePatch(node, Map.of("metadata", Map.of("annotations", annotations)));
+      nodes.mergePatch(node, Map.of("metadata", Map.of("annotations", annotations)));
     });
   }
 }

@@ -151,7 +151,7 @@ public final class ApiServerCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ApiServer server = start(configuration(), CONNECT_TIMEOUT);
     CompletableFuture<Optional<ForeignStoreException>> stopped = new CompletableFuture<>();
-    var unused =
+    var _ =
         server
             .foreignStoreDetected()
             .thenAccept(foreignStore -> stopped.complete(Optional.of(foreignStore)));

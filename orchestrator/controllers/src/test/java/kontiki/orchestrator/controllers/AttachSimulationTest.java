@@ -163,7 +163,7 @@ class AttachSimulationTest {
       sim.run(250);
       sim.faults(false);
       for (String name : List.of("a", "b")) {
-        var _ = sim.pods().deleteIfPresent(name + i, DeleteOptions.DEFAULT);
+        sim.pods().deleteIfPresent(name + i, DeleteOptions.DEFAULT);
         pod(name + (i + 1), name);
       }
       sim.faults(true);
@@ -182,14 +182,13 @@ class AttachSimulationTest {
     Pod pod = sim.pods().get("p");
     String node = Pods.nodeName(pod);
     storage.makeUnreachable(node);
-    var _ =
-        sim.client
-            .resource(Node.class)
-            .mergePatchStatus(
-                node,
-                Map.of(
-                    "status",
-                    Map.of("conditions", List.of(Map.of("type", "Ready", "status", "False")))));
+    sim.client
+        .resource(Node.class)
+        .mergePatchStatus(
+            node,
+            Map.of(
+                "status",
+                Map.of("conditions", List.of(Map.of("type", "Ready", "status", "False")))));
     sim.pods().delete("p", DeleteOptions.force(pod.getMetadata().getUid()));
     sim.settle(() -> sim.pods().find("p").isEmpty());
     assertThat(attachments()).as("the pod may still be writing").hasSize(1);
@@ -199,7 +198,7 @@ class AttachSimulationTest {
   @Test
   void forceDetachesFromUnreachableNodeAfterSixMinutes() {
     start(911);
-    String unused = loseNode();
+    loseNode();
     sim.advance(Duration.ofMinutes(5));
     sim.settle(() -> true);
     assertThat(attachments()).hasSize(1);
@@ -211,21 +210,17 @@ class AttachSimulationTest {
   void detachesImmediatelyFromOutOfServiceNode() {
     start(912);
     String node = loseNode();
-    var _ =
-        sim.client
-            .resource(Node.class)
-            .mergePatch(
-                node,
+    sim.client
+        .resource(Node.class)
+        .mergePatch(
+            node,
+            Map.of(
+                "spec",
                 Map.of(
-                    "spec",
-                    Map.of(
-                        "taints",
-                        List.of(
-                            Map.of(
-                                "key",
-                                "node.kubernetes.io/out-of-service",
-                                "effect",
-                                "NoExecute")))));
+                    "taints",
+                    List.of(
+                        Map.of(
+                            "key", "node.kubernetes.io/out-of-service", "effect", "NoExecute")))));
     sim.settle(() -> attachments().isEmpty());
   }
 

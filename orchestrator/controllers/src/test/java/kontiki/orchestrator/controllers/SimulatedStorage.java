@@ -52,10 +52,9 @@ final class SimulatedStorage {
     if (name.equals(unreachable) || used.equals(inUse(node))) {
       return false;
     }
-    var _ =
-        client
-            .resource(Node.class)
-            .mergePatchStatus(name, Map.of("status", Map.of("volumesInUse", used)));
+    client
+        .resource(Node.class)
+        .mergePatchStatus(name, Map.of("status", Map.of("volumesInUse", used)));
     return true;
   }
 
@@ -82,29 +81,26 @@ final class SimulatedStorage {
     Resource<VolumeAttachment> attachments = client.resource(VolumeAttachment.class);
     boolean held = !asked.getMetadata().getFinalizers().isEmpty();
     if (asked.getMetadata().getDeletionTimestamp() != null) {
-      var _ =
-          attachments.update(
-              new VolumeAttachmentBuilder(asked)
-                  .editMetadata()
-                  .withFinalizers(List.of())
-                  .endMetadata()
-                  .build());
+      attachments.update(
+          new VolumeAttachmentBuilder(asked)
+              .editMetadata()
+              .withFinalizers(List.of())
+              .endMetadata()
+              .build());
       return true;
     }
     if (!held) {
-      var _ =
-          attachments.update(
-              new VolumeAttachmentBuilder(asked)
-                  .editMetadata()
-                  .withFinalizers(FINALIZER)
-                  .endMetadata()
-                  .build());
+      attachments.update(
+          new VolumeAttachmentBuilder(asked)
+              .editMetadata()
+              .withFinalizers(FINALIZER)
+              .endMetadata()
+              .build());
       return true;
     }
     if (asked.getStatus() == null || !Boolean.TRUE.equals(asked.getStatus().getAttached())) {
-      var _ =
-          attachments.mergePatchStatus(
-              asked.getMetadata().getName(), Map.of("status", Map.of("attached", true)));
+      attachments.mergePatchStatus(
+          asked.getMetadata().getName(), Map.of("status", Map.of("attached", true)));
       return true;
     }
     return false;

@@ -37,30 +37,28 @@ final class VolumeBinder {
 
   private void reserve(PersistentVolume volume, PersistentVolumeClaim claim) {
     if (volume.getSpec().getClaimRef() == null) {
-      var _ =
-          volumes.update(
-              new PersistentVolumeBuilder(volume)
-                  .editMetadata()
-                  .addToAnnotations(Claims.CHOSEN, "yes")
-                  .endMetadata()
-                  .editSpec()
-                  .withClaimRef(VolumeMatch.reference(claim))
-                  .endSpec()
-                  .build());
+      volumes.update(
+          new PersistentVolumeBuilder(volume)
+              .editMetadata()
+              .addToAnnotations(Claims.CHOSEN, "yes")
+              .endMetadata()
+              .editSpec()
+              .withClaimRef(VolumeMatch.reference(claim))
+              .endSpec()
+              .build());
     }
   }
 
   private void requestProvisioning(PersistentVolumeClaim claim, String node) {
     if (!Claims.annotation(claim.getMetadata(), Claims.SELECTED_NODE).equals(node)) {
-      var _ =
-          claims
-              .inNamespace(claim.getMetadata().getNamespace())
-              .update(
-                  new PersistentVolumeClaimBuilder(claim)
-                      .editMetadata()
-                      .addToAnnotations(Claims.SELECTED_NODE, node)
-                      .endMetadata()
-                      .build());
+      claims
+          .inNamespace(claim.getMetadata().getNamespace())
+          .update(
+              new PersistentVolumeClaimBuilder(claim)
+                  .editMetadata()
+                  .addToAnnotations(Claims.SELECTED_NODE, node)
+                  .endMetadata()
+                  .build());
     }
   }
 }

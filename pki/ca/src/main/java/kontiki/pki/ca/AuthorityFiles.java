@@ -128,13 +128,12 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
   /** Records that these files are now in sync with the other hosts. */
   public void agree(PkiDirectory directory) {
     if (!agreed(directory, set).equals(digest())) {
-      var unused =
-          PkiDirectoryLock.withLock(
-              directory,
-              () -> {
-                PkiFiles.writePublic(syncedDigestFile(directory, set), digest());
-                return set;
-              });
+      PkiDirectoryLock.withLock(
+          directory,
+          () -> {
+            PkiFiles.writePublic(syncedDigestFile(directory, set), digest());
+            return set;
+          });
     }
   }
 
@@ -149,27 +148,26 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
    * @throws PkiException as {@link #writeTo}
    */
   public void adopt(PkiDirectory directory, Instant now) {
-    var unused =
-        PkiDirectoryLock.withLock(
-            directory,
-            () -> {
-              CrlStore crlStore = new CrlStore(directory);
-              List<X509CRL> before = crlStore.crls(set);
-              writeTo(directory);
-              agree(directory);
-              List<X509Certificate> trusted = new CaStore(directory).bundle(set);
-              Set<BigInteger> lost =
-                  serials(
-                      before.stream()
-                          .filter(crl ->
-                              trusted.stream().anyMatch(one -> Revocations.isSignedBy(crl, one)))
-                          .toList());
-              lost.removeAll(serials(crlStore.crls(set)));
-              if (!lost.isEmpty() && Files.exists(directory.authorityKey(set))) {
-                crlStore.revoke(set, lost, now);
-              }
-              return set;
-            });
+    PkiDirectoryLock.withLock(
+        directory,
+        () -> {
+          CrlStore crlStore = new CrlStore(directory);
+          List<X509CRL> before = crlStore.crls(set);
+          writeTo(directory);
+          agree(directory);
+          List<X509Certificate> trusted = new CaStore(directory).bundle(set);
+          Set<BigInteger> lost =
+              serials(
+                  before.stream()
+                      .filter(
+                          crl -> trusted.stream().anyMatch(one -> Revocations.isSignedBy(crl, one)))
+                      .toList());
+          lost.removeAll(serials(crlStore.crls(set)));
+          if (!lost.isEmpty() && Files.exists(directory.authorityKey(set))) {
+            crlStore.revoke(set, lost, now);
+          }
+          return set;
+        });
   }
 
   private static Set<BigInteger> serials(List<X509CRL> crls) {
@@ -195,24 +193,23 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
             Objects.requireNonNullElse(texts.get(BUNDLE), ""), set.directory() + "/" + BUNDLE);
     Map<String, Path> files = files(directory, set);
     Path caFile = directory.authority(set);
-    var unused =
-        PkiDirectoryLock.withLock(
-            directory,
-            () -> {
-              PkiFiles.createDirectories(caFile.resolveSibling("."));
-              Set<X509Certificate> merged = new LinkedHashSet<>(bundle);
-              if (Files.exists(caFile)) {
-                merged.addAll(new CaStore(directory).bundle(set));
-              }
-              PkiFiles.writePublic(
-                  caFile, merged.stream().map(Pem::encode).collect(Collectors.joining()));
-              write(files, KEY);
-              write(files, CRL);
-              PkiFiles.writePublic(caFile, Objects.requireNonNull(texts.get(BUNDLE)));
-              write(files, NEXT_KEY);
-              write(files, NEXT);
-              return set;
-            });
+    PkiDirectoryLock.withLock(
+        directory,
+        () -> {
+          PkiFiles.createDirectories(caFile.resolveSibling("."));
+          Set<X509Certificate> merged = new LinkedHashSet<>(bundle);
+          if (Files.exists(caFile)) {
+            merged.addAll(new CaStore(directory).bundle(set));
+          }
+          PkiFiles.writePublic(
+              caFile, merged.stream().map(Pem::encode).collect(Collectors.joining()));
+          write(files, KEY);
+          write(files, CRL);
+          PkiFiles.writePublic(caFile, Objects.requireNonNull(texts.get(BUNDLE)));
+          write(files, NEXT_KEY);
+          write(files, NEXT);
+          return set;
+        });
   }
 
   private void write(Map<String, Path> files, String name) throws IOException {

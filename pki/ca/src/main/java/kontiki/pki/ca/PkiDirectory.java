@@ -202,7 +202,7 @@ public final class PkiDirectory {
 
   private static void await(Future<?> issued) throws IOException {
     try {
-      var unused = issued.get();
+      var _ = issued.get();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while issuing certificates", interrupted);
@@ -219,7 +219,7 @@ public final class PkiDirectory {
       throws IOException {
     Optional<String> reason = reasonToIssue(leaf, ca.certificate(), now);
     if (reason.isPresent()) {
-      var unused =
+      var _ =
           issue(
               leaf,
               LeafCertificateSpec.newKeys(leaf.set(), leaf.name()),

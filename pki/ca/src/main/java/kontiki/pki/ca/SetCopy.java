@@ -78,23 +78,22 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
   /** Writes the files to a directory, skipping names that are not valid in a set. */
   public void writeTo(PkiDirectory directory) {
     AuthorityFiles caFiles = new AuthorityFiles(set, texts);
-    var unused =
-        PkiDirectoryLock.withLock(
-            directory,
-            () -> {
-              if (caFiles.isPresent()) {
-                caFiles.writeTo(directory);
-              }
-              if (isSignedElsewhere()) {
-                new CaStore(directory).markExternal(set);
-              }
-              for (Map.Entry<String, String> one : texts.entrySet()) {
-                if (LEAF.matcher(one.getKey()).matches()) {
-                  write(directory.authority(set).resolveSibling(one.getKey()), one.getValue());
-                }
-              }
-              return set;
-            });
+    PkiDirectoryLock.withLock(
+        directory,
+        () -> {
+          if (caFiles.isPresent()) {
+            caFiles.writeTo(directory);
+          }
+          if (isSignedElsewhere()) {
+            new CaStore(directory).markExternal(set);
+          }
+          for (Map.Entry<String, String> one : texts.entrySet()) {
+            if (LEAF.matcher(one.getKey()).matches()) {
+              write(directory.authority(set).resolveSibling(one.getKey()), one.getValue());
+            }
+          }
+          return set;
+        });
   }
 
   private static void write(Path file, String text) throws IOException {

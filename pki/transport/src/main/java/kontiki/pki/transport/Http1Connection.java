@@ -184,7 +184,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     DefaultFullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status);
     response.headers().set(HttpHeaderNames.CONTENT_LENGTH, 0);
     response.headers().set(HttpHeaderNames.CONNECTION, "close");
-    var unused = context().writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    var _ = context().writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
   }
 
   /** Finishes the exchange and starts the next request. Called on the event loop. */
@@ -197,7 +197,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     exchange.onCompleted();
     if (closing || !exchange.keepAlive()) {
       closing = true;
-      var unused =
+      var _ =
           context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
       return;
     }
@@ -239,7 +239,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
 
   void closeNow() {
     closing = true;
-    var unused = context().close();
+    var _ = context().close();
   }
 
   @Override
@@ -255,7 +255,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
     current = null;
     closing = true;
     if (readTimer != null) {
-      var unused = readTimer.cancel(false);
+      readTimer.cancel(false);
     }
     if (exchange != null) {
       exchange.onFailed(new IOException("the client has closed the connection"));

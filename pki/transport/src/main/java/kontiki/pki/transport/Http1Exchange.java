@@ -130,7 +130,7 @@ final class Http1Exchange implements HttpExchangeTransport {
     connection.removeCodec();
     StringBuilder head = new StringBuilder("HTTP/1.1 101 Switching Protocols\r\n");
     headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
-    var unused =
+    var _ =
         connection
             .context()
             .write(Unpooled.copiedBuffer(head.append("\r\n"), StandardCharsets.ISO_8859_1));
@@ -185,7 +185,7 @@ final class Http1Exchange implements HttpExchangeTransport {
     } else if (version.equals(HttpVersion.HTTP_1_0)) {
       response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
     }
-    var unused = connection.context().write(response);
+    var _ = connection.context().write(response);
     if (end) {
       var last = connection.context().write(LastHttpContent.EMPTY_LAST_CONTENT);
       assert last != null;
@@ -204,7 +204,7 @@ final class Http1Exchange implements HttpExchangeTransport {
             return;
           }
           ChannelFuture sent = connection.context().write(wrapContent(data, end));
-          var unused = sent.addListener(done -> written.run());
+          var _ = sent.addListener(done -> written.run());
           if (end) {
             endResponse();
           }
@@ -239,7 +239,7 @@ final class Http1Exchange implements HttpExchangeTransport {
           .add(() -> {
             if (!closed && !continueSent && !requestEnded) {
               continueSent = true;
-              var unused =
+              var _ =
                   connection
                       .context()
                       .write(

@@ -52,7 +52,7 @@ public final class Relay {
     Thread clientToServer = Thread.startVirtualThread(() -> copy(fromClient, server.out()));
     exchange.onClose(() -> {
       // Leave the event loop: both steps may block on the server.
-      var unused = Thread.startVirtualThread(() -> closeAfterDrain(clientToServer, server));
+      Thread.startVirtualThread(() -> closeAfterDrain(clientToServer, server));
     });
     copy(server.in(), toClient);
     closeQuietly(server);

@@ -161,7 +161,7 @@ final class RequestBody extends InputStream {
       throw new SlowSenderException(
           "the client did not send the request body within %d s".formatted(timeout.toSeconds()));
     }
-    var unused = arrived.awaitNanos(remainingNanos);
+    arrived.awaitNanos(remainingNanos);
   }
 
   private void await() throws IOException {

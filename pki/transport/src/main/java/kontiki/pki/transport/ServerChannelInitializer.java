@@ -69,7 +69,7 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
 
   @Override
   protected void initChannel(Channel channel) {
-    var unused =
+    var _ =
         channel
             .closeFuture()
             .addListener(closed -> {
@@ -132,7 +132,7 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
               connection);
     } else {
       LOG.debug("refused HTTP/1.1, only gRPC is served here: remote={}", peer.remote());
-      var unused = ctx.close();
+      var _ = ctx.close();
     }
   }
 
@@ -162,7 +162,7 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
             ctx.channel().remoteAddress(),
             root.getMessage());
       }
-      var unused = ctx.close();
+      var _ = ctx.close();
     }
 
     @Override

@@ -128,7 +128,7 @@ public final class TlsServer implements AutoCloseable {
   private static void forceClose(Channel channel) {
     Http2ServerConnection http2 = channel.pipeline().get(Http2ServerConnection.class);
     if (http2 == null) {
-      var unused = channel.close();
+      var _ = channel.close();
     } else {
       http2.closeNow(http2.context());
     }
@@ -139,7 +139,7 @@ public final class TlsServer implements AutoCloseable {
     Http1Connection http1 = channel.pipeline().get(Http1Connection.class);
     if (http1 == null) {
       // The HTTP/2 handler sends GOAWAY and waits for its streams.
-      var unused = channel.close();
+      var _ = channel.close();
     } else {
       http1.closeAfterCurrent();
     }

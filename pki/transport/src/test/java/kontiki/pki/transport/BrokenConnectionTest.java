@@ -161,7 +161,7 @@ class BrokenConnectionTest {
         case GARBAGE -> {
           send(socket, "this is no TLS record at all\n".getBytes(US_ASCII));
           // Returns when the server has closed the connection.
-          var unused = socket.getInputStream().readAllBytes();
+          var _ = socket.getInputStream().readAllBytes();
         }
       }
     }
@@ -215,7 +215,7 @@ class BrokenConnectionTest {
 
   private void await(int connections) throws InterruptedException {
     while (server.connections() != connections) {
-      boolean unused = new CountDownLatch(1).await(1, TimeUnit.MILLISECONDS);
+      new CountDownLatch(1).await(1, TimeUnit.MILLISECONDS);
     }
   }
 

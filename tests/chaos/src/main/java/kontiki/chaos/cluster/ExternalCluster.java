@@ -52,7 +52,7 @@ public final class ExternalCluster implements StoreCluster {
     String member = probe.members().getFirst();
     KeyRange range = KeyRange.prefix(prefix);
     try (var client = new KvClient(connect(member))) {
-      var unused =
+      var _ =
           client.delete(
               DeleteRangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end()).build());
     } catch (StatusRuntimeException e) {

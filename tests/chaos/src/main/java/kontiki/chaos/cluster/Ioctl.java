@@ -39,7 +39,7 @@ final class Ioctl {
     try (Arena arena = Arena.ofConfined()) {
       int descriptor = (int) open.invokeExact(arena.allocateFrom(file.toString()), 0);
       result = (int) ioctl.invokeExact(descriptor, request, argument);
-      int unused = (int) close.invokeExact(descriptor);
+      var _ = (int) close.invokeExact(descriptor);
     } catch (Throwable e) {
       throw new IOException("cannot call ioctl on " + file, e);
     }

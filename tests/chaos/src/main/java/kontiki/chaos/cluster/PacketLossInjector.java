@@ -91,7 +91,7 @@ public final class PacketLossInjector implements AutoCloseable {
    * @throws IOException if the kernel rejects the rules, with the reason
    */
   void start(int lostPercent, int duplicatedPercent) throws IOException {
-    var unused = stop();
+    var _ = stop();
     var command = new ArrayList<>(namespacePrefix);
     command.add(
         program().orElseThrow(() -> new IOException(unsupportedReason().orElseThrow())).toString());

@@ -119,7 +119,7 @@ public final class ContainerMemberRuntime implements MemberRuntime {
             .createNetworkCmdModifier(command -> command.withInternal(true).withIpam(subnetRange))
             .build();
     // The network is created lazily, when its ID is first requested.
-    var unused = network.getId();
+    var _ = network.getId();
     return network;
   }
 

@@ -83,7 +83,7 @@ final class ProcessNetworkNamespace {
     try (Arena arena = Arena.ofConfined()) {
       int descriptor = (int) open.invokeExact(arena.allocateFrom(network.toString()), 0);
       result = (int) setns.invokeExact(descriptor, CLONE_NEWNET);
-      int unused = (int) close.invokeExact(descriptor);
+      var _ = (int) close.invokeExact(descriptor);
     } catch (Throwable e) {
       throw new IOException("cannot enter " + network, e);
     }

@@ -56,11 +56,10 @@ final class AlarmClient {
         while (true) {
           try {
             for (var alarm : list(client)) {
-              var unused =
-                  client.maintenance().alarm(request(AlarmRequest.AlarmAction.DEACTIVATE, alarm));
+              client.maintenance().alarm(request(AlarmRequest.AlarmAction.DEACTIVATE, alarm));
             }
             var key = KeyRange.single("disarmed").key();
-            var unused = client.put(key, key);
+            client.put(key, key);
             break;
           } catch (StatusRuntimeException e) {
             if (System.nanoTime() > deadline) {

@@ -134,7 +134,7 @@ final class MemberReplacement implements AutoCloseable {
         try {
           // Do a linearizable read first, because the list reflects only what the member has
           // applied.
-          var unused = client.range(KeyRange.single("members"));
+          client.range(KeyRange.single("members"));
           var request = MemberListRequest.getDefaultInstance();
           return client.cluster().memberList(request).getMembersList();
         } catch (StatusRuntimeException e) {

@@ -116,10 +116,9 @@ final class RecoveryFaults {
   void defragment(String member, FaultSchedule.Step step) throws IOException, InterruptedException {
     recorder.accept(step.kind().flag() + " " + member);
     for (int i = 0; i < DEFRAGMENTATIONS; i++) {
-      var unused =
-          callWithRetry(
-              member,
-              client -> client.maintenance().defragment(DefragmentRequest.getDefaultInstance()));
+      callWithRetry(
+          member,
+          client -> client.maintenance().defragment(DefragmentRequest.getDefaultInstance()));
     }
     recorder.accept("defragmented " + member);
   }
@@ -142,7 +141,7 @@ final class RecoveryFaults {
     }
     var request = MoveLeaderRequest.newBuilder().setTargetID(byId.keySet().iterator().next());
     try (var client = new KvClient(cluster.connect(leaderName), CALL_TIMEOUT, RetryPolicy.NONE)) {
-      var unused = client.maintenance().moveLeader(request.build());
+      client.maintenance().moveLeader(request.build());
     } catch (StatusRuntimeException e) {
       recorder.accept(leaderName + " goes on leading: " + e.getStatus().getDescription());
     }
@@ -211,7 +210,7 @@ final class RecoveryFaults {
                 RequestOp.newBuilder()
                     .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(LARGE_VALUE)))
             .build();
-    var unused = callWithRetry(members.getFirst(), client -> client.txn(request));
+    callWithRetry(members.getFirst(), client -> client.txn(request));
   }
 
   private interface Request<T> {

@@ -270,7 +270,7 @@ public final class StoreFaultDriver {
     cluster.awaitReady(READY_TIMEOUT);
     for (String member : cluster.members()) {
       try (var client = new KvClient(cluster.connect(member), CALL_TIMEOUT, RETRIES)) {
-        var unused = client.range(KeyRange.single("rotated"));
+        client.range(KeyRange.single("rotated"));
       } catch (StatusRuntimeException e) {
         throw new IOException(member + " refuses connections after " + step.kind().flag(), e);
       }

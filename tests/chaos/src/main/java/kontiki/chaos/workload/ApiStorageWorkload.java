@@ -175,7 +175,7 @@ public final class ApiStorageWorkload implements ChaosWorkload {
           CompactionRequest.newBuilder().setRevision(++revision).setPhysical(true).build();
       try (var client =
           new KvClient(cluster.connect(member), COMPACTION_TIMEOUT, RetryPolicy.NONE)) {
-        var unused = client.compact(request);
+        client.compact(request);
       } catch (StatusRuntimeException e) {
         throw new InvariantViolationException(
             member + " did not complete a physical compaction: " + e.getMessage());

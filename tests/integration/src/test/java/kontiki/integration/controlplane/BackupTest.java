@@ -150,7 +150,7 @@ class BackupTest {
                 .endMetadata()
                 .withData(DATA)
                 .build();
-        Secret unused = api.resource(Secret.class).inNamespace("default").create(secret);
+        api.resource(Secret.class).inNamespace("default").create(secret);
       }
       ClusterBackup.write(before, client(before), file, PASSPHRASE);
     }

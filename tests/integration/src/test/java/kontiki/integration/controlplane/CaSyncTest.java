@@ -116,9 +116,8 @@ class CaSyncTest {
     try (ApiClient api = cluster.admin()) {
       for (String name : List.of("first", "second")) {
         if (api.resource(Node.class).find(name).isEmpty()) {
-          Node unused =
-              api.resource(Node.class)
-                  .create(new NodeBuilder().withNewMetadata().withName(name).endMetadata().build());
+          api.resource(Node.class)
+              .create(new NodeBuilder().withNewMetadata().withName(name).endMetadata().build());
         }
       }
       first.sync(api);
@@ -157,7 +156,7 @@ class CaSyncTest {
       }
       // Simulates a datastore that was restored from a backup.
       String present = first.digest();
-      Secret unused = secrets.mergePatch("kontiki-authorities", Map.of("data", earlier));
+      secrets.mergePatch("kontiki-authorities", Map.of("data", earlier));
       second.sync(api);
       first.sync(api);
       assertThat(first.digest()).isEqualTo(second.digest()).isEqualTo(present);

@@ -92,7 +92,7 @@ final class ComponentProcess implements AutoCloseable {
         throw new AssertionError(
             name + " did not log the expected text; its log:\n" + String.join("\n", lines()));
       }
-      boolean unused = NEVER.await(10, TimeUnit.MILLISECONDS);
+      NEVER.await(10, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -186,11 +186,10 @@ class NodeJoinTest {
       assertThatThrownBy(() -> secrets.get(owner.getMetadata().getName()))
           .isInstanceOf(ApiException.class);
       // The Secret is owned by a token, and is deleted when that token expires.
-      boolean unused =
-          admin
-              .resource(Secret.class)
-              .inNamespace("kube-system")
-              .deleteIfPresent(owner.getMetadata().getName(), DeleteOptions.DEFAULT);
+      admin
+          .resource(Secret.class)
+          .inNamespace("kube-system")
+          .deleteIfPresent(owner.getMetadata().getName(), DeleteOptions.DEFAULT);
       assertThat(
               ConditionPoller.until(
                   Duration.ofMinutes(2),

@@ -190,11 +190,10 @@ class RequestTracingTest {
   private static void awaitServiceAccount() {
     Resource<ServiceAccount> accounts = admin.resource(ServiceAccount.class).inNamespace(NAMESPACE);
     if (accounts.find("default").isEmpty()) {
-      var unused =
-          await(
-              accounts,
-              admin.resource(Namespace.class).get(NAMESPACE),
-              one -> one.getMetadata().getName().equals("default"));
+      await(
+          accounts,
+          admin.resource(Namespace.class).get(NAMESPACE),
+          one -> one.getMetadata().getName().equals("default"));
     }
   }
 

@@ -33,15 +33,14 @@ class SecretEncryptionTest {
     try (ApiClient api = cluster.admin();
         KvClient client = EtcdMembership.client(List.of(store), cluster.pki())) {
       var secrets = api.resource(Secret.class).inNamespace("default");
-      Secret unused =
-          secrets.create(
-              new SecretBuilder()
-                  .withNewMetadata()
-                  .withName("hidden")
-                  .withNamespace("default")
-                  .endMetadata()
-                  .withData(DATA)
-                  .build());
+      secrets.create(
+          new SecretBuilder()
+              .withNewMetadata()
+              .withName("hidden")
+              .withNamespace("default")
+              .endMetadata()
+              .withData(DATA)
+              .build());
       SecretEncryptionScanner stored = new SecretEncryptionScanner(client);
       assertThat(stored.countByKey()).containsOnlyKeys(SecretEncryptionScanner.UNENCRYPTED);
       EncryptionKeyRotation rotation =

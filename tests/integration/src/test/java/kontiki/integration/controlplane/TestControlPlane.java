@@ -46,7 +46,7 @@ final class TestControlPlane implements AutoCloseable {
               apiServerFlags(pki, "https://127.0.0.1:" + store.port("listening address=")));
       int port = apiServer.port("ready addresses=");
       Path kubeconfig = kubeconfig("controllers", port);
-      var unused =
+      var _ =
           startComponent(
               "info",
               List.of(

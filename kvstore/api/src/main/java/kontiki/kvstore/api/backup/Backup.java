@@ -147,20 +147,19 @@ public record Backup(Path directory) {
     boolean[] past = {false};
     long[] end = {chain.first().getTimeMillis(), reached[0]};
     try {
-      var unused =
-          chain.read((record, revision) -> {
-            end[0] = Math.max(end[0], record.getTimeMillis());
-            end[1] = revision;
-            if (record.getTimeMillis() <= time && !past[0]) {
-              reached[0] = revision;
-            } else if (record.getEventsCount() > 0) {
-              past[0] = true;
-              long since = record.getSinceMillis();
-              if (since < time && record.getTimeMillis() - since > PRECISION.toMillis()) {
-                gaps.add(new RecordingGap(since, record.getTimeMillis(), revision));
-              }
-            }
-          });
+      chain.read((record, revision) -> {
+        end[0] = Math.max(end[0], record.getTimeMillis());
+        end[1] = revision;
+        if (record.getTimeMillis() <= time && !past[0]) {
+          reached[0] = revision;
+        } else if (record.getEventsCount() > 0) {
+          past[0] = true;
+          long since = record.getSinceMillis();
+          if (since < time && record.getTimeMillis() - since > PRECISION.toMillis()) {
+            gaps.add(new RecordingGap(since, record.getTimeMillis(), revision));
+          }
+        }
+      });
     } catch (BackupException damage) {
       if (end[0] <= time) {
         throw damage;

@@ -219,14 +219,13 @@ public final class BackupWriter implements AutoCloseable {
             SegmentWriter.create(chain.directory(), 1, first));
     started.segments = 1;
     if (old != null && hasNewerChanges) {
-      var unused =
-          old.read(
-              first.getRevision(),
-              (record, revision) -> {
-                if (revision >= first.getRevision()) {
-                  carryOver(started, record, first.getRevision());
-                }
-              });
+      old.read(
+          first.getRevision(),
+          (record, revision) -> {
+            if (revision >= first.getRevision()) {
+              carryOver(started, record, first.getRevision());
+            }
+          });
     }
     String time = NAME.format(Instant.ofEpochMilli(first.getTimeMillis()));
     Path named = directory.resolve("%06d-%s".formatted(number + 1, time));

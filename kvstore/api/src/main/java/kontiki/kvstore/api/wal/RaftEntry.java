@@ -27,7 +27,7 @@ public record RaftEntry(int type, long term, long index, ByteString data) {
         case 3 -> index = fields.readUInt64();
         case 4 -> data = fields.readBytes();
         default -> {
-          var unused = fields.skipField(tag);
+          var _ = fields.skipField(tag);
         }
       }
     }

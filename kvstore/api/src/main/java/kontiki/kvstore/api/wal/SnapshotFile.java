@@ -32,7 +32,7 @@ public final class SnapshotFile {
           case 1 -> expectedCrc = fields.readUInt32();
           case 2 -> snapshot = fields.readBytes();
           default -> {
-            var unused = fields.skipField(tag);
+            var _ = fields.skipField(tag);
           }
         }
       }
@@ -54,7 +54,7 @@ public final class SnapshotFile {
       if (WireFormat.getTagFieldNumber(tag) == 1) {
         data = fields.readBytes();
       } else {
-        var unused = fields.skipField(tag);
+        var _ = fields.skipField(tag);
       }
     }
     return data;

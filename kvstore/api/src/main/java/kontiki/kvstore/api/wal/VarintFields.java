@@ -15,7 +15,7 @@ record VarintFields(long first, long second, long third) {
       if (number <= found.length && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_VARINT) {
         found[number - 1] = fields.readUInt64();
       } else {
-        var unused = fields.skipField(tag);
+        var _ = fields.skipField(tag);
       }
     }
     return new VarintFields(found[0], found[1], found[2]);

@@ -40,7 +40,7 @@ record WalRecord(long type, int checksum, ByteString data) {
         case 2 -> checksum = fields.readUInt32();
         case 3 -> data = fields.readBytes();
         default -> {
-          var unused = fields.skipField(tag);
+          var _ = fields.skipField(tag);
         }
       }
     }
@@ -66,7 +66,7 @@ record WalRecord(long type, int checksum, ByteString data) {
             }
           }
           case 2 << 3 -> {
-            int unused = fields.readUInt32();
+            var _ = fields.readUInt32();
           }
           case 3 << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED -> {
             long data = Integer.toUnsignedLong(fields.readRawVarint32());

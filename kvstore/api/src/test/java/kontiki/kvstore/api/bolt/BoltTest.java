@@ -85,7 +85,7 @@ class BoltTest {
         one.put(0, (byte) (one.get(0) ^ (1 << random.nextInt(8))));
         file.write(one.flip(), at);
         try {
-          var unused = read(file, "key");
+          read(file, "key");
         } catch (IOException e) {
           assertThat(e).hasMessageMatching("(?s).*(damaged|not an etcd database|truncated).*");
           found++;

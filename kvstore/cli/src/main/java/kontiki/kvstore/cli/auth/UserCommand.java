@@ -81,7 +81,7 @@ public final class UserCommand extends GroupCommand {
     @Override
     public void execute() {
       requireArgumentCount(arguments, 1, "user add command requires user name as its argument");
-      var unused = options().credentials();
+      var _ = options().credentials();
       var request = request();
       callAndPrint(AuthGrpc.getUserAddMethod(), request, "User " + request.getName() + " created");
     }
@@ -209,7 +209,7 @@ public final class UserCommand extends GroupCommand {
     public void execute() {
       requireArgumentCount(arguments, 1, "user passwd command requires user name as its argument");
       String name = arguments.getFirst();
-      var unused = options().credentials();
+      var _ = options().credentials();
       var request =
           AuthUserChangePasswordRequest.newBuilder()
               .setName(name)

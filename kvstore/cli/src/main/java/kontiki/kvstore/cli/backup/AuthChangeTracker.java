@@ -87,7 +87,7 @@ final class AuthChangeTracker {
     }
     pendingSnapshot = null;
     try {
-      var unused = snapshot.result();
+      var _ = snapshot.result();
       BackupAuth auth = BackupUsers.read(file);
       recordedRevision = auth.getRevision();
       latestRevision = recordedRevision;

@@ -47,7 +47,7 @@ final class BackupChangesCommand extends KvSubcommand {
         }
         // Changes recorded while a new snapshot was being taken appear in both chains.
         long skipThrough = lastPrintedRevision;
-        var unused = chain.read((record, _) -> appendEvents(record, skipThrough, keyPrefix));
+        chain.read((record, _) -> appendEvents(record, skipThrough, keyPrefix));
       }
     } finally {
       print(text.toString());

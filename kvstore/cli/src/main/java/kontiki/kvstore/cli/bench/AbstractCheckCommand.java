@@ -116,21 +116,18 @@ abstract class AbstractCheckCommand extends KvSubcommand {
     if (compact) {
       long revision = target.revision();
       print("Compacting with revision " + revision + "\n");
-      var unused =
-          KVGrpc.newBlockingStub(target.channel(0))
-              .withDeadlineAfter(target.timeout().toMillis(), TimeUnit.MILLISECONDS)
-              .compact(
-                  CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+      KVGrpc.newBlockingStub(target.channel(0))
+          .withDeadlineAfter(target.timeout().toMillis(), TimeUnit.MILLISECONDS)
+          .compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
       print("Compacted with revision " + revision + "\n");
     }
     if (defragment) {
       for (int i = 0; i < target.endpoints().size(); i++) {
         String endpoint = "\"" + target.endpoints().get(i) + "\"\n";
         print("Defragmenting " + endpoint);
-        var unused =
-            MaintenanceGrpc.newBlockingStub(target.channel(i))
-                .withDeadlineAfter(target.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                .defragment(DefragmentRequest.getDefaultInstance());
+        MaintenanceGrpc.newBlockingStub(target.channel(i))
+            .withDeadlineAfter(target.timeout().toMillis(), TimeUnit.MILLISECONDS)
+            .defragment(DefragmentRequest.getDefaultInstance());
         print("Defragmented " + endpoint);
       }
     }

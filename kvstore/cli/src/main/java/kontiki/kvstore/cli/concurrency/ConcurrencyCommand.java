@@ -90,7 +90,7 @@ abstract class ConcurrencyCommand extends AbstractKvCommand {
       var call = startCall.get();
       var response = completable(call);
       try {
-        var unused = CompletableFuture.anyOf(response, signal.arrived(), session.lost()).join();
+        var _ = CompletableFuture.anyOf(response, signal.arrived(), session.lost()).join();
       } catch (CompletionException e) {
         if (!(e.getCause() instanceof StatusRuntimeException statusError)) {
           throw e;
@@ -113,7 +113,7 @@ abstract class ConcurrencyCommand extends AbstractKvCommand {
 
   /** Blocks until a signal arrives. Throws if the lease expires first. */
   static void holdUntilSignal(LeaseSession session, ShutdownSignal signal, String lostMessage) {
-    var unused = CompletableFuture.anyOf(signal.arrived(), session.lost()).join();
+    var _ = CompletableFuture.anyOf(signal.arrived(), session.lost()).join();
     if (!signal.hasArrived()) {
       throw new KvCommandException(KvCommandException.ExitCode.ERROR, lostMessage);
     }

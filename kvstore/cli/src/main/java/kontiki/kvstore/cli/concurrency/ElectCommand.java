@@ -78,7 +78,7 @@ public final class ElectCommand extends ConcurrencyCommand {
           await(() -> ElectionGrpc.newFutureStub(channel).campaign(request), session, signal);
       printHeldKey(channel, elected.getLeader().getKey(), "elect: session expired", printer);
       holdUntilSignal(session, signal, "elect: session expired");
-      var unused =
+      var _ =
           ElectionGrpc.newBlockingStub(channel)
               .withDeadlineAfter(timeoutSeconds(), TimeUnit.SECONDS)
               .resign(ResignRequest.newBuilder().setLeader(elected.getLeader()).build());
@@ -92,7 +92,7 @@ public final class ElectCommand extends ConcurrencyCommand {
     var request = LeaderRequest.newBuilder().setName(name).build();
     while (!signal.hasArrived()) {
       var stream = ElectionGrpc.newBlockingV2Stub(channel).observe(request);
-      var unused = signal.arrived().thenRun(() -> stream.cancel("signal", null));
+      var _ = signal.arrived().thenRun(() -> stream.cancel("signal", null));
       try {
         for (var leader = stream.read(); leader != null; leader = stream.read()) {
           printer.get(

@@ -91,10 +91,9 @@ final class LeaseSession implements AutoCloseable {
   public void close() {
     keepAliveThread.interrupt();
     try {
-      var unused =
-          LeaseGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(timeoutSeconds, TimeUnit.SECONDS)
-              .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+      LeaseGrpc.newBlockingStub(channel)
+          .withDeadlineAfter(timeoutSeconds, TimeUnit.SECONDS)
+          .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
     } catch (StatusRuntimeException e) {
       // The lease will expire on its own.
       return;

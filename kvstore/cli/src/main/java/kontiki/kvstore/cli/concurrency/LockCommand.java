@@ -78,7 +78,7 @@ public final class LockCommand extends ConcurrencyCommand {
         printHeldKey(channel, held.getKey(), "lock lost on init", printer);
         holdUntilSignal(session, signal, "session expired");
       }
-      var unused =
+      var _ =
           LockGrpc.newBlockingStub(channel)
               .withDeadlineAfter(timeoutSeconds(), TimeUnit.SECONDS)
               .unlock(UnlockRequest.newBuilder().setKey(held.getKey()).build());
@@ -104,7 +104,7 @@ public final class LockCommand extends ConcurrencyCommand {
       throw new KvCommandException(
           KvCommandException.ExitCode.ERROR, String.valueOf(e.getMessage()), e);
     }
-    var unused = signal.arrived().thenRun(command::destroy);
+    var _ = signal.arrived().thenRun(command::destroy);
     int code = command.waitFor();
     if (code != 0) {
       throw new CommandExitException(code);

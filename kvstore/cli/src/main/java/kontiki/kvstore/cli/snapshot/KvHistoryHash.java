@@ -84,7 +84,7 @@ public record KvHistoryHash(int hash, long revision, long compactRevision) {
         (name, value) -> {
           if (revision(name) <= revision) {
             ByteString key = KeyValue.parseFrom(value).getKey();
-            var unused = name.length > REVISION_KEY_BYTES ? live.remove(key) : live.put(key, name);
+            var _ = name.length > REVISION_KEY_BYTES ? live.remove(key) : live.put(key, name);
           }
         });
     return live;

@@ -42,7 +42,7 @@ public record SnapshotStatus(int hash, long revision, long totalKeys, long total
               if (isKeyBucket) {
                 revision[0] = ByteBuffer.wrap(name).getLong();
                 ByteString key = KeyValue.parseFrom(value).getKey();
-                var unused = name.length > REVISION_KEY_BYTES ? keys.remove(key) : keys.add(key);
+                var _ = name.length > REVISION_KEY_BYTES ? keys.remove(key) : keys.add(key);
               }
             });
       }

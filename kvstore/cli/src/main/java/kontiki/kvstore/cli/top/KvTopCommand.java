@@ -63,7 +63,7 @@ public final class KvTopCommand extends KvSubcommand {
     try (var cluster = new ClusterMonitor(connection())) {
       if (once || (interval == null && !terminal)) {
         // Computing rates takes two samples.
-        var unused = cluster.poll(connection().commandTimeout().toNanos());
+        var _ = cluster.poll(connection().commandTimeout().toNanos());
         TimeUnit.NANOSECONDS.sleep(period.toNanos());
         show(cluster.poll(connection().commandTimeout().toNanos()), false);
         return;

@@ -56,7 +56,7 @@ class ConcurrencyCommandTest {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (keys(prefix).size() != count) {
       assertThat(System.nanoTime() - deadline).as("%d keys of %s", count, prefix).isNegative();
-      boolean unused = NEVER.await(20, TimeUnit.MILLISECONDS);
+      NEVER.await(20, TimeUnit.MILLISECONDS);
     }
   }
 

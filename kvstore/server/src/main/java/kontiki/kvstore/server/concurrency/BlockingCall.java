@@ -32,7 +32,7 @@ final class BlockingCall {
 
   /** Waits for the future to complete; throws if the client cancels first. */
   void await(CompletableFuture<Void> event) {
-    var unused = CompletableFuture.anyOf(event, canceled).join();
+    var _ = CompletableFuture.anyOf(event, canceled).join();
     throwIfCanceled();
   }
 

@@ -42,7 +42,7 @@ final class BlockingCallRunner {
             permits.release();
           }
         };
-    var unused = Thread.ofVirtual().name("waiting-call").start(Context.current().wrap(run));
+    var _ = Thread.ofVirtual().name("waiting-call").start(Context.current().wrap(run));
   }
 
   /**

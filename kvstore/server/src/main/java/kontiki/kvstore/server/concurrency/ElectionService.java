@@ -65,7 +65,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
             KeyValue own = enqueued.getResponses(0).getResponseRange().getKvs(0);
             created = own.getCreateRevision();
             if (!own.getValue().equals(request.getValue())) {
-              var unused = putLeaderValue(key, created, request.getValue(), lease);
+              putLeaderValue(key, created, request.getValue(), lease);
             }
           }
           awaitLeadership(new Waiter(prefix, key, created), call);

@@ -88,7 +88,7 @@ final class LockWaitQueue {
   /** Deletes the key of a waiter that gave up. If that fails, the key expires with its lease. */
   void leave(Waiter own) {
     try {
-      var unused = store.deleteCreatedAt(own.key, own.created);
+      store.deleteCreatedAt(own.key, own.created);
     } catch (StatusRuntimeException e) {
       LOG.warn(
           "failed to delete a waiter's key key={} reason={}",

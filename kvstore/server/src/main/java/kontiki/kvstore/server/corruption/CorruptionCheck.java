@@ -160,7 +160,7 @@ public final class CorruptionCheck implements AutoCloseable {
    */
   private CompletableFuture<Checksum> checksumAfterCatchUp(long revision) {
     if (node.store().state().revision() < revision) {
-      var unused = node.reads().barrier().join();
+      var _ = node.reads().barrier().join();
     }
     return computeChecksum(node.store().view(), revision);
   }
@@ -232,8 +232,7 @@ public final class CorruptionCheck implements AutoCloseable {
       AlarmMember alarm =
           AlarmMember.newBuilder().setMemberID(member).setAlarm(AlarmType.CORRUPT).build();
       if (!isRaised(alarm)) {
-        var unused =
-            node.proposer().proposeAsLeader(new Command.SetAlarm(alarm, true), role.term());
+        var _ = node.proposer().proposeAsLeader(new Command.SetAlarm(alarm, true), role.term());
       }
     }
   }

@@ -132,7 +132,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
       Member subject,
       Function<List<Member>, T> response,
       StreamObserver<T> client) {
-    var unused =
+    var _ =
         membership
             .change(new ChangeMembers(kind, List.of(subject)))
             .whenComplete((outcome, failure) -> {

@@ -177,7 +177,7 @@ public final class CompactionWorker implements AutoCloseable {
     lock.lock();
     try {
       if (!closed) {
-        long unused = work.awaitNanos(time.toNanos());
+        work.awaitNanos(time.toNanos());
       }
       return !closed;
     } catch (InterruptedException e) {

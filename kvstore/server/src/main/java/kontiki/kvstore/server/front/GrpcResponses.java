@@ -27,7 +27,7 @@ final class GrpcResponses {
    */
   static <T extends MessageLite> void respondWhenDone(
       CompletableFuture<Outcome> outcome, Class<T> type, StreamObserver<T> client) {
-    var unused =
+    var _ =
         outcome.whenComplete((result, failure) -> {
           if (failure != null) {
             fail(failure, client);

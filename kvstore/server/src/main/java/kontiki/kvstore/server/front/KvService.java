@@ -140,7 +140,7 @@ public final class KvService extends KVGrpc.KVImplBase {
       return;
     }
     RequestTrace.enter(RequestTrace.Step.INDEX);
-    var unused =
+    var _ =
         node.reads()
             .barrier()
             .whenComplete((outcome, failure) -> {

@@ -129,7 +129,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         () -> {
           compaction.whenFinished(node.store().state().compactRevision()).join();
           node.store().reclaim();
-          var unused = node.flush().join();
+          var _ = node.flush().join();
           quota.measure();
           return DefragmentResponse.getDefaultInstance();
         },
@@ -179,7 +179,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       client.onError(EtcdError.BAD_LEADER_TRANSFEREE.asException());
       return;
     }
-    var unused =
+    var _ =
         node.members()
             .transferLeadership(target, TRANSFER_TIMEOUT)
             .whenComplete((_, failure) -> {

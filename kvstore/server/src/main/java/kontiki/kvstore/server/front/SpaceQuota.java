@@ -109,7 +109,7 @@ public final class SpaceQuota {
           space.usedBytes,
           quotaBytes,
           space.freeBytes);
-      var unused = raiseAlarm();
+      var _ = raiseAlarm();
     }
   }
 

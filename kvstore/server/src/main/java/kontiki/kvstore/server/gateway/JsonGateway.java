@@ -155,7 +155,7 @@ public final class JsonGateway implements AutoCloseable {
         response = call.read();
       }
       if (out == null) {
-        var unused = exchange.stream(200, JSON);
+        var _ = exchange.stream(200, JSON);
       }
     } catch (StatusException e) {
       int http = GrpcHttpStatus.of(e.getStatus().getCode());

@@ -202,7 +202,7 @@ public final class Lessor implements AutoCloseable {
         if (first == null) {
           changed.await();
         } else if (first.at - nanoClock.getAsLong() > 0) {
-          long unused = changed.awaitNanos(first.at - nanoClock.getAsLong());
+          changed.awaitNanos(first.at - nanoClock.getAsLong());
         }
         expired = takeExpired();
         inTerm = term;

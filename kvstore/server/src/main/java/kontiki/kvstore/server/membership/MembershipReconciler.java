@@ -196,7 +196,7 @@ public final class MembershipReconciler {
   private void announce(List<Member> members, long self) {
     for (Member member : members) {
       if (member.getID() != self) {
-        var unused =
+        var _ =
             node.request(member.getID(), new PeerMessage.GetMembershipStatus(self))
                 .thenApply(MembershipStatus::decode)
                 .thenAcceptAsync(this::onStatus, node.background());
@@ -307,7 +307,7 @@ public final class MembershipReconciler {
     }
     Outcome outcome = node.proposer().propose(change).join();
     if (outcome instanceof Outcome.Done) {
-      List<Member> unused = refreshMembers();
+      refreshMembers();
       awaitRaft(change);
     }
     return outcome;

@@ -35,7 +35,7 @@ public final class GrpcServerMetrics {
   /** Starts exporting metrics for the methods of a service. */
   public void add(ServerServiceDefinition service) {
     for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
-      var unused = of(method.getMethodDescriptor());
+      var _ = of(method.getMethodDescriptor());
     }
   }
 

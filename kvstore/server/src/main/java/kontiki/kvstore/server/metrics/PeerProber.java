@@ -103,7 +103,7 @@ public final class PeerProber {
       return;
     }
     long probeSent = nanoTime.getAsLong();
-    var unused =
+    var _ =
         sendProbe
             .apply(member)
             .whenComplete((_, failure) ->

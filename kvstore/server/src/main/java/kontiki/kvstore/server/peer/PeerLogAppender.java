@@ -138,11 +138,9 @@ final class PeerLogAppender extends LogAppenderBase {
       notifyLogAppender();
       getLeaderState().checkHealth(getFollower());
       long wait = Math.max(1, getHeartbeatWaitTimeMs());
-      var _ =
-          getEventAwaitForSignal()
-              .await(
-                  needsSnapshot ? Math.min(wait, SNAPSHOT_RETRY_MILLIS) : wait,
-                  TimeUnit.MILLISECONDS);
+      getEventAwaitForSignal()
+          .await(
+              needsSnapshot ? Math.min(wait, SNAPSHOT_RETRY_MILLIS) : wait, TimeUnit.MILLISECONDS);
     }
   }
 

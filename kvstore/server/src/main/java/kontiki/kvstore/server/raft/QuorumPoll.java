@@ -24,7 +24,7 @@ final class QuorumPoll {
     AtomicInteger missing = new AtomicInteger((others.size() + 1) / 2);
     AtomicInteger pending = new AtomicInteger(others.size());
     for (long member : others) {
-      var unused =
+      var _ =
           request
               .apply(member)
               .whenComplete((yes, failure) -> {

@@ -375,7 +375,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   public void subscribeToCommits() {
     RaftStatus role = role();
     if (role.hasLeader() && role.leader() != role.self()) {
-      var unused = peerClient.request(role.leader(), new PeerMessage.SubscribeCommits());
+      var _ = peerClient.request(role.leader(), new PeerMessage.SubscribeCommits());
     }
   }
 

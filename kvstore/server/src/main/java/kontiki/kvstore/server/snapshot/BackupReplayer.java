@@ -44,7 +44,7 @@ final class BackupReplayer {
     completeRevision = point.chain().first().getRevision();
     timeMillis = point.chain().first().getTimeMillis();
     try {
-      var unused = point.chain().read(this::apply);
+      point.chain().read(this::apply);
     } catch (BackupException corruption) {
       if (completeRevision < point.revision()) {
         throw corruption;

@@ -203,7 +203,7 @@ public final class SnapshotRestorer {
         case 1 -> id = fields.readInt64();
         case 2 -> ttl = fields.readInt64();
         default -> {
-          var unused = fields.skipField(tag);
+          var _ = fields.skipField(tag);
         }
       }
     }

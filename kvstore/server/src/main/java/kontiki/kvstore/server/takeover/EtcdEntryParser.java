@@ -71,7 +71,7 @@ final class EtcdEntryParser {
     for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
       int number = WireFormat.getTagFieldNumber(tag);
       if (WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-        var unused = fields.skipField(tag);
+        var _ = fields.skipField(tag);
         continue;
       }
       ByteString value = fields.readBytes();
@@ -98,7 +98,7 @@ final class EtcdEntryParser {
         case 2 -> user = fields.readStringRequireUtf8();
         case 3 -> revision = fields.readUInt64();
         default -> {
-          var unused = fields.skipField(tag);
+          var _ = fields.skipField(tag);
         }
       }
     }
@@ -175,7 +175,7 @@ final class EtcdEntryParser {
         case 1 -> published.setID(fields.readUInt64());
         case 2 -> attributes(fields.readBytes().newCodedInput(), published);
         default -> {
-          var unused = fields.skipField(tag);
+          var _ = fields.skipField(tag);
         }
       }
     }
@@ -190,7 +190,7 @@ final class EtcdEntryParser {
         case 1 -> published.setName(fields.readStringRequireUtf8());
         case 2 -> published.addClientURLs(fields.readStringRequireUtf8());
         default -> {
-          var unused = fields.skipField(tag);
+          var _ = fields.skipField(tag);
         }
       }
     }
@@ -208,7 +208,7 @@ final class EtcdEntryParser {
         case 3 -> path = fields.readStringRequireUtf8();
         case 4 -> value = fields.readStringRequireUtf8();
         default -> {
-          var unused = fields.skipField(tag);
+          var _ = fields.skipField(tag);
         }
       }
     }
@@ -240,7 +240,7 @@ final class EtcdEntryParser {
         case 3 -> id = fields.readUInt64();
         case 4 -> context = fields.readBytes();
         default -> {
-          var unused = fields.skipField(tag);
+          var _ = fields.skipField(tag);
         }
       }
     }

@@ -60,7 +60,7 @@ final class EtcdLogReplayer {
     long index = store.state().appliedIndex() + 1;
     long term = store.state().appliedTerm();
     Entry entry = new Entry(new Entry.Origin(0, 0, term), 0, List.of(command));
-    var unused = store.apply(index, term, entry, false);
+    var _ = store.apply(index, term, entry, false);
   }
 
   private Command normalize(Command command) {

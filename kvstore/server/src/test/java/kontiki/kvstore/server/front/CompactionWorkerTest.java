@@ -65,7 +65,7 @@ class CompactionWorkerTest {
       commands.add(new Command.Put(PutRequest.newBuilder().setKey(KEY).build()));
     }
     commands.add(new Command.Compact(revision));
-    var unused = store.apply(1, 1, new Entry(new Entry.Origin(2, 1, 1), 0, commands), false);
+    var _ = store.apply(1, 1, new Entry(new Entry.Origin(2, 1, 1), 0, commands), false);
     return store;
   }
 }

@@ -36,7 +36,7 @@ final class StoreReset {
     LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(side.channel(1));
     for (LeaseStatus lease :
         leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList()) {
-      var unused = leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease.getID()).build());
+      leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease.getID()).build());
     }
     KeyRange all = KeyRange.all();
     return KVGrpc.newBlockingStub(side.channel(1))

@@ -169,7 +169,7 @@ public final class RatisRegister implements ReplicatedRegister {
           return name;
         }
       }
-      boolean unused = NEVER.await(1, TimeUnit.MILLISECONDS);
+      NEVER.await(1, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -196,7 +196,7 @@ class StoreStateMachineTest implements ApplyListener {
   private CompletableFuture<TermIndex> offer(StoreDirectory files) {
     try (MvccStore other =
         new MvccStore(RocksEngine.open(files.newIncoming(), RocksSettings.TINY), IDS)) {
-      var unused = other.skip(offered, 1);
+      var _ = other.skip(offered, 1);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -83,7 +83,7 @@ public final class ClusterReconfigurer {
     to.write(DataDirLayout.ACTIVE_SPEC);
     if (from.outbound() != to.outbound()) {
       OutboundAccess.apply(to);
-      List<String> unused = IptablesFirewall.allow(to);
+      IptablesFirewall.allow(to);
       NodeResolvConf.write(to);
       FirewallAdvice.internal(to).forEach(advice -> printer.step("warning: " + advice.text()));
       printer.step(to.outbound() ? "nodes have outbound access" : "nodes are isolated");

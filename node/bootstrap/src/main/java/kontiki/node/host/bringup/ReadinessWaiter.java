@@ -212,7 +212,7 @@ final class ReadinessWaiter {
     Thread.ofVirtual()
         .start(() -> {
           try {
-            List<Path> unused = images.value();
+            var _ = images.value();
             if (!ConditionPoller.until(TIMEOUT, () -> BuiltInImageImporter.arePresent(spec))) {
               throw new IOException("see " + layout.log(ProcessTopology.SUPERVISOR));
             }

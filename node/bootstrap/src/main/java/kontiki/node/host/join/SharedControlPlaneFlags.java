@@ -28,8 +28,7 @@ public final class SharedControlPlaneFlags {
       shared = shared.with(component, arguments.of(component));
     }
     String text = new String(Json.writeIndented(shared.toJson()), StandardCharsets.UTF_8);
-    ConfigMap unused =
-        configMaps(api).mergePatch(KubeadmConfigMap.NAME, Map.of("data", Map.of(KEY, text)));
+    configMaps(api).mergePatch(KubeadmConfigMap.NAME, Map.of("data", Map.of(KEY, text)));
   }
 
   /** Returns the flags that a joining node inherits. A worker inherits none. */

@@ -111,7 +111,7 @@ public final class ControlPlaneRemover {
                 + ProgramName.NAME
                 + " reset' there instead; nothing was changed");
       }
-      boolean unused = members.leave(lost.getFirst().getPeerURLs(0));
+      members.leave(lost.getFirst().getPeerURLs(0));
       if (node.isPresent()) {
         boolean deleted = api.resource(Node.class).deleteIfPresent(name, DeleteOptions.DEFAULT);
         LOG.debug("node={} deleted={}", name, deleted);

@@ -357,20 +357,19 @@ public final class EtcdMembership implements AutoCloseable {
   private static void applyChange(
       String failure, Duration timeout, EtcdError alreadyDone, Supplier<Message> request)
       throws IOException, InterruptedException {
-    Optional<Message> unused =
-        withRetries(
-            failure,
-            timeout,
-            () -> {
-              try {
-                return Optional.of(request.get());
-              } catch (StatusRuntimeException e) {
-                if (alreadyDone.message().equals(e.getStatus().getDescription())) {
-                  return Optional.empty();
-                }
-                throw e;
-              }
-            });
+    withRetries(
+        failure,
+        timeout,
+        () -> {
+          try {
+            return Optional.of(request.get());
+          } catch (StatusRuntimeException e) {
+            if (alreadyDone.message().equals(e.getStatus().getDescription())) {
+              return Optional.empty();
+            }
+            throw e;
+          }
+        });
   }
 
   /** Retries a request while it fails with a transient error. */

@@ -272,7 +272,6 @@ public final class BootstrapResourceWriter {
         collectionPath
             + object.ensureObject("metadata").string("name", "")
             + "?fieldManager=kontiki-init&force=true";
-    byte[] unused =
-        api.send(ApiRequest.of("PATCH", path, PatchType.APPLY.contentType(), Json.write(object)));
+    api.send(ApiRequest.of("PATCH", path, PatchType.APPLY.contentType(), Json.write(object)));
   }
 }

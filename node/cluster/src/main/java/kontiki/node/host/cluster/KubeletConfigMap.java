@@ -36,8 +36,7 @@ public final class KubeletConfigMap {
 
   /** Stores a KubeletConfiguration for nodes that join later. */
   public static void publishCommonConfig(ApiClient api, String document) {
-    ConfigMap unused =
-        configMaps(api).mergePatch(NAME, Map.of("data", Map.of(COMMON_KEY, document)));
+    configMaps(api).mergePatch(NAME, Map.of("data", Map.of(COMMON_KEY, document)));
   }
 
   /**

@@ -49,7 +49,7 @@ class ApiServerListTest {
     Set<String> first = new HashSet<>();
     for (int node = 0; node < 50; node++) {
       ClusterSpec spec = machine("node-" + node, 0, "10.0.0.1:6443");
-      boolean unused = ApiServerList.write(spec.layout(), THREE);
+      var _ = ApiServerList.write(spec.layout(), THREE);
       List<String> servers = ApiServerList.read(spec);
       assertThat(servers).containsExactlyInAnyOrderElementsOf(THREE);
       first.add(servers.getFirst());
@@ -61,7 +61,7 @@ class ApiServerListTest {
   @Test
   void keepsJoinEndpointAsLastResort() throws IOException {
     ClusterSpec spec = machine("n", 0, "k8s.example.org:443");
-    boolean unused = ApiServerList.write(spec.layout(), THREE);
+    var _ = ApiServerList.write(spec.layout(), THREE);
     assertThat(ApiServerList.read(spec)).hasSize(4).endsWith("k8s.example.org:443");
   }
 }

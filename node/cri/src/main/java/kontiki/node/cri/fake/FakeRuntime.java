@@ -297,7 +297,7 @@ public final class FakeRuntime implements CriRuntime {
 
   @Override
   public synchronized String portForward(String sandboxId, List<Integer> ports) {
-    var unused = sandbox(sandboxId);
+    var _ = sandbox(sandboxId);
     throw noStreaming();
   }
 

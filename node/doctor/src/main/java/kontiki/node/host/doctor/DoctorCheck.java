@@ -81,7 +81,7 @@ final class DoctorCheck {
   }
 
   void whenDone(Runnable action) {
-    CompletableFuture<Void> unused = result.thenRun(action);
+    var _ = result.thenRun(action);
   }
 
   String name() {

@@ -66,12 +66,12 @@ final class AuthRequest implements BackendConnectionPool.ConnectCallback, Backen
   @Override
   public void onConnected(Channel connection) {
     if (isDone) {
-      var unused = connection.close();
+      var _ = connection.close();
       return;
     }
     channel = connection;
     BackendHandler.send(connection, head, this);
-    var unused = connection.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+    var _ = connection.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
     connection.read();
   }
 

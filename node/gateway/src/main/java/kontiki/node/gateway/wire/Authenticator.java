@@ -53,7 +53,7 @@ final class Authenticator {
       authenticateExternally();
       return;
     }
-    var unused =
+    var _ =
         gateway
             .passwords()
             .check(

@@ -49,7 +49,7 @@ final class BackendChannelInitializer extends ChannelInitializer<Channel> {
     } else {
       // A backend may respond and close before it has read the request. The failed write must not
       // close the connection before that response is read.
-      var unused = channel.config().setAutoRead(false).setAutoClose(false);
+      channel.config().setAutoRead(false).setAutoClose(false);
       pipeline.addLast(
           new HttpRequestEncoder(),
           new ResponseDecoder(),
@@ -62,7 +62,7 @@ final class BackendChannelInitializer extends ChannelInitializer<Channel> {
   static final class StreamInitializer extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
-      var unused = channel.config().setAutoRead(false);
+      channel.config().setAutoRead(false);
       channel
           .pipeline()
           .addLast(

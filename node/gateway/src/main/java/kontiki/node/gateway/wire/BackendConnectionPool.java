@@ -121,7 +121,7 @@ final class BackendConnectionPool {
       attempt(order(backend.endpoints(), request).iterator(), request, "none");
       return;
     }
-    var unused =
+    var _ =
         resolver
             .resolve(backend.endpoints().getFirst(), backend.lookup().get())
             .whenCompleteAsync(
@@ -180,7 +180,7 @@ final class BackendConnectionPool {
         request.options.http2
             ? http2Connection(key, request.options)
             : connect(key, request.options);
-    var unused =
+    var _ =
         connection.addListener(done -> {
           SslHandler tls = connection.channel().pipeline().get(SslHandler.class);
           if (!connection.isSuccess()) {
@@ -190,7 +190,7 @@ final class BackendConnectionPool {
           } else {
             // No other handler reads before the handshake completes.
             connection.channel().pipeline().context(tls).read();
-            var unusedToo =
+            var _ =
                 tls.handshakeFuture()
                     .addListener(handshake -> {
                       if (handshake.isSuccess()) {
@@ -284,7 +284,7 @@ final class BackendConnectionPool {
         new Http2StreamChannelBootstrap(connection)
             .handler(new BackendChannelInitializer.StreamInitializer())
             .open();
-    var unused =
+    var _ =
         stream.addListener(done -> {
           if (stream.isSuccess()) {
             request.callback.onConnected(stream.getNow());
@@ -309,7 +309,7 @@ final class BackendConnectionPool {
     if (isReusable && (decoder == null || decoder.isReusable())) {
       returnToPool(channel);
     } else {
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 
@@ -379,7 +379,7 @@ final class BackendConnectionPool {
       http2Connections.values().stream()
           .flatMap(List::stream)
           .forEach(one -> {
-            var unused = one.channel().close();
+            var _ = one.channel().close();
           });
       http2Connections.clear();
     });

@@ -43,7 +43,7 @@ final class BackendHandler extends ChannelInboundHandlerAdapter {
     if (decoder != null) {
       decoder.expect(head.method());
     }
-    var unused = channel.write(head);
+    var _ = channel.write(head);
   }
 
   /** Detaches the listener. Any further message closes the connection. */
@@ -56,7 +56,7 @@ final class BackendHandler extends ChannelInboundHandlerAdapter {
     if (exchange == null) {
       ReferenceCountUtil.release(message);
       // An unsolicited response.
-      var unused = ctx.close();
+      var _ = ctx.close();
     } else {
       exchange.onBackendMessage(message);
     }
@@ -82,6 +82,6 @@ final class BackendHandler extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     LOG.debug(
         "backend failed address={} cause={}", ctx.channel().remoteAddress(), cause.toString());
-    var unused = ctx.close();
+    var _ = ctx.close();
   }
 }

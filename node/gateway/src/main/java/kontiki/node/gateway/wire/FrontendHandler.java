@@ -116,7 +116,7 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
 
   private void cancelCloseTimer() {
     if (closeTimer != null) {
-      var unused = closeTimer.cancel(false);
+      closeTimer.cancel(false);
       closeTimer = null;
     }
   }
@@ -261,7 +261,7 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   void sendContinue() {
     if (awaitsContinue) {
       awaitsContinue = false;
-      var unused =
+      var _ =
           context()
               .writeAndFlush(
                   new DefaultFullHttpResponse(
@@ -278,7 +278,7 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   }
 
   void write(Object message) {
-    var unused = context().write(message);
+    var _ = context().write(message);
   }
 
   void flush() {
@@ -331,7 +331,7 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   void close() {
     cancelCloseTimer();
     isClosing = true;
-    var unused =
+    var _ =
         client.multiplexed()
             ? context().close()
             : context()
@@ -343,7 +343,7 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   void abort() {
     recordMetrics(service(exchange));
     exchange = null;
-    var unused = context().close();
+    var _ = context().close();
   }
 
   @Override
@@ -386,6 +386,6 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     LOG.debug("connection failed client={} cause={}", client.address(), cause.toString());
     // A request in flight is notified when the connection closes.
-    var unused = ctx.close();
+    var _ = ctx.close();
   }
 }

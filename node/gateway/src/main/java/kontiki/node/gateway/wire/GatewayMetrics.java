@@ -45,7 +45,7 @@ final class GatewayMetrics {
 
   /** Registers the gauge of open client connections. */
   void registerConnectionGauge(IntSupplier plain, IntSupplier secure) {
-    var unused =
+    var _ =
         GaugeWithCallback.builder()
             .name("kontiki_gateway_connections")
             .help("Open client connections.")

@@ -154,11 +154,11 @@ public final class GatewayServer implements AutoCloseable {
         .execute(() -> {
           if (channel.pipeline().get(Http2FrameCodec.class) != null) {
             // The codec sends GOAWAY and waits for its streams.
-            var unused = channel.close();
+            var _ = channel.close();
           } else if (channel.pipeline().get(FrontendHandler.class) != null) {
             channel.pipeline().fireUserEventTriggered(FrontendHandler.Drain.NOW);
           } else {
-            var unused = channel.close();
+            var _ = channel.close();
           }
         });
   }

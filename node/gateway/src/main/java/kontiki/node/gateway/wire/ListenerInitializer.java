@@ -70,11 +70,11 @@ final class ListenerInitializer extends ChannelInitializer<Channel> {
   protected void initChannel(Channel channel) {
     if (channels.size() >= gateway.limits().maxConnections()) {
       LOG.warn("refused a connection, {} are open", gateway.limits().maxConnections());
-      var unused = channel.close();
+      var _ = channel.close();
       return;
     }
     channels.add(channel);
-    var unused = channel.closeFuture().addListener(closed -> channels.remove(channel));
+    var _ = channel.closeFuture().addListener(closed -> channels.remove(channel));
     ChannelPipeline pipeline =
         channel
             .pipeline()
@@ -117,9 +117,9 @@ final class ListenerInitializer extends ChannelInitializer<Channel> {
                   .build(),
               new Http2MultiplexHandler(new StreamInitializer(client, routers)));
       int increment = CONNECTION_WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE;
-      var unused = ctx.channel().writeAndFlush(new DefaultHttp2WindowUpdateFrame(increment));
+      var _ = ctx.channel().writeAndFlush(new DefaultHttp2WindowUpdateFrame(increment));
     } else {
-      var unused = ctx.channel().config().setAutoRead(false);
+      ctx.channel().config().setAutoRead(false);
       HttpDecoderConfig sizes =
           new HttpDecoderConfig()
               .setMaxInitialLineLength(gateway.limits().maxHeaderBytes())
@@ -144,7 +144,7 @@ final class ListenerInitializer extends ChannelInitializer<Channel> {
 
     @Override
     protected void initChannel(Channel stream) {
-      var unused = stream.config().setAutoRead(false);
+      stream.config().setAutoRead(false);
       stream
           .pipeline()
           .addLast(
@@ -179,7 +179,7 @@ final class ListenerInitializer extends ChannelInitializer<Channel> {
           "TLS handshake failed client={} cause={}",
           ctx.channel().remoteAddress(),
           cause.toString());
-      var unused = ctx.close();
+      var _ = ctx.close();
     }
 
     @Override
@@ -196,7 +196,7 @@ final class ListenerInitializer extends ChannelInitializer<Channel> {
 
     @Override
     protected void channelIdle(ChannelHandlerContext ctx, IdleStateEvent event) {
-      var unused = ctx.close();
+      var _ = ctx.close();
     }
   }
 }

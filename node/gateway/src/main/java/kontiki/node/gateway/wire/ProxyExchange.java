@@ -123,13 +123,13 @@ final class ProxyExchange
   @Override
   public void onConnected(Channel channel) {
     if (isDone) {
-      var unused = channel.close();
+      var _ = channel.close();
       return;
     }
     backendChannel = channel;
     BackendHandler.send(channel, head, this);
     if (frontend.requestEnded()) {
-      var unusedEnd = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+      var _ = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
       awaitResponse();
     } else {
       channel.flush();
@@ -213,7 +213,7 @@ final class ProxyExchange
       return;
     }
     boolean isLast = message instanceof LastHttpContent;
-    var unused = channel.writeAndFlush(message);
+    var _ = channel.writeAndFlush(message);
     if (isDone) {
       return;
     }
@@ -353,7 +353,7 @@ final class ProxyExchange
       isTunnel = true;
       timers.request.stop();
       timers.attempt.stop();
-      var unused = channel.pipeline().remove(HttpRequestEncoder.class);
+      var _ = channel.pipeline().remove(HttpRequestEncoder.class);
       frontend.becomeTunnel();
       frontend.read();
       readBackend(channel);

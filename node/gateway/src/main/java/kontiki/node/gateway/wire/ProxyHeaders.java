@@ -146,7 +146,7 @@ final class ProxyHeaders {
       if (HttpSyntax.isFramingHeader(change.name())) {
         continue;
       }
-      var unused =
+      var _ =
           switch (change.operation()) {
             case SET -> headers.set(change.name(), change.value());
             case ADD -> headers.add(change.name(), change.value());

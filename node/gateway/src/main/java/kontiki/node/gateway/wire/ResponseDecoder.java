@@ -84,7 +84,7 @@ final class ResponseDecoder extends ByteToMessageDecoder {
     switch (state) {
       case IDLE -> {
         in.skipBytes(in.readableBytes());
-        var unused = ctx.close();
+        var _ = ctx.close();
       }
       case BROKEN -> in.skipBytes(in.readableBytes());
       case TUNNEL -> out.add(in.readRetainedSlice(in.readableBytes()));

@@ -34,7 +34,7 @@ final class TimeoutTimer {
 
   void stop() {
     if (pending != null) {
-      var unused = pending.cancel(false);
+      pending.cancel(false);
       pending = null;
     }
   }

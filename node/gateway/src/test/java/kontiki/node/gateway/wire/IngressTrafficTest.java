@@ -262,7 +262,7 @@ class IngressTrafficTest {
           forward(pod.address(), Optional.empty(), Optional.of(Duration.ofMillis(50))),
           RoutePolicy.NONE);
       int size = 32 << 20;
-      var unused =
+      var _ =
           executor.submit(() -> {
             socket
                 .getOutputStream()

@@ -25,11 +25,11 @@ final class RawBackend implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
   RawBackend(UnaryOperator<String> respond) throws IOException {
-    var unused =
+    var _ =
         threads.submit(() -> {
           while (true) {
             Socket socket = server.accept();
-            var unusedToo = threads.submit(() -> serve(socket, respond));
+            var _ = threads.submit(() -> serve(socket, respond));
           }
         });
   }

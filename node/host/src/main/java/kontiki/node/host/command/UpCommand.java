@@ -16,7 +16,6 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.IngressConfig;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.NetworkDefaults;
-import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.UserKubeconfig;
@@ -132,7 +131,7 @@ public final class UpCommand implements Callable<Integer> {
       ClusterSpec prepared =
           ClusterLocator.find(directory)
               .orElseThrow(() -> new IOException("there is no cluster in " + directory));
-      boolean unused = registries.save(prepared);
+      registries.save(prepared);
       SupervisorProcess.replace(prepared);
       return 0;
     }
@@ -143,10 +142,10 @@ public final class UpCommand implements Callable<Integer> {
   }
 
   private void checkOptions() throws IOException {
-    Optional<PodNetworkMode> unusedMode = podNetwork.mode();
+    var _ = podNetwork.mode();
     proxyMode.check();
     registries.check();
-    NetworkSpec unusedSite = ipFamily.networkSpec();
+    var _ = ipFamily.networkSpec();
     if (nodes != null && (nodes < 1 || nodes > NetworkDefaults.MAX_NODES)) {
       throw usageError("--nodes " + nodes + ": use 1 to " + NetworkDefaults.MAX_NODES);
     }

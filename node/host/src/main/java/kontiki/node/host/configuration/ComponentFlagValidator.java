@@ -119,7 +119,7 @@ public final class ComponentFlagValidator {
         var _ = options.authorizers();
       }
       case KubeletConfigFlags options -> {
-        var _ = options.read(options.loadFiles());
+        options.read(options.loadFiles());
       }
       default -> {}
     }

@@ -30,7 +30,7 @@ final class KubeletConfigTranslator {
     });
     JsonObject unsupported = settings.deepCopy();
     try {
-      KubeletSettings unused = KubeletSettings.of(unsupported);
+      var _ = KubeletSettings.of(unsupported);
     } catch (IllegalArgumentException invalid) {
       translation.ignored().add("all of " + KIND + " (" + invalid.getMessage() + ")");
       return;

@@ -238,11 +238,10 @@ final class ControlPlaneJoin {
     } finally {
       promoter.interrupt();
     }
-    Node unused =
-        api.resource(Node.class)
-            .mergePatch(
-                network.node(),
-                Map.of("metadata", Map.of("labels", Map.of(InitCommand.CONTROL_PLANE_LABEL, ""))));
+    api.resource(Node.class)
+        .mergePatch(
+            network.node(),
+            Map.of("metadata", Map.of("labels", Map.of(InitCommand.CONTROL_PLANE_LABEL, ""))));
     return joined;
   }
 }

@@ -32,7 +32,6 @@ import kontiki.node.host.machine.PreflightChecks;
 import kontiki.node.host.phase.InitPhase;
 import kontiki.node.host.phase.InitPhaseFlags;
 import kontiki.node.host.supervise.ClusterLocator;
-import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.DurationFlag;
@@ -246,12 +245,12 @@ public final class InitCommand implements Callable<Integer> {
    */
   void checkArguments() {
     if (token != null) {
-      BootstrapToken unused = BootstrapToken.parse(token);
+      var _ = BootstrapToken.parse(token);
     }
     if (loadBalancerPool != null) {
-      LoadBalancerAddressPool unused = LoadBalancerAddressPool.of(loadBalancerPool);
+      var _ = LoadBalancerAddressPool.of(loadBalancerPool);
     }
-    Optional<PodNetworkMode> unusedMode = podNetwork.mode();
+    var _ = podNetwork.mode();
     proxyMode.check();
     UploadCertsCommand.check(spec, certificateKey);
     if (endpoint != null && !endpoint.matches(ApiServerList.HOST_PATTERN + "(:[0-9]{1,5})?")) {

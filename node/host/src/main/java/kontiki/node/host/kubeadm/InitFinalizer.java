@@ -1,7 +1,6 @@
 package kontiki.node.host.kubeadm;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -127,12 +126,10 @@ final class InitFinalizer {
       }
     }
     if (phases.contains(InitPhase.MARK_CONTROL_PLANE)) {
-      Node unused =
-          api.resource(Node.class)
-              .mergePatch(
-                  network.node(),
-                  Map.of(
-                      "metadata", Map.of("labels", Map.of(InitCommand.CONTROL_PLANE_LABEL, ""))));
+      api.resource(Node.class)
+          .mergePatch(
+              network.node(),
+              Map.of("metadata", Map.of("labels", Map.of(InitCommand.CONTROL_PLANE_LABEL, ""))));
     }
   }
 
@@ -145,7 +142,7 @@ final class InitFinalizer {
 
   private BootstrapToken createToken(ApiClient api) throws IOException {
     BootstrapToken token = token();
-    Secret unused = TokenCommand.create(api, token);
+    TokenCommand.create(api, token);
     return token;
   }
 

@@ -355,7 +355,7 @@ public final class JoinCommand implements Callable<Integer> {
       }
     }
     try {
-      Optional<BootstrapToken> unused = Optional.ofNullable(token).map(BootstrapToken::parse);
+      var _ = Optional.ofNullable(token).map(BootstrapToken::parse);
     } catch (IllegalArgumentException invalid) {
       throw usageError("--token: " + invalid.getMessage());
     }

@@ -213,7 +213,7 @@ public final class ResetCommand implements Callable<Integer> {
   /** Deletes the Node object. A failure is only a warning, because the user can delete it later. */
   private void deleteNode(KubeConfig others, String node) {
     try (ApiClient api = ApiClient.connect(others)) {
-      boolean unused = api.resource(Node.class).deleteIfPresent(node, DeleteOptions.DEFAULT);
+      api.resource(Node.class).deleteIfPresent(node, DeleteOptions.DEFAULT);
     } catch (ApiException failure) {
       spec.commandLine()
           .getErr()

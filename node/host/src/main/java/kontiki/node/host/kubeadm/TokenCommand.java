@@ -194,7 +194,7 @@ public final class TokenCommand extends GroupCommand {
       }
       try (ApiClient api = ApiClient.connect(config(spec, kubeconfig))) {
         String line = printCommand ? command(target(api), created) : created.text();
-        Secret unused = create(api, created);
+        create(api, created);
         spec.commandLine().getOut().println(line);
       }
       return 0;
@@ -277,10 +277,9 @@ public final class TokenCommand extends GroupCommand {
         maps.find(ClusterInfo.NAME).map(map -> map.getData().get(ClusterInfo.KUBECONFIG));
     if (content.isPresent() && token.usages().contains(BootstrapToken.SIGNING)) {
       String signature = DetachedSignature.sign(content.get(), token.id(), token.secret());
-      ConfigMap unused =
-          maps.mergePatch(
-              ClusterInfo.NAME,
-              Map.of("data", Map.of(ClusterInfo.SIGNATURE_PREFIX + token.id(), signature)));
+      maps.mergePatch(
+          ClusterInfo.NAME,
+          Map.of("data", Map.of(ClusterInfo.SIGNATURE_PREFIX + token.id(), signature)));
     }
   }
 

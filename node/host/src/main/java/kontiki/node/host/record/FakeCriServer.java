@@ -84,7 +84,7 @@ final class FakeCriServer implements AutoCloseable {
   @Override
   public void close() {
     server.shutdownNow();
-    var unused = loop.shutdownGracefully();
+    var _ = loop.shutdownGracefully();
   }
 
   private static <T> void respond(StreamObserver<T> observer, T value) {

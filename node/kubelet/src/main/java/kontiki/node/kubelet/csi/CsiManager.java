@@ -129,7 +129,7 @@ public final class CsiManager implements AutoCloseable {
     }
     try {
       if (!lastNodeUid.equals(self.get().getMetadata().getUid())) {
-        var _ = nodeInfo.ensureCsiNode(self.get());
+        nodeInfo.ensureCsiNode(self.get());
         lastNodeUid = self.get().getMetadata().getUid();
       }
       pluginWatcher.reconcile(self.get());

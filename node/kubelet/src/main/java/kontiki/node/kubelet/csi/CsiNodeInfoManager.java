@@ -104,9 +104,8 @@ final class CsiNodeInfoManager {
   private void patchNode(Node node, Map<String, String> labels) {
     Map<String, Object> annotations = new TreeMap<>();
     annotations.put(NODE_ID_ANNOTATION, nodeIds.isEmpty() ? null : Json.text(nodeIds));
-    var _ =
-        nodes.mergePatch(
-            node.getMetadata().getName(),
-            Map.of("metadata", Map.of("labels", labels, "annotations", annotations)));
+    nodes.mergePatch(
+        node.getMetadata().getName(),
+        Map.of("metadata", Map.of("labels", labels, "annotations", annotations)));
   }
 }

@@ -140,7 +140,7 @@ public final class MirrorPodManager implements PodStatusSink, AutoCloseable {
       write(
           mirror,
           () -> {
-            boolean unused = pods(mirror).deleteIfPresent(mirror.getMetadata().getName(), options);
+            pods(mirror).deleteIfPresent(mirror.getMetadata().getName(), options);
           });
     }
     for (Pod pod : changes.creations) {

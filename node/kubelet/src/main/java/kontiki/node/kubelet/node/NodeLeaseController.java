@@ -66,11 +66,10 @@ public final class NodeLeaseController implements AutoCloseable {
     try {
       Optional<Lease> current = leases.find(nodeName);
       if (current.isPresent()) {
-        Lease unused =
-            leases.update(
-                new LeaseBuilder(current.get()).editSpec().withRenewTime(now).endSpec().build());
+        leases.update(
+            new LeaseBuilder(current.get()).editSpec().withRenewTime(now).endSpec().build());
       } else {
-        Lease unused = leases.create(lease(owner.get(), now));
+        leases.create(lease(owner.get(), now));
       }
       lastLoggedError = "";
       return true;

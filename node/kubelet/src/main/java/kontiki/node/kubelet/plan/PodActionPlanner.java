@@ -166,7 +166,7 @@ public final class PodActionPlanner {
     ContainerInstance run = input.runs.newest(container.getName());
     if (run != null && run.running()) {
       boolean restarts = PodSpecContainers.restartPolicy(input.spec) != RestartPolicy.NEVER;
-      boolean unused = killIfNeeded(container, run, restarts);
+      killIfNeeded(container, run, restarts);
       return false;
     }
     if (!shouldRun(run)) {

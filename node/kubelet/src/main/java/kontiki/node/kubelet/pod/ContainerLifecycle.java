@@ -107,7 +107,7 @@ final class ContainerLifecycle {
       preStop(pod, new HandlerRunner.Target(container, kill.containerId(), podIp), grace);
     }
     try {
-      boolean unused = predecessors.await(grace - secondsSince(startedAt), TimeUnit.SECONDS);
+      predecessors.await(grace - secondsSince(startedAt), TimeUnit.SECONDS);
     } catch (InterruptedException cancelled) {
       Thread.currentThread().interrupt();
     }

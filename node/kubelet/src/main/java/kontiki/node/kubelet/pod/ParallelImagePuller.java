@@ -111,7 +111,7 @@ final class ParallelImagePuller {
     Instant startedAt = clock.instant();
     for (int i = 0; ; i++) {
       try {
-        String unused =
+        var _ =
             runtime.pullImage(
                 ImageSpec.newBuilder().setImage(image).build(),
                 candidates.get(i),

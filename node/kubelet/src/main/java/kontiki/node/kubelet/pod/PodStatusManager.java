@@ -366,11 +366,10 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
 
   private void delete(String uid, Pod pod) {
     try {
-      boolean unused =
-          client
-              .resource(Pod.class)
-              .inNamespace(pod.getMetadata().getNamespace())
-              .deleteIfPresent(pod.getMetadata().getName(), DeleteOptions.force(uid));
+      client
+          .resource(Pod.class)
+          .inNamespace(pod.getMetadata().getNamespace())
+          .deleteIfPresent(pod.getMetadata().getName(), DeleteOptions.force(uid));
     } catch (ApiException apiError) {
       // A conflict means that another pod now has this name, so this one is already deleted.
       if (!apiError.isConflict()) {

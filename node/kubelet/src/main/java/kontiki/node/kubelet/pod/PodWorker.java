@@ -173,7 +173,7 @@ final class PodWorker implements AutoCloseable {
     Set<String> failedHooks = starter.removeFinishedHooks();
     if (!failedHooks.isEmpty()) {
       backoff.hold(failedHooks);
-      Duration unused = backoff.recordFailure(services.clock().instant());
+      backoff.recordFailure(services.clock().instant());
     }
     PodRuntimeState runs = services.reader().read(uid);
     PodWorkerMailbox.DesiredState desired = mailbox.desired();

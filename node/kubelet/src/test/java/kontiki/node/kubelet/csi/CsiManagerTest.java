@@ -295,27 +295,25 @@ class CsiManagerTest {
   /** Simulates the attach/detach controller and the driver's external attacher. */
   private static void attach(String handle, String volume) {
     String name = VolumeAttachments.name(ATTACHED, handle, KubeletUnderTest.NODE);
-    var _ =
-        client
-            .resource(VolumeAttachment.class)
-            .create(
-                new VolumeAttachmentBuilder()
-                    .withNewMetadata()
-                    .withName(name)
-                    .endMetadata()
-                    .withNewStatus()
-                    .withAttached(true)
-                    .addToAttachmentMetadata("lun", "3")
-                    .endStatus()
-                    .build());
-    var _ =
-        client
-            .resource(Node.class)
-            .mergePatchStatus(
-                KubeletUnderTest.NODE,
-                Map.of(
-                    "status",
-                    Map.of("volumesAttached", List.of(Map.of("name", volume, "devicePath", "")))));
+    client
+        .resource(VolumeAttachment.class)
+        .create(
+            new VolumeAttachmentBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .endMetadata()
+                .withNewStatus()
+                .withAttached(true)
+                .addToAttachmentMetadata("lun", "3")
+                .endStatus()
+                .build());
+    client
+        .resource(Node.class)
+        .mergePatchStatus(
+            KubeletUnderTest.NODE,
+            Map.of(
+                "status",
+                Map.of("volumesAttached", List.of(Map.of("name", volume, "devicePath", "")))));
   }
 
   @Test

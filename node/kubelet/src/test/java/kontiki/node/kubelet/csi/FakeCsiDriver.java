@@ -95,7 +95,7 @@ public final class FakeCsiDriver extends NodeGrpc.NodeImplBase implements AutoCl
   @Override
   public void close() {
     kill();
-    var unused = loop.shutdownGracefully();
+    var _ = loop.shutdownGracefully();
   }
 
   /** Makes the next call with this name fail. */

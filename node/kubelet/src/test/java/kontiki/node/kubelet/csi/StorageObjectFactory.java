@@ -28,21 +28,20 @@ import kontiki.orchestrator.client.volume.VolumeMatch;
 public record StorageObjectFactory(ApiClient client, String driver) {
   /** Creates the CSIDriver object. */
   public void createCsiDriver(boolean attach) {
-    var unused =
-        client
-            .resource(CSIDriver.class)
-            .create(
-                new CSIDriverBuilder()
-                    .withNewMetadata()
-                    .withName(driver)
-                    .endMetadata()
-                    .withNewSpec()
-                    .withAttachRequired(attach)
-                    .withPodInfoOnMount(true)
-                    .withFsGroupPolicy("File")
-                    .withVolumeLifecycleModes("Persistent", "Ephemeral")
-                    .endSpec()
-                    .build());
+    client
+        .resource(CSIDriver.class)
+        .create(
+            new CSIDriverBuilder()
+                .withNewMetadata()
+                .withName(driver)
+                .endMetadata()
+                .withNewSpec()
+                .withAttachRequired(attach)
+                .withPodInfoOnMount(true)
+                .withFsGroupPolicy("File")
+                .withVolumeLifecycleModes("Persistent", "Ephemeral")
+                .endSpec()
+                .build());
   }
 
   /** Creates a bound PVC and PV, both with this name. */
@@ -68,34 +67,32 @@ public record StorageObjectFactory(ApiClient client, String driver) {
                 .endCondition()
                 .endStatus()
                 .build());
-    var unused =
-        client
-            .resource(PersistentVolume.class)
-            .create(
-                new PersistentVolumeBuilder()
-                    .withNewMetadata()
-                    .withName(name)
-                    .endMetadata()
-                    .withNewSpec()
-                    .withCapacity(Map.of("storage", new Quantity("2Gi")))
-                    .withAccessModes("ReadWriteOnce")
-                    .withVolumeMode(mode)
-                    .withClaimRef(VolumeMatch.reference(claim))
-                    .withNewCsi()
-                    .withDriver(driver)
-                    .withVolumeHandle(name)
-                    .withVolumeAttributes(Map.of("kind", "directory"))
-                    .endCsi()
-                    .endSpec()
-                    .build());
+    client
+        .resource(PersistentVolume.class)
+        .create(
+            new PersistentVolumeBuilder()
+                .withNewMetadata()
+                .withName(name)
+                .endMetadata()
+                .withNewSpec()
+                .withCapacity(Map.of("storage", new Quantity("2Gi")))
+                .withAccessModes("ReadWriteOnce")
+                .withVolumeMode(mode)
+                .withClaimRef(VolumeMatch.reference(claim))
+                .withNewCsi()
+                .withDriver(driver)
+                .withVolumeHandle(name)
+                .withVolumeAttributes(Map.of("kind", "directory"))
+                .endCsi()
+                .endSpec()
+                .build());
   }
 
   /** Sets requiresRepublish on the driver. */
   public void requireRepublish() {
-    var unused =
-        client
-            .resource(CSIDriver.class)
-            .mergePatch(driver, Map.of("spec", Map.of("requiresRepublish", true)));
+    client
+        .resource(CSIDriver.class)
+        .mergePatch(driver, Map.of("spec", Map.of("requiresRepublish", true)));
   }
 
   /** Adds a Secret for one kind of call on a volume, such as {@code nodeStage}. */

@@ -226,7 +226,7 @@ class PodLifecycleTest {
 
   @Test
   void activeDeadlineTerminatesPodWithHungHook() {
-    var unused = calls.hold(EXEC, List.of("endless"));
+    var _ = calls.hold(EXEC, List.of("endless"));
     Lifecycle hooks = new LifecycleBuilder().withPostStart(hook("endless")).build();
     kubelet.create(
         "late",

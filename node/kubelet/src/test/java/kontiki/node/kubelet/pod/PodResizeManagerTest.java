@@ -37,8 +37,7 @@ class PodResizeManagerTest {
   private static void requestResize(KubeletUnderTest kubelet, String resource, String amount) {
     Container container = kubelet.pods().get("a").getSpec().getContainers().getFirst();
     container.getResources().getRequests().put(resource, new Quantity(amount));
-    Pod unused =
-        kubelet.pods().mergePatch("a", Map.of("spec", Map.of("containers", List.of(container))));
+    kubelet.pods().mergePatch("a", Map.of("spec", Map.of("containers", List.of(container))));
   }
 
   private static ContainerStatus status(Pod pod) {

@@ -229,15 +229,11 @@ class PodRestrictionsTest {
             Map.of("name", "odd"),
             "spec",
             Map.of("nodeName", KubeletUnderTest.NODE, "priority", "high"));
-    byte[] unused =
-        kubelet
-            .client()
-            .send(
-                ApiRequest.of(
-                    "POST",
-                    "/api/v1/namespaces/default/pods",
-                    "application/json",
-                    Json.write(pod)));
+    kubelet
+        .client()
+        .send(
+            ApiRequest.of(
+                "POST", "/api/v1/namespaces/default/pods", "application/json", Json.write(pod)));
 
     awaitWarning("odd", "cannot read this pod");
     node.ready("next", FakeNode.container().build());

@@ -52,7 +52,7 @@ final class ScriptedServer implements AutoCloseable {
           requests.add(head);
           String response = responses.getOrDefault(head.getFirst().split(" ", 3)[1], status(200));
           client.getOutputStream().write(response.getBytes(StandardCharsets.ISO_8859_1));
-          long unused = in.skip(Long.MAX_VALUE);
+          var _ = in.skip(Long.MAX_VALUE);
         }
       } catch (IOException | UncheckedIOException clientOrTestGone) {
         continue;

@@ -153,7 +153,7 @@ final class ContainerdNode implements AutoCloseable {
         throw new IllegalStateException(
             "containerd is not ready: " + Files.readString(directory.resolve("containerd.log")));
       }
-      boolean unused = containerd.waitFor(20, TimeUnit.MILLISECONDS);
+      containerd.waitFor(20, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -260,7 +260,7 @@ final class ContainerdNode implements AutoCloseable {
       sandboxIds.add(sandbox.getId());
       Instant deadline = Instant.now().plus(TIMEOUT);
       while (!removed(sandbox.getId(), deadline)) {
-        boolean unused = containerd.waitFor(20, TimeUnit.MILLISECONDS);
+        containerd.waitFor(20, TimeUnit.MILLISECONDS);
       }
     }
   }
@@ -347,7 +347,7 @@ final class ContainerdNode implements AutoCloseable {
           all.filter(Files::isDirectory)
               .sorted(Comparator.reverseOrder())
               .forEach(cgroup -> {
-                boolean unused = cgroup.toFile().delete();
+                var _ = cgroup.toFile().delete();
               });
         }
       }
@@ -358,7 +358,7 @@ final class ContainerdNode implements AutoCloseable {
     try (Stream<Path> all = Files.walk(root)) {
       all.sorted(Comparator.reverseOrder())
           .forEach(path -> {
-            boolean unused = path.toFile().delete();
+            var _ = path.toFile().delete();
           });
     }
   }

@@ -175,10 +175,7 @@ class PodSpecEnforcementTest {
     String its = cgroup + "/" + id.replaceFirst("^.*://", "");
     assertThat(memoryLimit(its)).isEqualTo("67108864");
     container.getResources().getLimits().put("memory", new Quantity("96Mi"));
-    Pod unused =
-        kubelet
-            .pods()
-            .mergePatch("growing", Map.of("spec", Map.of("containers", List.of(container))));
+    kubelet.pods().mergePatch("growing", Map.of("spec", Map.of("containers", List.of(container))));
     KubeletUnderTest.await(
         () -> "the memory limit was not raised",
         () -> memoryLimit(its).equals("100663296") && memoryLimit(cgroup).equals("100663296"));

@@ -139,10 +139,7 @@ class StreamsTest {
             .withStdin(true)
             .withTargetContainerName("echo")
             .build();
-    Pod unused =
-        kubelet
-            .pods()
-            .mergePatch("web", Map.of("spec", Map.of("ephemeralContainers", List.of(debug))));
+    kubelet.pods().mergePatch("web", Map.of("spec", Map.of("ephemeralContainers", List.of(debug))));
     kubelet.await(
         "web", "debugging", pod -> state(pod).map(ContainerState::getRunning).isPresent());
     try (SpdyClient client = commands("/attach/default/web/debug?input=1&output=1")) {

@@ -45,7 +45,7 @@ class ObjectVolumeWriterTest {
 
   private void configMap(String name, Map<String, String> data) {
     var maps = node.client().resource(ConfigMap.class).inNamespace("default");
-    var _ = maps.deleteIfPresent(name, DeleteOptions.DEFAULT);
+    maps.deleteIfPresent(name, DeleteOptions.DEFAULT);
     maps.create(
         new ConfigMapBuilder()
             .withNewMetadata()

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -53,7 +52,7 @@ public final class HostImageStore implements AutoCloseable {
     HostImageStore images = new HostImageStore(spec);
     for (NodeImageStore node : images.nodes) {
       try {
-        Optional<Image> unused = node.find(ImageArchive.SANDBOX);
+        var _ = node.find(ImageArchive.SANDBOX);
       } catch (CriException down) {
         images.close();
         throw new IOException(

@@ -57,7 +57,7 @@ public final class HostNetworkSync {
           attempt("DNS forwarder", spec, this::syncForwarder);
           attempt("resolv.conf", spec, NodeResolvConf::write);
         }
-        boolean unused = wakeUps.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        wakeUps.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

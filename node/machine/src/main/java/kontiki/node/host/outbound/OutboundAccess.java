@@ -35,7 +35,7 @@ public final class OutboundAccess {
       }
     }
     if (!spec.outbound()) {
-      List<String> unused = closeHost();
+      closeHost();
     }
   }
 

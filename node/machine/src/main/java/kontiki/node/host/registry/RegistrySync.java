@@ -88,7 +88,7 @@ public final class RegistrySync {
     if (!after.equals(before)) {
       Secret secret = found.orElseGet(RegistrySync::emptySecret);
       secret.setData(Map.of(KEY, Base64.getEncoder().encodeToString(after.toJson())));
-      Secret unused = found.isPresent() ? secrets.update(secret) : secrets.create(secret);
+      var _ = found.isPresent() ? secrets.update(secret) : secrets.create(secret);
     }
     files.storeClusterSettings(after, change);
   }

@@ -157,7 +157,7 @@ public final class EncryptionKeyRotation {
       try {
         Optional<Secret> secret = namespaced.find(item.name());
         if (secret.isPresent()) {
-          Secret unused = namespaced.update(secret.get());
+          namespaced.update(secret.get());
         }
       } catch (ApiException e) {
         // A conflict or a 404 means that another client has just rewritten or deleted the Secret.

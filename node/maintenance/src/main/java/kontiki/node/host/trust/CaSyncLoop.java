@@ -188,9 +188,7 @@ public final class CaSyncLoop {
     if (node.isPresent()
         && !values.entrySet().stream()
             .allMatch(entry -> entry.getValue().equals(annotationOf(node.get(), entry.getKey())))) {
-      Node unused =
-          api.resource(Node.class)
-              .mergePatch(name, Map.of("metadata", Map.of("annotations", values)));
+      api.resource(Node.class).mergePatch(name, Map.of("metadata", Map.of("annotations", values)));
     }
   }
 

@@ -144,7 +144,7 @@ final class ControlPlaneCaExchange {
 
   /** Writes the Secret. Fails with a conflict if it has changed since it was read. */
   private void write(Optional<Secret> before, Map<String, String> encrypted) {
-    Secret unused =
+    var _ =
         before.isPresent()
             ? secrets.update(new SecretBuilder(before.get()).withData(encrypted).build())
             : secrets.create(

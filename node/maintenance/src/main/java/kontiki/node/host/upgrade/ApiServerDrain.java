@@ -98,7 +98,7 @@ final class ApiServerDrain implements AutoCloseable {
     }
     slice.setEndpoints(others);
     try {
-      EndpointSlice unused = slices.update(slice);
+      slices.update(slice);
     } catch (ApiException e) {
       if (!e.isConflict()) {
         throw e;

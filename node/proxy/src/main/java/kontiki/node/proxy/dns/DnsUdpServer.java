@@ -91,7 +91,7 @@ final class DnsUdpServer implements AutoCloseable {
 
   private void send(byte[] response, SocketAddress client) {
     try {
-      int unused = channel.send(ByteBuffer.wrap(response), client);
+      channel.send(ByteBuffer.wrap(response), client);
     } catch (IOException unreachable) {
       LOG.debug("cannot send a DNS response: {}", unreachable.getMessage());
     }

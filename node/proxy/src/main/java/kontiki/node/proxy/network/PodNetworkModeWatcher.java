@@ -70,7 +70,7 @@ public final class PodNetworkModeWatcher implements AutoCloseable {
   public static void write(ApiClient api, PodNetworkMode mode) {
     Resource<ConfigMap> configMaps = api.resource(ConfigMap.class).inNamespace(NAMESPACE);
     Map<String, String> data = Map.of(KEY, mode.flagValue());
-    ConfigMap unused =
+    var _ =
         configMaps.find(NAME).isPresent()
             ? configMaps.mergePatch(NAME, Map.of("data", data))
             : configMaps.create(

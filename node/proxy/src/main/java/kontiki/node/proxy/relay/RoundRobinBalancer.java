@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 
@@ -52,7 +51,7 @@ final class RoundRobinBalancer {
     if (affinitySeconds > 0) {
       affinities.put(client, new Affinity(endpoint, nowNanos));
       if (affinities.size() > MAX_CLIENTS) {
-        Map.Entry<InetAddress, Affinity> unused = affinities.pollFirstEntry();
+        var _ = affinities.pollFirstEntry();
       }
     }
   }

@@ -24,17 +24,16 @@ class DnsConfigWatcherTest {
     MemoryApi server = new MemoryApi(InstantSource.system(), new Random(1));
     ApiClient api = new ApiClient(server);
     Map<String, String> data = Map.of("upstreamNameservers", "[\"10.0.0.53\"]");
-    var unused =
-        api.resource(ConfigMap.class)
-            .inNamespace("kube-system")
-            .create(
-                new ConfigMapBuilder()
-                    .withNewMetadata()
-                    .withNamespace("kube-system")
-                    .withName("kube-dns")
-                    .endMetadata()
-                    .withData(data)
-                    .build());
+    api.resource(ConfigMap.class)
+        .inNamespace("kube-system")
+        .create(
+            new ConfigMapBuilder()
+                .withNewMetadata()
+                .withNamespace("kube-system")
+                .withName("kube-dns")
+                .endMetadata()
+                .withData(data)
+                .build());
     server.faults((method, path) -> fault);
     BlockingQueue<DnsSettings> reported = new LinkedBlockingQueue<>();
     try (DnsConfigWatcher _ = DnsConfigWatcher.start(api, reported::add)) {

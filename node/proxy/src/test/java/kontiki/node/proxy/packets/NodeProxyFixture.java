@@ -138,7 +138,7 @@ final class NodeProxyFixture implements AutoCloseable {
       assertThat(Duration.ofNanos(System.nanoTime() - start))
           .as("waiting; the proxy reports %s", proxy.syncError())
           .isLessThan(Duration.ofMinutes(1));
-      boolean unused = NEVER.await(20, TimeUnit.MILLISECONDS);
+      NEVER.await(20, TimeUnit.MILLISECONDS);
     }
   }
 

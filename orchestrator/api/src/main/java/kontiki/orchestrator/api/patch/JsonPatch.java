@@ -217,7 +217,7 @@ public final class JsonPatch {
    */
   private static void replace(JsonObject root, List<String> path, @Nullable Object value) {
     if (parent(root, path, "replace") instanceof JsonArray) {
-      Object unused = find(root, path, "replace");
+      var _ = find(root, path, "replace");
       remove(root, path);
     }
     add(root, path, value);

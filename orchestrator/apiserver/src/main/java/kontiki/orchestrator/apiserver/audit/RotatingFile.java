@@ -48,7 +48,7 @@ final class RotatingFile implements AutoCloseable {
     this.file = file.toAbsolutePath();
     this.limits = limits;
     this.clock = clock;
-    var unused = open();
+    var _ = open();
   }
 
   private FileChannel open() throws IOException {

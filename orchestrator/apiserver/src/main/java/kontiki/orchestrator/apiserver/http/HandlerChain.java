@@ -142,7 +142,7 @@ public final class HandlerChain implements HttpHandler {
     AuditContext trail = request.auditTrail();
     if (!trail.isBegun()) {
       request.setUser(User.unknown());
-      var unused = trail.begin(attributes(request), () -> origin(request));
+      var _ = trail.begin(attributes(request), () -> origin(request));
     }
     trail.recordFailure(failure);
     responses.sendError(request, failure);

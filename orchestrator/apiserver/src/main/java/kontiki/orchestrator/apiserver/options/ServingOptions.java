@@ -83,7 +83,7 @@ public final class ServingOptions {
    */
   public @Nullable String advertiseAddress(ServiceCidr serviceCidr) {
     if (advertiseAddress != null) {
-      var unused = FlagValues.address("--advertise-address", advertiseAddress);
+      var _ = FlagValues.address("--advertise-address", advertiseAddress);
       if (IpFamily.of(advertiseAddress) != serviceCidr.family()) {
         // The kube-apiserver message, followed by advice.
         throw new IllegalArgumentException(

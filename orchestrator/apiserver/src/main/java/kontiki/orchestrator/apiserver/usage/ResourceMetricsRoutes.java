@@ -81,7 +81,7 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
       throw ApiErrors.methodNotAllowed();
     }
     // Throws a clear error if no kubelet client certificate is configured.
-    var unused = kubelets.client();
+    var _ = kubelets.client();
     if (info.verb().equals("get")) {
       get(request, type);
     } else {

@@ -70,7 +70,7 @@ class PriorityLevelTest {
         Thread.ofVirtual()
             .start(() -> {
               try {
-                var unused = level.newRequest(1).await(1, LONG);
+                level.newRequest(1).await(1, LONG);
               } catch (InterruptedException e) {
                 over.countDown();
               }

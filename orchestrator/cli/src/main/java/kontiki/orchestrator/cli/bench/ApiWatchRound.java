@@ -126,8 +126,7 @@ final class ApiWatchRound implements AutoCloseable {
     try {
       while (slot < end && number < maxWrites && !progress.isInterrupted()) {
         TimeUnit.NANOSECONDS.sleep(Math.max(0, slot - System.nanoTime()));
-        var _ =
-            requests.update(writer, writer, WriteMarker.text(writer, number, WriteMarker.now()));
+        requests.update(writer, writer, WriteMarker.text(writer, number, WriteMarker.now()));
         number++;
         slot += interval;
       }

@@ -118,14 +118,11 @@ final class BenchTarget implements AutoCloseable {
 
   /** Creates the namespace, and the default ServiceAccount unless the controller already has. */
   void prepare() throws IOException, InterruptedException {
-    var _ = fetch(post("/api/v1/namespaces", "Namespace", namespace));
+    fetch(post("/api/v1/namespaces", "Namespace", namespace));
     try {
-      var _ =
-          fetch(
-              post(
-                  "/api/v1/namespaces/" + namespace + "/serviceaccounts",
-                  "ServiceAccount",
-                  "default"));
+      fetch(
+          post(
+              "/api/v1/namespaces/" + namespace + "/serviceaccounts", "ServiceAccount", "default"));
     } catch (HttpStatusException e) {
       if (e.status() != 409) {
         throw e;
@@ -175,7 +172,7 @@ final class BenchTarget implements AutoCloseable {
   }
 
   void deleteNamespace() throws IOException, InterruptedException {
-    var _ = fetch(request("/api/v1/namespaces/" + namespace).DELETE().build());
+    fetch(request("/api/v1/namespaces/" + namespace).DELETE().build());
   }
 
   @Override

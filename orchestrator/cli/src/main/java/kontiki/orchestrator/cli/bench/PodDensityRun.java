@@ -75,7 +75,7 @@ final class PodDensityRun implements AutoCloseable {
   }
 
   private void send(String path, JsonObject object) {
-    var _ = client.send(ApiRequest.of("POST", path, "application/json", Json.write(object)));
+    client.send(ApiRequest.of("POST", path, "application/json", Json.write(object)));
   }
 
   /** Creates the default ServiceAccount, unless the controller has already done so. */
@@ -175,13 +175,12 @@ final class PodDensityRun implements AutoCloseable {
   /** Deletes the namespace and waits for the pods to be deleted. */
   @Override
   public void close() {
-    var _ =
-        client.send(
-            ApiRequest.of(
-                "DELETE",
-                NAMESPACES + "/" + namespace,
-                "application/json",
-                Json.write(new JsonObject())));
+    client.send(
+        ApiRequest.of(
+            "DELETE",
+            NAMESPACES + "/" + namespace,
+            "application/json",
+            Json.write(new JsonObject())));
     try {
       long end = System.nanoTime() + TIMEOUT.toNanos();
       while (!informer.store().list().isEmpty() && System.nanoTime() < end) {

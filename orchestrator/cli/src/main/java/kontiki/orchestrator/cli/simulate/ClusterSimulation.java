@@ -56,18 +56,12 @@ final class ClusterSimulation implements AutoCloseable {
 
   void run() throws InterruptedException {
     cleanUp("leftovers of an earlier simulation");
-    var _ =
-        api.send(
-            "create namespace",
-            "POST",
-            NAMESPACES,
-            JsonObject.of(
-                "kind",
-                "Namespace",
-                "apiVersion",
-                "v1",
-                "metadata",
-                JsonObject.of("name", NAMESPACE)));
+    api.send(
+        "create namespace",
+        "POST",
+        NAMESPACES,
+        JsonObject.of(
+            "kind", "Namespace", "apiVersion", "v1", "metadata", JsonObject.of("name", NAMESPACE)));
     try {
       registerNodes();
       Future<?> heartbeats = startTask(() -> nodes.runHeartbeats(executor));
@@ -136,7 +130,7 @@ final class ClusterSimulation implements AutoCloseable {
     JsonObject pod = template.deepCopy();
     pod.put("kind", "Pod").put("apiVersion", "v1");
     pod.ensureObject("metadata").put("name", "pod-" + number);
-    var _ = api.send("create pod", "POST", PODS, pod);
+    api.send("create pod", "POST", PODS, pod);
   }
 
   private void createDeployment(JsonObject template) {
@@ -157,7 +151,7 @@ final class ClusterSimulation implements AutoCloseable {
                 JsonObject.of("matchLabels", labels.deepCopy()),
                 "template",
                 template));
-    var _ = api.send("create deployment", "POST", DEPLOYMENTS, deployment);
+    api.send("create deployment", "POST", DEPLOYMENTS, deployment);
   }
 
   private void simulateNodeLoss() throws InterruptedException {
@@ -192,10 +186,10 @@ final class ClusterSimulation implements AutoCloseable {
         startTask(() -> {
           if (options.deployment) {
             JsonObject none = JsonObject.of("spec", JsonObject.of("replicas", 0L));
-            var _ = api.send("scale deployment", "PATCH", DEPLOYMENTS + "/simulated/scale", none);
+            api.send("scale deployment", "PATCH", DEPLOYMENTS + "/simulated/scale", none);
           } else {
             String namespace = NAMESPACES + "/" + NAMESPACE;
-            var _ = api.send("delete namespace", "DELETE", namespace, new JsonObject());
+            api.send("delete namespace", "DELETE", namespace, new JsonObject());
           }
         });
     await("pods deleted", existing, () -> existing - pods.present(), start, deletion);
@@ -237,15 +231,11 @@ final class ClusterSimulation implements AutoCloseable {
   /** Deletes the namespace and all simulated nodes, and waits until the namespace is gone. */
   private void cleanUp(String label) throws InterruptedException {
     progress.begin("removing " + label);
-    var _ =
-        api.trySend(
-            "remove", "DELETE", SimulatedNodes.NODES + SIMULATED_SELECTOR, new JsonObject());
-    var _ =
-        api.trySend(
-            "remove", "DELETE", SimulatedNodes.LEASES + SIMULATED_SELECTOR, new JsonObject());
+    api.trySend("remove", "DELETE", SimulatedNodes.NODES + SIMULATED_SELECTOR, new JsonObject());
+    api.trySend("remove", "DELETE", SimulatedNodes.LEASES + SIMULATED_SELECTOR, new JsonObject());
     if (namespaceExists()) {
-      var _ = api.trySend("remove", "DELETE", PODS + "?gracePeriodSeconds=0", new JsonObject());
-      var _ = api.trySend("remove", "DELETE", NAMESPACES + "/" + NAMESPACE, new JsonObject());
+      api.trySend("remove", "DELETE", PODS + "?gracePeriodSeconds=0", new JsonObject());
+      api.trySend("remove", "DELETE", NAMESPACES + "/" + NAMESPACE, new JsonObject());
     }
     while (namespaceExists()) {
       Thread.sleep(TICK);

@@ -190,9 +190,8 @@ final class SimulatedPods {
   private void remove(String uid, String path) {
     JsonObject options =
         JsonObject.of("gracePeriodSeconds", 0L, "preconditions", JsonObject.of("uid", uid));
-    var _ =
-        retryWhileInStage(
-            uid, Stage.TERMINATING, () -> api.trySend("delete pod", "DELETE", path, options));
+    retryWhileInStage(
+        uid, Stage.TERMINATING, () -> api.trySend("delete pod", "DELETE", path, options));
   }
 
   /**

@@ -191,7 +191,7 @@ public final class LogsCommand implements Callable<Integer> {
     CompletionService<Boolean> streams =
         new ExecutorCompletionService<>(Thread::startVirtualThread);
     for (Source source : sources) {
-      var unused =
+      var _ =
           streams.submit(() -> {
             printLines(session, source);
             return true;

@@ -258,7 +258,7 @@ public final class AttachDetachController extends Controller {
       case AttachStep.Detach detach -> {
         detach.node().ifPresent(node -> updateVolumesAttached(node, plan.volume(), false));
         String attachment = detach.attachment().getMetadata().getName();
-        var _ = attachments.deleteIfPresent(attachment, DeleteOptions.DEFAULT);
+        attachments.deleteIfPresent(attachment, DeleteOptions.DEFAULT);
         idleSince.remove(attachment);
         return null;
       }
@@ -298,20 +298,19 @@ public final class AttachDetachController extends Controller {
   private void attach(PersistentVolume volume, String node) {
     var csi = volume.getSpec().getCsi();
     try {
-      var _ =
-          attachments.create(
-              new VolumeAttachmentBuilder()
-                  .withNewMetadata()
-                  .withName(VolumeAttachments.name(csi.getDriver(), csi.getVolumeHandle(), node))
-                  .endMetadata()
-                  .withNewSpec()
-                  .withAttacher(csi.getDriver())
-                  .withNodeName(node)
-                  .withNewSource()
-                  .withPersistentVolumeName(volume.getMetadata().getName())
-                  .endSource()
-                  .endSpec()
-                  .build());
+      attachments.create(
+          new VolumeAttachmentBuilder()
+              .withNewMetadata()
+              .withName(VolumeAttachments.name(csi.getDriver(), csi.getVolumeHandle(), node))
+              .endMetadata()
+              .withNewSpec()
+              .withAttacher(csi.getDriver())
+              .withNodeName(node)
+              .withNewSource()
+              .withPersistentVolumeName(volume.getMetadata().getName())
+              .endSource()
+              .endSpec()
+              .build());
     } catch (ApiException e) {
       if (!e.isAlreadyExists()) {
         throw e;
@@ -331,8 +330,7 @@ public final class AttachDetachController extends Controller {
       all.add(new AttachedVolume("", volume));
     }
     // Write even if nothing changes: the API server returns a conflict if the cached node is stale.
-    var _ =
-        nodes.updateStatus(
-            new NodeBuilder(node).editStatus().withVolumesAttached(all).endStatus().build());
+    nodes.updateStatus(
+        new NodeBuilder(node).editStatus().withVolumesAttached(all).endStatus().build());
   }
 }

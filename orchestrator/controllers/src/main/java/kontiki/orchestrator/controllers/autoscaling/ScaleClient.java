@@ -63,7 +63,6 @@ final class ScaleClient {
   void update(TargetScale found, int replicas) {
     Scale desired = Json.copy(found.scale(), Scale.class);
     desired.getSpec().setReplicas(replicas);
-    var unused =
-        client.send(ApiRequest.of("PUT", found.path(), "application/json", Json.write(desired)));
+    client.send(ApiRequest.of("PUT", found.path(), "application/json", Json.write(desired)));
   }
 }

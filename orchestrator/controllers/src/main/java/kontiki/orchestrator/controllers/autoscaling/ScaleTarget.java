@@ -28,7 +28,7 @@ record ScaleTarget(
       return Optional.of(new Cause("SelectorRequired", "selector is required"));
     }
     try {
-      var unused = LabelSelector.parse(selector);
+      var _ = LabelSelector.parse(selector);
     } catch (IllegalArgumentException e) {
       return Optional.of(
           new Cause(

@@ -134,6 +134,6 @@ public final class CsrApprovingController extends Controller {
             .endCondition()
             .endStatus()
             .build();
-    byte[] unused = requests.subresource("PUT", csr.getMetadata().getName(), "approval", approved);
+    requests.subresource("PUT", csr.getMetadata().getName(), "approval", approved);
   }
 }

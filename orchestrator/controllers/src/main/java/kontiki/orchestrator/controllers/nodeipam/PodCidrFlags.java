@@ -74,7 +74,7 @@ public final class PodCidrFlags {
    */
   public static Optional<String> problem(String clusterCidr) {
     try {
-      List<PodCidrSet> unused = PodCidrSet.parseAll(clusterCidr, PodCidrFlags::defaultMask);
+      var _ = PodCidrSet.parseAll(clusterCidr, PodCidrFlags::defaultMask);
       return Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.of(String.valueOf(e.getMessage()));

@@ -61,7 +61,7 @@ public final class TaintEvictionController extends Controller {
   }
 
   private void nodeChanged(Node node) {
-    var unused = taints.observe(node, clock.instant());
+    taints.observe(node, clock.instant());
     if (nodeStore.get(node.getMetadata().getName()).isEmpty()) {
       taints.forget(node.getMetadata().getName());
     }

@@ -186,10 +186,9 @@ public final class NodeDiskProvisioner extends Controller {
             new PersistentVolumeClaimBuilder(claim)
                 .editMetadata()
                 .removeFromAnnotations(Claims.SELECTED_NODE);
-        var _ =
-            claims
-                .inNamespace(claim.getMetadata().getNamespace())
-                .update(unselected.endMetadata().build());
+        claims
+            .inNamespace(claim.getMetadata().getNamespace())
+            .update(unselected.endMetadata().build());
       }
     }
     return null;
@@ -211,14 +210,13 @@ public final class NodeDiskProvisioner extends Controller {
     var changed = new PersistentVolumeBuilder(volume).editMetadata();
     switch (NodeDiskStep.of(volume, volumeStore::list)) {
       case ADD_FINALIZER -> {
-        var _ =
-            volumes.update(changed.addToFinalizers(NodeDiskStep.FINALIZER).endMetadata().build());
+        volumes.update(changed.addToFinalizers(NodeDiskStep.FINALIZER).endMetadata().build());
       }
       case COPY -> {
         return copy(volume);
       }
       case DELETE -> {
-        var _ = volumes.deleteIfPresent(name, DeleteOptions.DEFAULT);
+        volumes.deleteIfPresent(name, DeleteOptions.DEFAULT);
       }
       case WAIT -> {
         return RESYNC_PERIOD;
@@ -227,15 +225,11 @@ public final class NodeDiskProvisioner extends Controller {
         if (!NodeDiskStep.isRetained(volume)) {
           deleteDirectory(volume);
         }
-        var _ =
-            volumes.update(
-                changed.removeFromFinalizers(NodeDiskStep.FINALIZER).endMetadata().build());
+        volumes.update(changed.removeFromFinalizers(NodeDiskStep.FINALIZER).endMetadata().build());
       }
       case NOTHING -> {
         if (isNewlyUsed(volume)) {
-          var _ =
-              volumes.update(
-                  changed.addToAnnotations(NodeDisk.HAS_DATA, "true").endMetadata().build());
+          volumes.update(changed.addToAnnotations(NodeDisk.HAS_DATA, "true").endMetadata().build());
         }
       }
     }
@@ -290,7 +284,7 @@ public final class NodeDiskProvisioner extends Controller {
             .<HasMetadata>flatMap(claim -> claimStore.get(claim.getNamespace(), claim.getName()))
             .orElse(volume);
     try {
-      var _ = nodes.subresource("PUT", node, path(volume) + "/from/" + source, Map.of());
+      nodes.subresource("PUT", node, path(volume) + "/from/" + source, Map.of());
     } catch (ApiException e) {
       if (e.code() == 409) {
         return COPY_POLL_INTERVAL;
@@ -320,7 +314,7 @@ public final class NodeDiskProvisioner extends Controller {
     // There is nothing to delete if the node was removed, or if a manually created PV names no
     // node.
     if (!node.isEmpty() && nodes.find(node).isPresent()) {
-      var _ = nodes.subresource("DELETE", node, path(volume), Map.of());
+      nodes.subresource("DELETE", node, path(volume), Map.of());
     }
   }
 }

@@ -82,22 +82,20 @@ public final class VolumeExpansionController extends Controller {
   private void expand(PersistentVolumeClaim claim, PersistentVolume volume, boolean isLargeEnough) {
     Quantity requested = claim.getSpec().getResources().getRequests().get("storage");
     if (!isLargeEnough) {
-      var _ =
-          volumes.update(
-              new PersistentVolumeBuilder(volume)
-                  .editSpec()
-                  .addToCapacity("storage", requested)
-                  .endSpec()
-                  .build());
+      volumes.update(
+          new PersistentVolumeBuilder(volume)
+              .editSpec()
+              .addToCapacity("storage", requested)
+              .endSpec()
+              .build());
     }
-    var _ =
-        claims
-            .inNamespace(claim.getMetadata().getNamespace())
-            .updateStatus(
-                new PersistentVolumeClaimBuilder(claim)
-                    .editStatus()
-                    .addToCapacity("storage", requested)
-                    .endStatus()
-                    .build());
+    claims
+        .inNamespace(claim.getMetadata().getNamespace())
+        .updateStatus(
+            new PersistentVolumeClaimBuilder(claim)
+                .editStatus()
+                .addToCapacity("storage", requested)
+                .endStatus()
+                .build());
   }
 }

@@ -47,7 +47,7 @@ final class VolumeRecycler {
     String problem = "no node matches its node affinity";
     for (String node : names) {
       try {
-        var _ = nodes.subresource("PUT", node, "proxy/disks/recycle", volume);
+        nodes.subresource("PUT", node, "proxy/disks/recycle", volume);
         if (shared || node.equals(names.getLast())) {
           return Optional.empty();
         }

@@ -66,10 +66,10 @@ class ApiServerProxyTest {
         "web",
         "selector: {app: web}, ports: [{name: plain, port: 80, targetPort: 8080},"
             + " {name: tls, port: 443, targetPort: 8443}]");
-    var _ = space.awaitReady("web");
+    space.awaitReady("web");
     // The pod can resolve itself by its short name.
     NetworkTestPods.awaitPods(space, "web", "http://web." + space.name() + "/", "web");
-    var unused = space.shell("web", "until netstat -ltn | grep 8443; do sleep 1; done");
+    space.shell("web", "until netstat -ltn | grep 8443; do sleep 1; done");
     for (String backend :
         List.of("pods/web:8080", "pods/http:web:8080", "services/web:plain", "services/web:80")) {
       assertResponds(space, "GET", backend + "/proxy/");

@@ -43,7 +43,7 @@ class ClusterDnsTest {
   @DisplayName("DNS should provide DNS for the cluster")
   void resolvesApiServerName(TestNamespace space) {
     NetworkTestPods.tools(space, "asks", "asks", "");
-    var unused = space.awaitReady("asks");
+    space.awaitReady("asks");
     String name = "kubernetes.default.svc.cluster.local";
     String address = resolve(space, "kubernetes.default");
     assertThat(address).matches("[0-9.]+");
@@ -83,7 +83,7 @@ class ClusterDnsTest {
   void resolvesPartiallyQualifiedNames(TestNamespace space) {
     NetworkTestPods.tools(space, "asks", "asks", "");
     NetworkTestPods.service(space, "web", "selector: {app: asks}, ports: [{port: 80}]");
-    var unused = space.awaitReady("asks");
+    space.awaitReady("asks");
     String address = space.of(Service.class).get("web").getSpec().getClusterIP();
     for (String name :
         new String[] {"web", "web." + space.name(), "web." + space.name() + ".svc"}) {
@@ -158,8 +158,7 @@ class ClusterDnsTest {
   /** Waits until the client's lookup of a name returns the expected record. */
   static void awaitRecord(TestNamespace space, String request, String pattern) {
     String ask = "nslookup %s 2>&1 | grep -E \"%s\"".formatted(request, pattern);
-    var unused =
-        space.shell(
-            NetworkTestPods.CLIENT, "timeout 60 sh -c 'until %s; do sleep 1; done'".formatted(ask));
+    space.shell(
+        NetworkTestPods.CLIENT, "timeout 60 sh -c 'until %s; do sleep 1; done'".formatted(ask));
   }
 }

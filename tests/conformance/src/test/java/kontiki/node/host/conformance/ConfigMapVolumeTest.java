@@ -77,14 +77,13 @@ class ConfigMapVolumeTest {
   @Test
   @DisplayName("ConfigMap binary data should be reflected in volume")
   void supportsBinaryData(TestNamespace space) {
-    var unused =
-        space.create(
-            ConfigMap.class,
-            """
-            metadata: {name: both}
-            data: {text: value-1}
-            binaryData: {bytes: 3sr+utD+/wA=}
-            """);
+    space.create(
+        ConfigMap.class,
+        """
+        metadata: {name: both}
+        data: {text: value-1}
+        binaryData: {bytes: 3sr+utD+/wA=}
+        """);
     assertThat(
             space.run(
                 """

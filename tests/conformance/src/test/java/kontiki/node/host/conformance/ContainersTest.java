@@ -41,7 +41,7 @@ class ContainersTest {
   /** Returns the command line of the container's first process. */
   private static String commandLine(TestNamespace space, String fields) {
     space.pod("main", "containers:\n- name: main\n  image: kontiki/kubia\n  " + fields);
-    var unused = space.awaitReady("main");
+    space.awaitReady("main");
     return space.shell("main", "tr '\\0' ' ' < /proc/1/cmdline");
   }
 }

@@ -71,16 +71,15 @@ class CronJobsTest {
   }
 
   private static void create(TestNamespace space, String name, String policy) {
-    var unused =
-        space.create(
-            CronJob.class,
-            """
-            metadata: {name: %s}
-            spec: {schedule: '*/1 * * * *', %s, jobTemplate: {spec: {template: {spec: {
-              restartPolicy: OnFailure, terminationGracePeriodSeconds: 1,
-              containers: [{name: main, image: '%s'}]}}}}}
-            """
-                .formatted(name, policy, WorkloadFixtures.IDLE));
+    space.create(
+        CronJob.class,
+        """
+        metadata: {name: %s}
+        spec: {schedule: '*/1 * * * *', %s, jobTemplate: {spec: {template: {spec: {
+          restartPolicy: OnFailure, terminationGracePeriodSeconds: 1,
+          containers: [{name: main, image: '%s'}]}}}}}
+        """
+            .formatted(name, policy, WorkloadFixtures.IDLE));
   }
 
   /** Waits for this many active Jobs and returns their names. */

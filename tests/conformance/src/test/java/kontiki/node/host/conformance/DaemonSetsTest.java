@@ -187,12 +187,11 @@ class DaemonSetsTest {
   }
 
   private static void create(TestNamespace space, String podSpec) {
-    var unused =
-        space.create(
-            DaemonSet.class,
-            "metadata: {name: web, labels: {set: web}}\n"
-                + WorkloadFixtures.spec("web", IDLE, "")
-                    .replace("spec: {term", "spec: {" + podSpec + "term"));
+    space.create(
+        DaemonSet.class,
+        "metadata: {name: web, labels: {set: web}}\n"
+            + WorkloadFixtures.spec("web", IDLE, "")
+                .replace("spec: {term", "spec: {" + podSpec + "term"));
   }
 
   private static void setImage(TestNamespace space, String image) {
@@ -252,18 +251,17 @@ class DaemonSetsTest {
   }
 
   private static void awaitReplacement(TestNamespace space, Pod gone) {
-    var unused =
-        WorkloadFixtures.awaitAll(
-            space,
-            Pod.class,
-            "app=web",
-            "had a replacement for " + WorkloadFixtures.name(gone),
-            pods ->
-                pods.stream()
-                    .anyMatch(pod ->
-                        !WorkloadFixtures.uid(pod).equals(WorkloadFixtures.uid(gone))
-                            && Pods.nodeName(pod).equals(Pods.nodeName(gone))
-                            && Pods.isReady(pod)));
+    WorkloadFixtures.awaitAll(
+        space,
+        Pod.class,
+        "app=web",
+        "had a replacement for " + WorkloadFixtures.name(gone),
+        pods ->
+            pods.stream()
+                .anyMatch(pod ->
+                    !WorkloadFixtures.uid(pod).equals(WorkloadFixtures.uid(gone))
+                        && Pods.nodeName(pod).equals(Pods.nodeName(gone))
+                        && Pods.isReady(pod)));
   }
 
   private static Set<String> uids(List<Pod> pods) {

@@ -129,11 +129,10 @@ class DeploymentsTest {
   @Test
   @DisplayName("Deployment should run the lifecycle of a Deployment")
   void deploymentLifecycle(TestNamespace space) {
-    var unused =
-        space.create(
-            Deployment.class,
-            "metadata: {name: web, labels: {test: static}}\n"
-                + WorkloadFixtures.spec("web", TestNamespace.IMAGE, "replicas: 1"));
+    space.create(
+        Deployment.class,
+        "metadata: {name: web, labels: {test: static}}\n"
+            + WorkloadFixtures.spec("web", TestNamespace.IMAGE, "replicas: 1"));
     awaitRollout(space, "web", 1);
     patch(
         space,
@@ -159,10 +158,8 @@ class DeploymentsTest {
   }
 
   private static void create(TestNamespace space, String image, String more) {
-    var unused =
-        space.create(
-            Deployment.class,
-            "metadata: {name: web}\n" + WorkloadFixtures.spec("web", image, more));
+    space.create(
+        Deployment.class, "metadata: {name: web}\n" + WorkloadFixtures.spec("web", image, more));
   }
 
   private static void setImage(TestNamespace space, String image) {

@@ -94,35 +94,32 @@ class DisruptionBudgetTest {
   private static void evict(TestNamespace space, String pod) {
     Map<String, Object> eviction =
         Map.of("apiVersion", "policy/v1", "kind", "Eviction", "metadata", Map.of("name", pod));
-    var unused = space.of(Pod.class).subresource("POST", pod, "eviction", eviction);
+    space.of(Pod.class).subresource("POST", pod, "eviction", eviction);
   }
 
   private static void create(TestNamespace space, String spec) {
-    var unused =
-        space.create(
-            PodDisruptionBudget.class,
-            "metadata: {name: budget}\nspec: {selector: {matchLabels: {app: web}}, %s}\n"
-                .formatted(spec));
+    space.create(
+        PodDisruptionBudget.class,
+        "metadata: {name: budget}\nspec: {selector: {matchLabels: {app: web}}, %s}\n"
+            .formatted(spec));
   }
 
   private static void createPods(TestNamespace space) {
-    var unused =
-        space.create(
-            ReplicaSet.class,
-            "metadata: {name: web}\n"
-                + WorkloadFixtures.spec("web", WorkloadFixtures.IDLE, "replicas: 3"));
+    space.create(
+        ReplicaSet.class,
+        "metadata: {name: web}\n"
+            + WorkloadFixtures.spec("web", WorkloadFixtures.IDLE, "replicas: 3"));
   }
 
   private static void awaitStatus(
       TestNamespace space, String what, Predicate<PodDisruptionBudgetStatus> wanted) {
-    var unused =
-        space.await(
-            PodDisruptionBudget.class,
-            "budget",
-            what,
-            one ->
-                one.getStatus() != null
-                    && one.getStatus().getObservedGeneration() != null
-                    && wanted.test(one.getStatus()));
+    space.await(
+        PodDisruptionBudget.class,
+        "budget",
+        what,
+        one ->
+            one.getStatus() != null
+                && one.getStatus().getObservedGeneration() != null
+                && wanted.test(one.getStatus()));
   }
 }

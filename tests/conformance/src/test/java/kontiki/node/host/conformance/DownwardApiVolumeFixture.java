@@ -47,26 +47,25 @@ enum DownwardApiVolumeFixture {
 
   /** Asserts that a change to the pod's labels or annotations reaches the file. */
   void assertReflectsUpdates(TestNamespace space, String field) {
-    var unused =
-        space.create(
-            Pod.class,
-            """
-            metadata: {name: main, %1$s: {color: red}}
-            spec:
-              restartPolicy: Never
-              activeDeadlineSeconds: 120
-              terminationGracePeriodSeconds: 1
-              containers:
-              - name: main
-                image: kontiki/kubia
-                command: [sh, -c, 'grep red /etc/pod/it; until grep blue /etc/pod/it; do sleep 0.5; done']
-                volumeMounts: [{name: pod, mountPath: /etc/pod}]
-              volumes: [{name: pod, %2$s}]
-            """
-                .formatted(
-                    field,
-                    source.formatted(
-                        "", "{path: it, fieldRef: {fieldPath: metadata.%s}}".formatted(field))));
+    space.create(
+        Pod.class,
+        """
+        metadata: {name: main, %1$s: {color: red}}
+        spec:
+          restartPolicy: Never
+          activeDeadlineSeconds: 120
+          terminationGracePeriodSeconds: 1
+          containers:
+          - name: main
+            image: kontiki/kubia
+            command: [sh, -c, 'grep red /etc/pod/it; until grep blue /etc/pod/it; do sleep 0.5; done']
+            volumeMounts: [{name: pod, mountPath: /etc/pod}]
+          volumes: [{name: pod, %2$s}]
+        """
+            .formatted(
+                field,
+                source.formatted(
+                    "", "{path: it, fieldRef: {fieldPath: metadata.%s}}".formatted(field))));
     space.awaitLines("main", "color=\"red\"", 1);
     space.merge(
         Pod.class, "main", "{\"metadata\": {\"%s\": {\"color\": \"blue\"}}}".formatted(field));

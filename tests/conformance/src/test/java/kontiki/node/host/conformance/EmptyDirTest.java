@@ -120,7 +120,7 @@ class EmptyDirTest {
           volumeMounts: [{name: dir, mountPath: /dir}]
         volumes: [{name: dir, emptyDir: {}}]
         """);
-    var unused = space.awaitReady("main");
+    space.awaitReady("main");
     assertThat(space.shell("main", "until cat /dir/file; do sleep 0.2; done 2>/dev/null"))
         .isEqualTo("hello\n");
   }

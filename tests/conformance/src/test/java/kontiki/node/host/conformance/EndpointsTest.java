@@ -53,13 +53,12 @@ class EndpointsTest {
           + " delete")
   void mirrorsCustomEndpointsToSlices(TestNamespace space) {
     createService(space, "");
-    var unused =
-        space.create(
-            Endpoints.class,
-            """
-            metadata: {name: web}
-            subsets: [{addresses: [{ip: 10.1.2.3}], ports: [{port: 80}]}]
-            """);
+    space.create(
+        Endpoints.class,
+        """
+        metadata: {name: web}
+        subsets: [{addresses: [{ip: 10.1.2.3}], ports: [{port: 80}]}]
+        """);
     awaitAddress(space, "10.1.2.3");
     Endpoints moved = space.of(Endpoints.class).get("web");
     moved.getMetadata().setResourceVersion(null);
@@ -89,9 +88,8 @@ class EndpointsTest {
   }
 
   private static void createService(TestNamespace space, String selector) {
-    var unused =
-        space.create(
-            Service.class,
-            "metadata: {name: web}\nspec: {%sports: [{port: 80}]}\n".formatted(selector));
+    space.create(
+        Service.class,
+        "metadata: {name: web}\nspec: {%sports: [{port: 80}]}\n".formatted(selector));
   }
 }

@@ -37,7 +37,7 @@ class EphemeralContainerTest {
 
   private static void start(TestNamespace space) {
     space.pod("main", "containers: [{name: main, image: kontiki/kubia}]");
-    var unused = space.awaitReady("main");
+    space.awaitReady("main");
   }
 
   private static void add(TestNamespace space, String name, String script) {
@@ -47,22 +47,20 @@ class EphemeralContainerTest {
           [{"name": "%s", "image": "%s", "command": ["sh", "-c", "%s"]}]}}
         """
             .formatted(name, TestNamespace.IMAGE, script);
-    var unused =
-        space
-            .of(Pod.class)
-            .patch(
-                "main",
-                PatchType.STRATEGIC,
-                patch.getBytes(StandardCharsets.UTF_8),
-                "ephemeralcontainers");
-    var _ =
-        space.await(
-            Pod.class,
+    space
+        .of(Pod.class)
+        .patch(
             "main",
-            "ran " + name,
-            pod ->
-                pod.getStatus().getEphemeralContainerStatuses().stream()
-                    .anyMatch(
-                        one -> one.getName().equals(name) && one.getState().getRunning() != null));
+            PatchType.STRATEGIC,
+            patch.getBytes(StandardCharsets.UTF_8),
+            "ephemeralcontainers");
+    space.await(
+        Pod.class,
+        "main",
+        "ran " + name,
+        pod ->
+            pod.getStatus().getEphemeralContainerStatuses().stream()
+                .anyMatch(
+                    one -> one.getName().equals(name) && one.getState().getRunning() != null));
   }
 }

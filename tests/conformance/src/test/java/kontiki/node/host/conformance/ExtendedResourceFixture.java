@@ -21,12 +21,11 @@ final class ExtendedResourceFixture implements AutoCloseable {
     this.node =
         WorkloadFixtures.name(namespace.of(Node.class).list(ListOptions.ALL).items().getFirst());
     advertise("\"" + amount + "\"");
-    var unused =
-        namespace.await(
-            Node.class,
-            node,
-            "had " + resource,
-            one -> one.getStatus().getAllocatable().containsKey(resource));
+    namespace.await(
+        Node.class,
+        node,
+        "had " + resource,
+        one -> one.getStatus().getAllocatable().containsKey(resource));
   }
 
   String node() {

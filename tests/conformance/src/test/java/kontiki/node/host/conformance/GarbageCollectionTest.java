@@ -128,19 +128,17 @@ class GarbageCollectionTest {
   }
 
   private static void createDeployment(TestNamespace space) {
-    var unused =
-        space.create(
-            Deployment.class,
-            "metadata: {name: web}\n" + WorkloadFixtures.spec("web", IDLE, "replicas: 2"));
+    space.create(
+        Deployment.class,
+        "metadata: {name: web}\n" + WorkloadFixtures.spec("web", IDLE, "replicas: 2"));
     WorkloadFixtures.awaitReady(space, "web", 2);
   }
 
   private static void createController(TestNamespace space, String name, int replicas) {
-    var unused =
-        space.create(
-            ReplicationController.class,
-            "metadata: {name: %1$s}\nspec: {replicas: %2$d, selector: {app: %1$s}, template: %3$s}\n"
-                .formatted(name, replicas, WorkloadFixtures.template(name, IDLE)));
+    space.create(
+        ReplicationController.class,
+        "metadata: {name: %1$s}\nspec: {replicas: %2$d, selector: {app: %1$s}, template: %3$s}\n"
+            .formatted(name, replicas, WorkloadFixtures.template(name, IDLE)));
   }
 
   private static void addOwner(TestNamespace space, String pod, List<OwnerReference> owners) {

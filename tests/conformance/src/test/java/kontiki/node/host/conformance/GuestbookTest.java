@@ -74,7 +74,7 @@ class GuestbookTest {
   @DisplayName("Kubectl client Guestbook application should create and stop a working application")
   void storesEntry(TestNamespace space, @TempDir Path directory) throws IOException {
     Path application = directory.resolve("guestbook.yaml");
-    var unused =
+    var _ =
         Files.writeString(
             application,
             SCRIPTS

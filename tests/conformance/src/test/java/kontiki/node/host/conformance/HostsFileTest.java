@@ -47,11 +47,11 @@ class HostsFileTest {
         hostNetwork: true
         containers: [{name: main, image: kontiki/kubia, command: [sleep, '600']}]
         """);
-    var unused = space.awaitReady("own");
+    space.awaitReady("own");
     assertThat(space.shell("own", "cat /etc/hosts")).startsWith(MANAGED_HEADER);
     assertThat(space.kubectl("exec", "own", "-c", "mounts", "--", "cat", "/etc/hosts"))
         .doesNotContain(MANAGED_HEADER);
-    var _ = space.awaitReady("hosts");
+    space.awaitReady("hosts");
     assertThat(space.shell("hosts", "cat /etc/hosts")).doesNotContain(MANAGED_HEADER);
   }
 }

@@ -122,13 +122,12 @@ class JobFailurePolicyTest {
     Job failed = JobsTest.awaitCondition(space, "Failed");
     assertThat(reason(failed, "Failed")).isEqualTo("MaxFailedIndexesExceeded");
     assertThat(failed.getStatus().getFailedIndexes()).isEqualTo("0");
-    var unused =
-        WorkloadFixtures.awaitAll(
-            space,
-            Pod.class,
-            "app=work",
-            "had all terminated",
-            pods -> pods.stream().allMatch(Pods::isFinished));
+    WorkloadFixtures.awaitAll(
+        space,
+        Pod.class,
+        "app=work",
+        "had all terminated",
+        pods -> pods.stream().allMatch(Pods::isFinished));
   }
 
   private static String rule(String action) {

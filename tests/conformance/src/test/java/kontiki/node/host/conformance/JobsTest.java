@@ -29,26 +29,25 @@ class JobsTest {
   @DisplayName(
       "Job should run a job to completion when tasks sometimes fail and are locally restarted")
   void restartsFailedContainersInPlace(TestNamespace space) {
-    var unused =
-        space.create(
-            Job.class,
-            """
-            metadata: {name: work}
+    space.create(
+        Job.class,
+        """
+        metadata: {name: work}
+        spec:
+          parallelism: 2
+          completions: 4
+          template:
+            metadata: {labels: {app: work}}
             spec:
-              parallelism: 2
-              completions: 4
-              template:
-                metadata: {labels: {app: work}}
-                spec:
-                  restartPolicy: OnFailure
-                  containers:
-                  - name: main
-                    image: %s
-                    command: [sh, -c, 'test -f /data/tried || { touch /data/tried; exit 1; }']
-                    volumeMounts: [{name: data, mountPath: /data}]
-                  volumes: [{name: data, emptyDir: {}}]
-            """
-                .formatted(TestNamespace.IMAGE));
+              restartPolicy: OnFailure
+              containers:
+              - name: main
+                image: %s
+                command: [sh, -c, 'test -f /data/tried || { touch /data/tried; exit 1; }']
+                volumeMounts: [{name: data, mountPath: /data}]
+              volumes: [{name: data, emptyDir: {}}]
+        """
+            .formatted(TestNamespace.IMAGE));
     awaitCondition(space, "Complete");
     assertThat(pods(space))
         .hasSize(4)
@@ -173,16 +172,15 @@ class JobsTest {
 
   /** Creates a Job named {@code work} whose pods run a script once. */
   static void create(TestNamespace space, String spec, String script) {
-    var unused =
-        space.create(
-            Job.class,
-            """
-            metadata: {name: work}
-            spec: {%s, template: {metadata: {labels: {app: work}}, spec: {
-              restartPolicy: Never, terminationGracePeriodSeconds: 1,
-              containers: [{name: main, image: %s, command: [sh, -c, '%s']}]}}}
-            """
-                .formatted(spec, TestNamespace.IMAGE, script));
+    space.create(
+        Job.class,
+        """
+        metadata: {name: work}
+        spec: {%s, template: {metadata: {labels: {app: work}}, spec: {
+          restartPolicy: Never, terminationGracePeriodSeconds: 1,
+          containers: [{name: main, image: %s, command: [sh, -c, '%s']}]}}}
+        """
+            .formatted(spec, TestNamespace.IMAGE, script));
   }
 
   static Job awaitCondition(TestNamespace space, String type) {

@@ -42,8 +42,7 @@ enum KeyedVolumeFixture {
   /** Creates the object with these entries. */
   void create(TestNamespace space, String object, String entries) {
     String field = type == Secret.class ? "stringData" : "data";
-    var unused =
-        space.create(type, "metadata: {name: %s}\n%s: {%s}".formatted(object, field, entries));
+    space.create(type, "metadata: {name: %s}\n%s: {%s}".formatted(object, field, entries));
   }
 
   /** Returns the content and mode of a file, as seen by root. */

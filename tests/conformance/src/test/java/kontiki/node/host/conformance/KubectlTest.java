@@ -60,11 +60,10 @@ class KubectlTest {
   @DisplayName(
       "Kubectl client Kubectl diff should check if kubectl diff finds a difference for Deployments")
   void diffShowsChangedImage(TestNamespace space, @TempDir Path directory) throws Exception {
-    var unused =
-        space.create(
-            Deployment.class,
-            "metadata: {name: web}\n"
-                + WorkloadFixtures.spec("web", TestNamespace.IMAGE, "replicas: 1"));
+    space.create(
+        Deployment.class,
+        "metadata: {name: web}\n"
+            + WorkloadFixtures.spec("web", TestNamespace.IMAGE, "replicas: 1"));
     Path changed = directory.resolve("web.yaml");
     Files.writeString(
         changed,
@@ -244,7 +243,7 @@ class KubectlTest {
   }
 
   private static void createController(TestNamespace space, int replicas) {
-    var unused = space.create(ReplicationController.class, controller(replicas));
+    space.create(ReplicationController.class, controller(replicas));
   }
 
   private static String controller(int replicas) {

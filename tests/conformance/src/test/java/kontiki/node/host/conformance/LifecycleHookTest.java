@@ -77,19 +77,18 @@ class LifecycleHookTest {
   private static void start(TestNamespace space, String hook) {
     space.oneShotPod("listener", LISTENER);
     String address = space.awaitReady("listener").getStatus().getPodIP();
-    var unused =
-        space.create(
-            Pod.class,
-            """
-            metadata: {name: main}
-            spec:
-              terminationGracePeriodSeconds: 20
-              containers:
-              - name: main
-                image: kontiki/kubia
-                lifecycle: {%s}
-            """
-                .formatted(hook.formatted(address)));
-    var _ = space.awaitReady("main");
+    space.create(
+        Pod.class,
+        """
+        metadata: {name: main}
+        spec:
+          terminationGracePeriodSeconds: 20
+          containers:
+          - name: main
+            image: kontiki/kubia
+            lifecycle: {%s}
+        """
+            .formatted(hook.formatted(address)));
+    space.awaitReady("main");
   }
 }

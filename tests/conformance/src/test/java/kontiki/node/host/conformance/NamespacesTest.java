@@ -33,8 +33,7 @@ class NamespacesTest {
   @Test
   @DisplayName("Namespaces should ensure that all services are removed when a namespace is deleted")
   void deletesServicesWithNamespace(TestNamespace space) {
-    var unused =
-        space.create(Service.class, "metadata: {name: web}\nspec: {ports: [{port: 80}]}\n");
+    space.create(Service.class, "metadata: {name: web}\nspec: {ports: [{port: 80}]}\n");
     recreate(space);
     assertThat(space.of(Service.class).find("web")).isEmpty();
   }
@@ -104,14 +103,13 @@ class NamespacesTest {
   }
 
   private static void awaitCondition(TestNamespace space, String type) {
-    var unused =
-        space.await(
-            Namespace.class,
-            space.name(),
-            "reported " + type,
-            one ->
-                one.getStatus().getConditions().stream()
-                    .anyMatch(c -> c.getType().equals(type) && c.getStatus().equals("True")));
+    space.await(
+        Namespace.class,
+        space.name(),
+        "reported " + type,
+        one ->
+            one.getStatus().getConditions().stream()
+                .anyMatch(c -> c.getType().equals(type) && c.getStatus().equals("True")));
   }
 
   /** Deletes the namespace, waits until it is gone, and creates another with the same name. */

@@ -59,7 +59,7 @@ final class NetworkTestPods {
   /** Creates a client pod. */
   static void client(TestNamespace space) {
     create(space, CLIENT, CLIENT, "", ", command: [sleep, '900']");
-    var unused = space.awaitReady(CLIENT);
+    space.awaitReady(CLIENT);
   }
 
   /**
@@ -110,35 +110,33 @@ final class NetworkTestPods {
 
   private static void create(
       TestNamespace space, String name, String app, String moreSpec, String moreContainer) {
-    var unused =
-        space.create(
-            Pod.class,
-            """
-            metadata: {name: %s, labels: {app: %s}}
-            spec: {%sterminationGracePeriodSeconds: 1, containers: [
-              {name: main, image: kontiki/kubia, imagePullPolicy: IfNotPresent%s}]}
-            """
-                .formatted(name, app, moreSpec.isEmpty() ? "" : moreSpec + ", ", moreContainer));
+    space.create(
+        Pod.class,
+        """
+        metadata: {name: %s, labels: {app: %s}}
+        spec: {%sterminationGracePeriodSeconds: 1, containers: [
+          {name: main, image: kontiki/kubia, imagePullPolicy: IfNotPresent%s}]}
+        """
+            .formatted(name, app, moreSpec.isEmpty() ? "" : moreSpec + ", ", moreContainer));
   }
 
   static void service(TestNamespace space, String name, String spec) {
-    var unused =
-        space.create(Service.class, "metadata: {name: %s}\nspec: {%s}\n".formatted(name, spec));
+    space.create(Service.class, "metadata: {name: %s}\nspec: {%s}\n".formatted(name, spec));
   }
 
   /** Waits until exactly these pods respond at a URL. */
   static void awaitPods(TestNamespace space, String client, String url, String... pods) {
-    var unused = until(space, client, url, "[ \"$*\" = \"%s\" ]".formatted(String.join(" ", pods)));
+    until(space, client, url, "[ \"$*\" = \"%s\" ]".formatted(String.join(" ", pods)));
   }
 
   /** Waits until the same pod responds twenty times. */
   static void awaitSameBackend(TestNamespace space, String client, String url) {
-    var unused = until(space, client, url, "[ $# = 1 ] && [ $1 != nobody ]");
+    until(space, client, url, "[ $# = 1 ] && [ $1 != nobody ]");
   }
 
   /** Waits until different pods respond to one client. */
   static void awaitSeveralBackends(TestNamespace space, String client, String url) {
-    var unused = until(space, client, url, "[ $# -gt 1 ] && [ $1 != nobody ]");
+    until(space, client, url, "[ $# -gt 1 ] && [ $1 != nobody ]");
   }
 
   private static String until(TestNamespace space, String client, String url, String wanted) {

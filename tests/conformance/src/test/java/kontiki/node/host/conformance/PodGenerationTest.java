@@ -65,26 +65,24 @@ class PodGenerationTest {
 
   /** Creates a pod with a custom generation, and returns the generation that it actually gets. */
   private static long start(TestNamespace space) {
-    var unused =
-        space.create(
-            Pod.class,
-            """
-            metadata: {name: main, generation: 100}
-            spec:
-              activeDeadlineSeconds: 5000
-              terminationGracePeriodSeconds: 1
-              containers: [{name: main, image: kontiki/kubia}]
-            """);
+    space.create(
+        Pod.class,
+        """
+        metadata: {name: main, generation: 100}
+        spec:
+          activeDeadlineSeconds: 5000
+          terminationGracePeriodSeconds: 1
+          containers: [{name: main, image: kontiki/kubia}]
+        """);
     return space.awaitReady("main").getMetadata().getGeneration();
   }
 
   private static void awaitObserved(TestNamespace space, long generation) {
     assertThat(space.of(Pod.class).get("main").getMetadata().getGeneration()).isEqualTo(generation);
-    var unused =
-        space.await(
-            Pod.class,
-            "main",
-            "was observed at generation " + generation,
-            pod -> pod.getStatus().getObservedGeneration() == generation);
+    space.await(
+        Pod.class,
+        "main",
+        "was observed at generation " + generation,
+        pod -> pod.getStatus().getObservedGeneration() == generation);
   }
 }

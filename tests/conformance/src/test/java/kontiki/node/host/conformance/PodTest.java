@@ -150,7 +150,7 @@ class PodTest {
   }
 
   private static Pod start(TestNamespace space, String name) {
-    var unused = space.create(Pod.class, POD.formatted(name));
+    space.create(Pod.class, POD.formatted(name));
     return space.awaitReady(name);
   }
 }

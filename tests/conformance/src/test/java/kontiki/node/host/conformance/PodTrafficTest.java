@@ -60,11 +60,11 @@ class PodTrafficTest {
         node.getKey(),
         NetworkTestPods.UDP_PORT,
         "hostIP: '%s', protocol: UDP".formatted(address));
-    var unused = space.awaitReady("asks");
+    space.awaitReady("asks");
     NetworkTestPods.awaitPods(space, "asks", "http://127.0.0.1:" + HOST_PORT + "/", "local");
     NetworkTestPods.awaitPods(
         space, "asks", "http://%s:%d/".formatted(address, HOST_PORT), "outside");
-    var _ = space.awaitReady("datagrams");
+    space.awaitReady("datagrams");
     assertThat(NetworkTestPods.queryOverUdp(space, "asks", address, HOST_PORT))
         .isEqualTo("datagrams");
   }
@@ -86,7 +86,7 @@ class PodTrafficTest {
   }
 
   private static void assertTcp(TestNamespace space, String from, Map<String, String> nodes) {
-    var unused = space.awaitReady(from);
+    space.awaitReady(from);
     for (String to : nodes.keySet()) {
       String url = "http://%s:8080/".formatted(NetworkTestPods.address(space, "pod-" + to));
       NetworkTestPods.awaitPods(space, from, url, "pod-" + to);
@@ -94,7 +94,7 @@ class PodTrafficTest {
   }
 
   private static void assertUdp(TestNamespace space, String from, Map<String, String> nodes) {
-    var unused = space.awaitReady(from);
+    space.awaitReady(from);
     for (String to : nodes.keySet()) {
       String address = NetworkTestPods.address(space, "pod-" + to);
       assertThat(NetworkTestPods.queryOverUdp(space, from, address, NetworkTestPods.UDP_PORT))

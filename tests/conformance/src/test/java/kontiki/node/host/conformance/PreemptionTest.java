@@ -22,10 +22,9 @@ class PreemptionTest {
   private record Priorities(TestNamespace namespace) implements AutoCloseable {
     Priorities {
       for (int i = 1; i <= 4; i++) {
-        var unused =
-            namespace.create(
-                PriorityClass.class,
-                "metadata: {name: %s-%d}\nvalue: %d\n".formatted(namespace.name(), i, i));
+        namespace.create(
+            PriorityClass.class,
+            "metadata: {name: %s-%d}\nvalue: %d\n".formatted(namespace.name(), i, i));
       }
     }
 
@@ -61,7 +60,7 @@ class PreemptionTest {
       Pod middle = offer.pod("middle", 2, priorities.of(2));
       assertThat(List.of(namespace.awaitReady("low"), namespace.awaitReady("middle")))
           .allMatch(pod -> Pods.nodeName(pod).equals(offer.node()));
-      var unused = offer.pod("high", 2, criticalClass.isEmpty() ? priorities.of(3) : criticalClass);
+      var _ = offer.pod("high", 2, criticalClass.isEmpty() ? priorities.of(3) : criticalClass);
       assertThat(Pods.nodeName(namespace.awaitReady("high"))).isEqualTo(offer.node());
       assertThat(namespace.of(Pod.class).find(WorkloadFixtures.name(low))).isEmpty();
       assertThat(namespace.of(Pod.class).get(WorkloadFixtures.name(middle)))
@@ -81,7 +80,7 @@ class PreemptionTest {
       assertThat(Pods.nodeName(namespace.awaitReady("victim"))).isEqualTo(offer.node());
       String finalizers = "{\"metadata\":{\"finalizers\":%s}}";
       setFinalizers(namespace, finalizers.formatted("[\"conformance/test\"]"));
-      var unused = offer.pod("preemptor", 1, priorities.of(4));
+      var _ = offer.pod("preemptor", 1, priorities.of(4));
       Pod preempted =
           namespace.await(Pod.class, "victim", "was marked for deletion", Pods::isTerminating);
       assertThat(WorkloadFixtures.uid(preempted)).isEqualTo(WorkloadFixtures.uid(victim));
@@ -132,15 +131,14 @@ class PreemptionTest {
 
   /** Creates a ReplicaSet with one pod, and returns the pod's UID once it is ready. */
   private static String replicaSet(TestNamespace namespace, String app, String podSpec) {
-    var unused =
-        namespace.create(
-            ReplicaSet.class,
-            """
-            metadata: {name: %1$s}
-            spec: {replicas: 1, selector: {matchLabels: {app: %1$s}}, template: {
-              metadata: {labels: {app: %1$s}}, spec: %2$s}}
-            """
-                .formatted(app, podSpec));
+    namespace.create(
+        ReplicaSet.class,
+        """
+        metadata: {name: %1$s}
+        spec: {replicas: 1, selector: {matchLabels: {app: %1$s}}, template: {
+          metadata: {labels: {app: %1$s}}, spec: %2$s}}
+        """
+            .formatted(app, podSpec));
     return WorkloadFixtures.uid(WorkloadFixtures.awaitReady(namespace, app, 1).getFirst());
   }
 }

@@ -166,7 +166,7 @@ class ProbeTest {
   }
 
   private static void startGrpc(TestNamespace space, int port) {
-    var unused = space.create(ConfigMap.class, GRPC);
+    space.create(ConfigMap.class, GRPC);
     space.pod(
         "main",
         """

@@ -106,12 +106,11 @@ class ReplicasTest {
     assertThat(WorkloadFixtures.awaitReady(space, "web", 3))
         .filteredOn(pod -> WorkloadFixtures.image(pod).equals(IDLE))
         .hasSize(1);
-    var unused =
-        space.await(
-            ReplicaSet.class,
-            "web",
-            "had three ready pods",
-            set -> Objects.equals(set.getStatus().getReadyReplicas(), 3));
+    space.await(
+        ReplicaSet.class,
+        "web",
+        "had three ready pods",
+        set -> Objects.equals(set.getStatus().getReadyReplicas(), 3));
   }
 
   @Test
@@ -132,8 +131,7 @@ class ReplicasTest {
       "ReplicationController should surface a failure condition on a common issue like exceeded"
           + " quota")
   void replicationControllerReportsExceededQuota(TestNamespace space) {
-    var unused =
-        space.create(ResourceQuota.class, "metadata: {name: two}\nspec: {hard: {pods: '2'}}\n");
+    space.create(ResourceQuota.class, "metadata: {name: two}\nspec: {hard: {pods: '2'}}\n");
     var counted =
         space.await(
             ResourceQuota.class,
@@ -201,21 +199,17 @@ class ReplicasTest {
   }
 
   private static void createSet(TestNamespace space, String image, int replicas) {
-    var unused =
-        space.create(
-            ReplicaSet.class,
-            "metadata: {name: web, labels: {set: web}}\n"
-                + servingTemplate(
-                    image, WorkloadFixtures.spec("web", image, "replicas: " + replicas)));
+    space.create(
+        ReplicaSet.class,
+        "metadata: {name: web, labels: {set: web}}\n"
+            + servingTemplate(image, WorkloadFixtures.spec("web", image, "replicas: " + replicas)));
   }
 
   private static void createController(TestNamespace space, String image, int replicas) {
-    var unused =
-        space.create(
-            ReplicationController.class,
-            "metadata: {name: web}\nspec: {replicas: %d, selector: {app: web}, template: %s}\n"
-                .formatted(
-                    replicas, servingTemplate(image, WorkloadFixtures.template("web", image))));
+    space.create(
+        ReplicationController.class,
+        "metadata: {name: web}\nspec: {replicas: %d, selector: {app: web}, template: %s}\n"
+            .formatted(replicas, servingTemplate(image, WorkloadFixtures.template("web", image))));
   }
 
   private static String servingTemplate(String image, String template) {
@@ -225,8 +219,7 @@ class ReplicasTest {
   }
 
   private static void awaitOwner(TestNamespace space, HasMetadata owner) {
-    var unused =
-        space.await(Pod.class, "orphan", "was adopted", pod -> Owners.isControlledBy(pod, owner));
+    space.await(Pod.class, "orphan", "was adopted", pod -> Owners.isControlledBy(pod, owner));
   }
 
   /** Asserts that a pod which no longer matches loses its owner and is replaced. */

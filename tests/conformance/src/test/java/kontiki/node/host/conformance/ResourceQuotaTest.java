@@ -40,7 +40,7 @@ class ResourceQuotaTest {
   @Test
   @DisplayName("ResourceQuota should create a ResourceQuota and capture the life of a configMap.")
   void tracksConfigMaps(TestNamespace space) {
-    var unused = space.await(ConfigMap.class, "kube-root-ca.crt", "existed", _ -> true);
+    space.await(ConfigMap.class, "kube-root-ca.crt", "existed", _ -> true);
     create(space, "quota", "hard: {configmaps: '10'}");
     awaitUsed(space, "quota", Map.of("configmaps", "1"));
     assertTracksUsage(space, ConfigMap.class, "configmaps", 1, "data: {a: b}");
@@ -226,16 +226,14 @@ class ResourceQuotaTest {
   }
 
   private static void create(TestNamespace space, String name, String spec) {
-    var unused =
-        space.create(
-            ResourceQuota.class, "metadata: {name: %s}\nspec: {%s}\n".formatted(name, spec));
+    space.create(ResourceQuota.class, "metadata: {name: %s}\nspec: {%s}\n".formatted(name, spec));
   }
 
   /** Asserts that the usage follows the creation and deletion of an object. */
   private static <T extends HasMetadata> void assertTracksUsage(
       TestNamespace space, Class<T> type, String resource, int before, String body) {
     awaitUsed(space, "quota", Map.of(resource, String.valueOf(before)));
-    var unused = space.create(type, "metadata: {name: counted}\n" + body + "\n");
+    space.create(type, "metadata: {name: counted}\n" + body + "\n");
     awaitUsed(space, "quota", Map.of(resource, String.valueOf(before + 1)));
     space.of(type).delete("counted", DeleteOptions.DEFAULT);
     awaitUsed(space, "quota", Map.of(resource, String.valueOf(before)));
@@ -255,23 +253,21 @@ class ResourceQuotaTest {
   private static void pod(
       TestNamespace space, String name, String spec, String requests, String dongles) {
     String extended = dongles.isEmpty() ? "" : "example.com/dongle: '%s'".formatted(dongles);
-    var unused =
-        space.create(
-            Pod.class,
-            """
-            metadata: {name: %s}
-            spec:
-              {%sschedulerName: nobody, containers: [{name: main, image: '%s',
-                resources: {requests: {%s%s}, limits: {%s}}}]}
-            """
-                .formatted(name, spec, WorkloadFixtures.IDLE, requests, extended, extended));
+    space.create(
+        Pod.class,
+        """
+        metadata: {name: %s}
+        spec:
+          {%sschedulerName: nobody, containers: [{name: main, image: '%s',
+            resources: {requests: {%s%s}, limits: {%s}}}]}
+        """
+            .formatted(name, spec, WorkloadFixtures.IDLE, requests, extended, extended));
   }
 
   private static void service(TestNamespace space, String name, String spec) {
-    var unused =
-        space.create(
-            Service.class,
-            "metadata: {name: %s}\nspec: {%s, ports: [{port: 80}]}\n".formatted(name, spec));
+    space.create(
+        Service.class,
+        "metadata: {name: %s}\nspec: {%s, ports: [{port: 80}]}\n".formatted(name, spec));
   }
 
   private static void assertForbidden(Runnable request) {
@@ -281,12 +277,11 @@ class ResourceQuotaTest {
   }
 
   private static void awaitUsed(TestNamespace space, String quota, Map<String, String> wanted) {
-    var unused =
-        space.await(
-            ResourceQuota.class,
-            quota,
-            "counted " + wanted,
-            one -> one.getStatus() != null && isUsed(one.getStatus().getUsed(), wanted));
+    space.await(
+        ResourceQuota.class,
+        quota,
+        "counted " + wanted,
+        one -> one.getStatus() != null && isUsed(one.getStatus().getUsed(), wanted));
   }
 
   private static boolean isUsed(Map<String, Quantity> used, Map<String, String> wanted) {

@@ -89,28 +89,26 @@ class SchedulingTest {
   private static void requestCpu(TestNamespace space, String name, String node, int percent) {
     Quantity cpu = space.of(Node.class).get(node).getStatus().getAllocatable().get("cpu");
     long millis = cpu.getNumericalAmount().movePointRight(3).longValue() * percent / 100;
-    var unused =
-        space.create(
-            Pod.class,
-            """
-            metadata: {name: %s}
-            spec: {nodeSelector: {kubernetes.io/hostname: %s}, terminationGracePeriodSeconds: 1,
-              containers: [{name: main, image: '%s', resources: {requests: {cpu: %dm}}}]}
-            """
-                .formatted(name, node, WorkloadFixtures.IDLE, millis));
+    space.create(
+        Pod.class,
+        """
+        metadata: {name: %s}
+        spec: {nodeSelector: {kubernetes.io/hostname: %s}, terminationGracePeriodSeconds: 1,
+          containers: [{name: main, image: '%s', resources: {requests: {cpu: %dm}}}]}
+        """
+            .formatted(name, node, WorkloadFixtures.IDLE, millis));
   }
 
   private static void hostPort(TestNamespace space, String name, String node, String address) {
-    var unused =
-        space.create(
-            Pod.class,
-            """
-            metadata: {name: %s}
-            spec: {nodeSelector: {kubernetes.io/hostname: %s}, terminationGracePeriodSeconds: 1,
-              containers: [{name: main, image: '%s',
-                ports: [{containerPort: 8080, hostPort: 24322, hostIP: %s}]}]}
-            """
-                .formatted(name, node, WorkloadFixtures.IDLE, address));
+    space.create(
+        Pod.class,
+        """
+        metadata: {name: %s}
+        spec: {nodeSelector: {kubernetes.io/hostname: %s}, terminationGracePeriodSeconds: 1,
+          containers: [{name: main, image: '%s',
+            ports: [{containerPort: 8080, hostPort: 24322, hostIP: %s}]}]}
+        """
+            .formatted(name, node, WorkloadFixtures.IDLE, address));
   }
 
   private static String anyNode(TestNamespace space) {

@@ -69,10 +69,9 @@ class ServiceAccountTest {
   @DisplayName("ServiceAccounts should allow opting out of API token automount")
   void podAutomountOverridesAccount(TestNamespace space) {
     for (String account : List.of("true", "false")) {
-      var unused =
-          space.create(
-              ServiceAccount.class,
-              "metadata: {name: says-%1$s}\nautomountServiceAccountToken: %1$s".formatted(account));
+      space.create(
+          ServiceAccount.class,
+          "metadata: {name: says-%1$s}\nautomountServiceAccountToken: %1$s".formatted(account));
     }
     Map<String, Boolean> silent = Map.of("default", true, "says-true", true, "says-false", false);
     silent.forEach((account, mounted) -> {
@@ -107,7 +106,7 @@ class ServiceAccountTest {
   void issuerKeysVerifyToken(TestNamespace space)
       throws IOException, ParseException, JOSEException {
     space.pod("main", "containers: [{name: main, image: kontiki/kubia}]");
-    var unused = space.awaitReady("main");
+    space.awaitReady("main");
     String token = space.shell("main", "cat " + MOUNT + "/token");
     SignedJWT signed = SignedJWT.parse(token);
     var document = Json.tree(space.getAs(token, "/.well-known/openid-configuration"));

@@ -71,7 +71,7 @@ class ServiceEndpointsTest {
           {name: udp, port: 80, targetPort: %d, protocol: UDP}]
         """
             .formatted(NetworkTestPods.UDP_PORT));
-    var unused = space.awaitReady("one");
+    space.awaitReady("one");
     NetworkTestPods.awaitPods(space, "one", "http://both/", "one");
     assertThat(NetworkTestPods.queryOverUdp(space, "one", "both", 80)).isEqualTo("one");
   }
@@ -126,16 +126,15 @@ class ServiceEndpointsTest {
   }
 
   private static void slice(TestNamespace space, String pod, String port) {
-    var unused =
-        space.create(
-            EndpointSlice.class,
-            """
-            metadata: {name: %s, labels: {kubernetes.io/service-name: hand}}
-            addressType: IPv4
-            ports: [%s]
-            endpoints: [{addresses: ['%s']}]
-            """
-                .formatted(pod, port, NetworkTestPods.address(space, pod)));
+    space.create(
+        EndpointSlice.class,
+        """
+        metadata: {name: %s, labels: {kubernetes.io/service-name: hand}}
+        addressType: IPv4
+        ports: [%s]
+        endpoints: [{addresses: ['%s']}]
+        """
+            .formatted(pod, port, NetworkTestPods.address(space, pod)));
   }
 
   /** Starts three Services and two pods that use the same name for different ports. */
@@ -159,25 +158,23 @@ class ServiceEndpointsTest {
   }
 
   private static void idle(TestNamespace space, String name, String port) {
-    var unused =
-        space.create(
-            Pod.class,
-            """
-            metadata: {name: %s, labels: {app: web}}
-            spec: {terminationGracePeriodSeconds: 1, containers: [{name: main, image: '%s', ports: [%s]}]}
-            """
-                .formatted(name, WorkloadFixtures.IDLE, port));
+    space.create(
+        Pod.class,
+        """
+        metadata: {name: %s, labels: {app: web}}
+        spec: {terminationGracePeriodSeconds: 1, containers: [{name: main, image: '%s', ports: [%s]}]}
+        """
+            .formatted(name, WorkloadFixtures.IDLE, port));
   }
 
   private static void awaitSlices(
       TestNamespace space, String service, Map<Integer, Set<String>> wanted) {
-    var unused =
-        WorkloadFixtures.awaitAll(
-            space,
-            EndpointSlice.class,
-            "kubernetes.io/service-name=" + service,
-            "had " + wanted,
-            slices -> !slices.isEmpty() && inSlices(slices).equals(wanted));
+    WorkloadFixtures.awaitAll(
+        space,
+        EndpointSlice.class,
+        "kubernetes.io/service-name=" + service,
+        "had " + wanted,
+        slices -> !slices.isEmpty() && inSlices(slices).equals(wanted));
   }
 
   private static Map<Integer, Set<String>> inSlices(List<EndpointSlice> slices) {
@@ -193,12 +190,11 @@ class ServiceEndpointsTest {
 
   private static void awaitEndpoints(
       TestNamespace space, String service, Map<Integer, Set<String>> wanted) {
-    var unused =
-        space.await(
-            Endpoints.class,
-            service,
-            "had " + wanted,
-            endpoints -> inSubsets(endpoints.getSubsets()).equals(wanted));
+    space.await(
+        Endpoints.class,
+        service,
+        "had " + wanted,
+        endpoints -> inSubsets(endpoints.getSubsets()).equals(wanted));
   }
 
   private static Map<Integer, Set<String>> inSubsets(List<EndpointSubset> subsets) {

@@ -29,7 +29,7 @@ class ServiceLatencyTest {
   @DisplayName("Service endpoints latency should not be very high")
   void endpointLatencyIsLow(TestNamespace space) {
     NetworkTestPods.web(space, "web", "web", "");
-    var unused = space.awaitReady("web");
+    space.awaitReady("web");
     ResourceList<EndpointSlice> none = space.of(EndpointSlice.class).list(ListOptions.ALL);
     Map<String, Instant> made = new HashMap<>();
     Map<String, Duration> took = new TreeMap<>();

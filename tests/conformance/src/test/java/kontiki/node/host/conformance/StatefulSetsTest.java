@@ -158,24 +158,23 @@ class StatefulSetsTest {
             """
                 .formatted(IDLE));
     String node = Pods.nodeName(space.awaitReady(WorkloadFixtures.name(first)));
-    var unused =
-        space.create(
-            StatefulSet.class,
-            """
-            metadata: {name: web}
+    space.create(
+        StatefulSet.class,
+        """
+        metadata: {name: web}
+        spec:
+          serviceName: web
+          replicas: 1
+          selector: {matchLabels: {app: web}}
+          template:
+            metadata: {labels: {app: web}}
             spec:
-              serviceName: web
-              replicas: 1
-              selector: {matchLabels: {app: web}}
-              template:
-                metadata: {labels: {app: web}}
-                spec:
-                  nodeName: %s
-                  terminationGracePeriodSeconds: 1
-                  containers:
-                  - {name: main, image: '%s', ports: [{containerPort: 80, hostPort: 21017}]}
-            """
-                .formatted(node, IDLE));
+              nodeName: %s
+              terminationGracePeriodSeconds: 1
+              containers:
+              - {name: main, image: '%s', ports: [{containerPort: 80, hostPort: 21017}]}
+        """
+            .formatted(node, IDLE));
     Set<String> seen = new TreeSet<>();
     await(
         space,
@@ -219,34 +218,32 @@ class StatefulSetsTest {
   }
 
   private static void create(TestNamespace space, String more) {
-    var unused =
-        space.create(
-            StatefulSet.class,
-            "metadata: {name: web}\n"
-                + WorkloadFixtures.spec("web", TestNamespace.IMAGE, "serviceName: web, " + more));
+    space.create(
+        StatefulSet.class,
+        "metadata: {name: web}\n"
+            + WorkloadFixtures.spec("web", TestNamespace.IMAGE, "serviceName: web, " + more));
   }
 
   /** Creates a StatefulSet whose pods are ready while a certain file exists. */
   private static void createWithHealth(TestNamespace space, String more) {
-    var unused =
-        space.create(
-            StatefulSet.class,
-            """
-            metadata: {name: web}
-            spec: {%s, serviceName: web, selector: {matchLabels: {app: web}}, template: {
-              metadata: {labels: {app: web}}, spec: {
-                terminationGracePeriodSeconds: 1,
-                containers: [{name: main, image: %s,
-                  command: [sh, -c, 'touch /tmp/well; exec sleep 3600'],
-                  readinessProbe: {exec: {command: [test, -f, /tmp/well]}, periodSeconds: 1,
-                    timeoutSeconds: 10, failureThreshold: 1}}]}}}
-            """
-                .formatted(more, TestNamespace.IMAGE));
+    space.create(
+        StatefulSet.class,
+        """
+        metadata: {name: web}
+        spec: {%s, serviceName: web, selector: {matchLabels: {app: web}}, template: {
+          metadata: {labels: {app: web}}, spec: {
+            terminationGracePeriodSeconds: 1,
+            containers: [{name: main, image: %s,
+              command: [sh, -c, 'touch /tmp/well; exec sleep 3600'],
+              readinessProbe: {exec: {command: [test, -f, /tmp/well]}, periodSeconds: 1,
+                timeoutSeconds: 10, failureThreshold: 1}}]}}}
+        """
+            .formatted(more, TestNamespace.IMAGE));
   }
 
   private static void makeUnready(TestNamespace space, String pod) {
     space.kubectl("exec", pod, "--", "rm", "/tmp/well");
-    var unused = space.await(Pod.class, pod, "fell ill", one -> !Pods.isReady(one));
+    space.await(Pod.class, pod, "fell ill", one -> !Pods.isReady(one));
   }
 
   private static void recover(TestNamespace space, String pod) {
@@ -336,12 +333,11 @@ class StatefulSetsTest {
   }
 
   private static void awaitReplacement(TestNamespace space, String pod, String uid) {
-    var unused =
-        space.await(
-            Pod.class,
-            pod,
-            "had a successor",
-            one -> !WorkloadFixtures.uid(one).equals(uid) && Pods.isReady(one));
+    space.await(
+        Pod.class,
+        pod,
+        "had a successor",
+        one -> !WorkloadFixtures.uid(one).equals(uid) && Pods.isReady(one));
   }
 
   private static List<String> imagesOf(List<Pod> pods) {

@@ -59,7 +59,7 @@ class SubresourcesTest {
   @Test
   @DisplayName("ReplicationController should get and update a ReplicationController scale")
   void scalesReplicationController(TestNamespace space) {
-    var unused = space.create(ReplicationController.class, RC);
+    space.create(ReplicationController.class, RC);
     assertScales(space, ReplicationController.class);
   }
 
@@ -92,37 +92,34 @@ class SubresourcesTest {
   @DisplayName("Daemon set should verify changes to a daemon set status")
   void updatesDaemonSetStatus(TestNamespace space) {
     create(space, DaemonSet.class, "");
-    var unused =
-        WorkloadFixtures.awaitAll(
-            space, Pod.class, "app=web", "were on both nodes", pods -> pods.size() >= 2);
+    WorkloadFixtures.awaitAll(
+        space, Pod.class, "app=web", "were on both nodes", pods -> pods.size() >= 2);
     assertAcceptsConditions(space, DaemonSet.class);
   }
 
   @Test
   @DisplayName("Job should apply changes to a job status")
   void updatesJobStatus(TestNamespace space) {
-    var unused =
-        space.create(
-            Job.class,
-            """
-            metadata: {name: web}
+    space.create(
+        Job.class,
+        """
+        metadata: {name: web}
+        spec:
+          template:
+            metadata: {labels: {app: web}}
             spec:
-              template:
-                metadata: {labels: {app: web}}
-                spec:
-                  restartPolicy: Never
-                  terminationGracePeriodSeconds: 1
-                  containers: [{name: main, image: '%s'}]
-            """
-                .formatted(IDLE));
+              restartPolicy: Never
+              terminationGracePeriodSeconds: 1
+              containers: [{name: main, image: '%s'}]
+        """
+            .formatted(IDLE));
     WorkloadFixtures.awaitReady(space, "web", 1);
     assertAcceptsConditions(space, Job.class);
   }
 
   private static <T extends HasMetadata> void create(
       TestNamespace space, Class<T> type, String more) {
-    var unused =
-        space.create(type, "metadata: {name: web}\n" + WorkloadFixtures.spec("web", IDLE, more));
+    space.create(type, "metadata: {name: web}\n" + WorkloadFixtures.spec("web", IDLE, more));
   }
 
   private static <T extends HasMetadata> void assertScales(TestNamespace space, Class<T> type) {

@@ -102,12 +102,11 @@ class TerminationTest {
           + " delete")
   void deletesAlwaysFailingPod(TestNamespace space) {
     space.pod("main", container("exit 1", ""));
-    var unused =
-        space.await(
-            Pod.class,
-            "main",
-            "waited",
-            pod -> TestNamespace.isWaitingWithReason(pod, "CrashLoopBackOff"));
+    space.await(
+        Pod.class,
+        "main",
+        "waited",
+        pod -> TestNamespace.isWaitingWithReason(pod, "CrashLoopBackOff"));
     space.delete(Pod.class, "main");
   }
 

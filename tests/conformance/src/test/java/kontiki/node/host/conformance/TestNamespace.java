@@ -128,11 +128,10 @@ final class TestNamespace implements AutoCloseable {
 
   /** Creates a pod with this spec and a short termination grace period. */
   void pod(String pod, String spec) {
-    var unused =
-        create(
-            Pod.class,
-            "metadata: {name: %s}\nspec:\n  terminationGracePeriodSeconds: 1\n%s"
-                .formatted(pod, spec.indent(2)));
+    create(
+        Pod.class,
+        "metadata: {name: %s}\nspec:\n  terminationGracePeriodSeconds: 1\n%s"
+            .formatted(pod, spec.indent(2)));
   }
 
   /** Creates a pod that runs to completion, with a deadline of two minutes. */
@@ -153,8 +152,7 @@ final class TestNamespace implements AutoCloseable {
 
   /** Applies a JSON merge patch to a subresource, such as status. */
   void merge(Class<? extends HasMetadata> type, String object, String json, @Nullable String part) {
-    var unused =
-        of(type).patch(object, PatchType.MERGE, json.getBytes(StandardCharsets.UTF_8), part);
+    of(type).patch(object, PatchType.MERGE, json.getBytes(StandardCharsets.UTF_8), part);
   }
 
   /** Waits until an object satisfies a condition. Fails with the object's last state. */
@@ -220,7 +218,7 @@ final class TestNamespace implements AutoCloseable {
    * first.
    */
   void awaitLines(String pod, String text, int count) {
-    var _ = await(Pod.class, pod, "began", one -> !Pods.phase(one).equals("Pending"));
+    await(Pod.class, pod, "began", one -> !Pods.phase(one).equals("Pending"));
     StringBuilder seen = new StringBuilder();
     int found = 0;
     String path = of(Pod.class).ref().path(name, pod, "log") + "?follow=true";
@@ -292,7 +290,7 @@ final class TestNamespace implements AutoCloseable {
   /** Deletes the namespace without waiting for it to disappear. */
   @Override
   public void close() {
-    var unused = admin.resource(Namespace.class).deleteIfPresent(name, DeleteOptions.DEFAULT);
+    admin.resource(Namespace.class).deleteIfPresent(name, DeleteOptions.DEFAULT);
     admin.close();
   }
 }

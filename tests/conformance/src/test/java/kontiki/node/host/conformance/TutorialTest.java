@@ -50,8 +50,7 @@ class TutorialTest {
         }
       }
     } finally {
-      var _ =
-          space.admin().resource(Namespace.class).deleteIfPresent(namespace, DeleteOptions.DEFAULT);
+      space.admin().resource(Namespace.class).deleteIfPresent(namespace, DeleteOptions.DEFAULT);
     }
   }
 

@@ -74,8 +74,8 @@ class VariableExpansionTest {
   @Test
   @DisplayName("Variable Expansion should succeed in writing subpaths in container")
   void writesThroughSubPath(TestNamespace space) {
-    var unused = space.create(Pod.class, BY_ANNOTATION.formatted("mysubpath"));
-    var _ = space.awaitReady("main");
+    space.create(Pod.class, BY_ANNOTATION.formatted("mysubpath"));
+    space.awaitReady("main");
     String found =
         space.shell("main", "echo written > /whole/mypath/foo/test.log; cat /part/test.log");
     assertThat(found).isEqualTo("written\n");
@@ -90,22 +90,21 @@ class VariableExpansionTest {
       "Variable Expansion should verify that a failing subpath expansion can be modified during the"
           + " lifecycle of a container")
   void startsAfterSubPathIsFixed(TestNamespace space) {
-    var unused = space.create(Pod.class, BY_ANNOTATION.formatted("notmysubpath"));
+    space.create(Pod.class, BY_ANNOTATION.formatted("notmysubpath"));
     awaitRejection(space);
     space.merge(
         Pod.class, "main", "{\"metadata\": {\"annotations\": {\"mysubpath\": \"mypath\"}}}");
-    var _ = space.awaitReady("main");
+    space.awaitReady("main");
     assertThat(space.shell("main", "ls /whole/mypath")).isEqualTo("foo\n");
     space.delete(Pod.class, "main");
   }
 
   private static void awaitRejection(TestNamespace space) {
-    var unused =
-        space.await(
-            Pod.class,
-            "main",
-            "was rejected",
-            pod -> TestNamespace.isWaitingWithReason(pod, "CreateContainerConfigError"));
+    space.await(
+        Pod.class,
+        "main",
+        "was rejected",
+        pod -> TestNamespace.isWaitingWithReason(pod, "CreateContainerConfigError"));
   }
 
   private static String subPath(String name, String command) {

@@ -33,7 +33,7 @@ class WebSocketTest {
   @DisplayName("Pods should support remote command execution over websockets")
   void execsCommand(TestNamespace space) throws Exception {
     space.pod("main", POD);
-    var unused = space.awaitReady("main");
+    space.awaitReady("main");
     String query = "exec?stdout=1&stderr=1&container=main&command=echo&command=remote%20test";
     // Each message starts with its stream number, where 1 is standard output.
     assertThat(receive(space, query, "channel.k8s.io").replaceAll("[\0\2\3]", ""))
@@ -45,7 +45,7 @@ class WebSocketTest {
   @DisplayName("Pods should support retrieving logs from the container over websockets")
   void readsLog(TestNamespace space) throws Exception {
     space.pod("main", POD);
-    var unused = space.awaitReady("main");
+    space.awaitReady("main");
     assertThat(receive(space, "log?container=main", "binary.k8s.io"))
         .isEqualTo("container is alive\n");
   }

@@ -122,7 +122,7 @@ public final class CheckpointFetcher {
   private void notifyOthers(boolean done) {
     lastNotifiedNanos = System.nanoTime();
     for (long other : others) {
-      var unused = peers.request(other, new PeerMessage.FetchingSnapshot(done));
+      var _ = peers.request(other, new PeerMessage.FetchingSnapshot(done));
     }
   }
 }

@@ -50,7 +50,7 @@ public final class ProposalDeduplicator {
         window.lastEvicted = window.results.pollFirstEntry().getKey();
       }
     }
-    var unused =
+    var _ =
         append
             .get()
             .whenComplete((result, failure) ->

@@ -291,7 +291,7 @@ public final class Proposer implements AutoCloseable {
   private void awaitWork() throws InterruptedException {
     // Batches sent by other threads also need timeout checks.
     boolean idle = pending.isEmpty() && inFlight.isEmpty();
-    long unused = work.awaitNanos((idle ? IDLE_WAIT : limits.retryDelay()).toNanos());
+    work.awaitNanos((idle ? IDLE_WAIT : limits.retryDelay()).toNanos());
   }
 
   private boolean maySend(long now) {
@@ -339,7 +339,7 @@ public final class Proposer implements AutoCloseable {
   }
 
   private void send(ProposalBatch batch) {
-    var unused =
+    var _ =
         submitter
             .submit(batch.entry().encode(), batch.role())
             .thenAccept(result -> {

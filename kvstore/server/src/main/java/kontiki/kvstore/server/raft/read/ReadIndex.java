@@ -199,7 +199,7 @@ public final class ReadIndex {
       pending = others.size() + 1;
       onResponse(role.self(), true);
       for (long member : others) {
-        var unused =
+        var _ =
             cluster
                 .termOf(member)
                 .whenComplete(

@@ -50,7 +50,7 @@ final class RequestCoalescer<T> {
       CompletableFuture<T> result = round.get();
       CompletableFuture<T> batch = waiting;
       if (!result.isDone()) {
-        var unused =
+        var _ =
             result.whenComplete((value, failure) -> {
               CompletableFuture<T> next = next();
               complete(batch, value, failure);
@@ -61,7 +61,7 @@ final class RequestCoalescer<T> {
         return;
       }
       waiting = next();
-      var unused = result.whenComplete((value, failure) -> complete(batch, value, failure));
+      var _ = result.whenComplete((value, failure) -> complete(batch, value, failure));
     }
   }
 

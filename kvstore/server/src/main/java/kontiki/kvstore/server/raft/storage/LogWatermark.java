@@ -51,7 +51,7 @@ public final class LogWatermark implements AutoCloseable {
       // Overwrites a single sector in place, so the write is atomic.
       ByteBuffer line = ByteBuffer.wrap(line(index).getBytes(StandardCharsets.US_ASCII));
       while (line.hasRemaining()) {
-        int unused = channel.write(line, line.position());
+        var _ = channel.write(line, line.position());
       }
       recorded = index;
     }

@@ -155,7 +155,7 @@ record RaftLogSegment(Path path, long first, long last) {
   private static long index(ByteBuffer file, int position, int end) throws IOException {
     CodedInputStream in =
         CodedInputStream.newInstance(file.slice(position, end - CHECKSUM_BYTES - position));
-    int unused = in.readRawVarint32();
+    var _ = in.readRawVarint32();
     int tag = in.readTag();
     if (tag == TERM_TAG) {
       long _ = in.readUInt64();

@@ -64,7 +64,7 @@ public final class StoreDirectory {
     Path stateDirectory = StateDirectories.newest(directory);
     RocksEngine engine = RocksEngine.open(stateDirectory, settings, onCorruption::accept);
     // The last reader may be a thread that must not block.
-    var unused =
+    var _ =
         engine
             .freed()
             .thenRun(() -> Thread.ofVirtual().start(() -> deleteIfObsolete(stateDirectory)));

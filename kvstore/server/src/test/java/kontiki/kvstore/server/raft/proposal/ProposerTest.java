@@ -140,7 +140,7 @@ class ProposerTest {
   @Test
   void countsFailedProposals() throws Exception {
     log.role = new RaftStatus(2, SELF, SELF, true);
-    var unused = proposer.proposeAsLeader(put("a"), 1).get(10, TimeUnit.SECONDS);
+    var _ = proposer.proposeAsLeader(put("a"), 1).get(10, TimeUnit.SECONDS);
     assertThat(proposer.failedCount()).isEqualTo(1);
   }
 

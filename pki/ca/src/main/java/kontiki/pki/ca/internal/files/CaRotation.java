@@ -120,7 +120,7 @@ public final class CaRotation {
 
   /** Writes the certificate last: its presence means that the new CA is complete. */
   private void createNewCa() throws IOException {
-    var unused = caStore.load(set, clock.instant());
+    var _ = caStore.load(set, clock.instant());
     if (Files.exists(stagedCertificate)) {
       return;
     }
@@ -160,7 +160,7 @@ public final class CaRotation {
   private void reissueLeaves() throws IOException {
     Renewal renewal = new Renewal(directory, clock);
     for (Renewal.Leaf leaf : outdatedLeaves()) {
-      var unused = renewal.renew(leaf);
+      renewal.renew(leaf);
     }
   }
 

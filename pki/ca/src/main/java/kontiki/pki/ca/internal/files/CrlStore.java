@@ -55,7 +55,7 @@ public final class CrlStore {
    * @throws PkiException if the CA cannot sign on this host, or the current CRL cannot be parsed
    */
   public void revoke(CertificateSet set, Collection<BigInteger> serials, Instant now) {
-    var unused = PkiDirectoryLock.withLock(directory, () -> write(set, serials, now));
+    PkiDirectoryLock.withLock(directory, () -> write(set, serials, now));
   }
 
   private X509CRL write(CertificateSet set, Collection<BigInteger> serials, Instant now)

@@ -56,7 +56,7 @@ public final class ParsedCsr {
               key,
               CertificateSubject.of(new X500Principal(request.getSubject().getEncoded())));
       // Fields are decoded lazily. Decode them now so that a malformed CSR fails here.
-      var unused = parsed.commonName();
+      var _ = parsed.commonName();
       for (NameKind kind : parsed.nameKinds()) {
         var ignored = parsed.names(kind);
       }

@@ -139,8 +139,7 @@ public final class GrpcServerAdapter implements InternalServer {
     private void ready(ServerTransportListener transportListener, Attributes offered) {
       listener = transportListener;
       attributes = transportListener.transportReady(offered);
-      var unused =
-          channel.closeFuture().addListener(closed -> transportListener.transportTerminated());
+      var _ = channel.closeFuture().addListener(closed -> transportListener.transportTerminated());
     }
 
     public ServerTransportListener listener() {
@@ -162,7 +161,7 @@ public final class GrpcServerAdapter implements InternalServer {
 
     @Override
     public void shutdownNow(Status reason) {
-      var unused = channel.close();
+      var _ = channel.close();
     }
 
     @Override

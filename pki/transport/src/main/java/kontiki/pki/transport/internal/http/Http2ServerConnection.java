@@ -144,7 +144,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
                   } else if (remaining > 0) {
                     scheduleIdleCheck(ctx, remaining);
                   } else {
-                    var unused = ctx.channel().close();
+                    var _ = ctx.channel().close();
                   }
                 },
                 delayNanos,
@@ -155,7 +155,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
   /** Writes a HEADERS frame that data or trailers will follow. Called on the event loop. */
   public void writeHeaders(Http2Stream stream, Http2Headers headers) {
     if (!isClosed(stream)) {
-      var unused =
+      var _ =
           encoder().writeHeaders(context(), stream.id(), headers, 0, false, context().newPromise());
     }
   }
@@ -172,7 +172,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
     }
     ChannelFuture written =
         encoder().writeHeaders(context(), stream.id(), headers, 0, true, context().newPromise());
-    var unused =
+    var _ =
         written.addListener(future -> {
           if (future.isSuccess()) {
             onSent.run();
@@ -190,7 +190,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
     }
     ChannelPromise promise = context().newPromise();
     ChannelFuture future = encoder().writeData(context(), stream.id(), data, 0, end, promise);
-    var unused = future.addListener(done -> written.run());
+    var _ = future.addListener(done -> written.run());
     if (end) {
       resetIfRequestUnfinished(stream, future);
     }
@@ -213,7 +213,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
   /** Resets the stream. Called on the event loop. */
   public void reset(Http2Stream stream, Http2Error error) {
     if (!isClosed(stream)) {
-      var unused =
+      var _ =
           encoder().writeRstStream(context(), stream.id(), error.code(), context().newPromise());
     }
   }
@@ -224,7 +224,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
 
   /** If the response ends before the request, asks the client to stop sending (RFC 9113, 8.1). */
   private void resetIfRequestUnfinished(Http2Stream stream, ChannelFuture written) {
-    var unused =
+    var _ =
         written.addListener(future -> {
           if (future.isSuccess() && stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
             reset(stream, Http2Error.NO_ERROR);
@@ -246,7 +246,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
 
   private void ping(ChannelHandlerContext ctx) {
     pingOutstanding = true;
-    var unused = encoder().writePing(ctx, false, PING, ctx.newPromise());
+    var _ = encoder().writePing(ctx, false, PING, ctx.newPromise());
     ctx.flush();
     long timeoutMillis = limits.pingTimeout().toMillis();
     var timer =
@@ -292,7 +292,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
   /** Closes without waiting for streams, and notifies each of them. Called on the event loop. */
   public void closeNow(ChannelHandlerContext ctx) {
     // Close through the context to bypass this handler's graceful close, which waits.
-    var unused = ctx.close();
+    var _ = ctx.close();
   }
 
   @Override

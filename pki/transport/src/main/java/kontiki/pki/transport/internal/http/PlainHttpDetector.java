@@ -31,7 +31,7 @@ public final class PlainHttpDetector extends ByteToMessageDecoder {
     if (METHODS.contains(prefix)) {
       in.skipBytes(in.readableBytes());
       // Write through this handler's context to bypass the TLS handler after it.
-      var unused =
+      var _ =
           ctx.writeAndFlush(Unpooled.copiedBuffer(RESPONSE, StandardCharsets.US_ASCII))
               .addListener(ChannelFutureListener.CLOSE);
     } else {
