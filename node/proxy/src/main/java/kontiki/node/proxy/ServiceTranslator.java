@@ -1,6 +1,7 @@
 package kontiki.node.proxy;
 
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.ServiceSpec;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.ArrayList;
@@ -244,7 +245,7 @@ final class ServiceTranslator {
         : spec.getSessionAffinityConfig().getClientIP().getTimeoutSeconds();
   }
 
-  private static int nodePort(io.fabric8.kubernetes.api.model.ServicePort port) {
+  private static int nodePort(ServicePort port) {
     return port.getNodePort() == null || port.getNodePort() == 0 ? 0 : port(port.getNodePort());
   }
 

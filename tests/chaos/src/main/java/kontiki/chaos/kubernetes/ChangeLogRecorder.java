@@ -16,6 +16,7 @@ import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.KvWatch;
 import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.api.WatchListener;
+import kontiki.kvstore.api.pb.Event;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.pki.transport.GrpcChannels;
@@ -59,7 +60,7 @@ final class ChangeLogRecorder implements WatchListener, AutoCloseable {
   }
 
   @Override
-  public void onEvents(List<kontiki.kvstore.api.pb.Event> events, long revision) {
+  public void onEvents(List<Event> events, long revision) {
     for (var event : events) {
       record(event);
     }
@@ -70,7 +71,7 @@ final class ChangeLogRecorder implements WatchListener, AutoCloseable {
     }
   }
 
-  private void record(kontiki.kvstore.api.pb.Event event) {
+  private void record(Event event) {
     var kv = event.getKv();
     var path = List.of(kv.getKey().toStringUtf8().split("/"));
     int name = path.size() - 1;
@@ -80,7 +81,7 @@ final class ChangeLogRecorder implements WatchListener, AutoCloseable {
     String resource = path.get(name - 2);
     for (var kind : ObjectKind.values()) {
       if (kind.resource().equals(resource)) {
-        boolean put = event.getType() == kontiki.kvstore.api.pb.Event.EventType.PUT;
+        boolean put = event.getType() == Event.EventType.PUT;
         String value = put ? ObjectKind.value(Json.parseObject(kv.getValue().toByteArray())) : "";
         var change =
             new Change(

@@ -14,6 +14,7 @@ import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.KvWatch;
 import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.api.WatchListener;
+import kontiki.kvstore.api.pb.Event;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 
 /**
@@ -112,7 +113,7 @@ final class ApiStorageWatches {
     }
 
     @Override
-    public void onEvents(List<kontiki.kvstore.api.pb.Event> events, long revision) {
+    public void onEvents(List<Event> events, long revision) {
       synchronized (ApiStorageWatches.this) {
         if (stopped) {
           return;
@@ -131,9 +132,9 @@ final class ApiStorageWatches {
       }
     }
 
-    private Change change(kontiki.kvstore.api.pb.Event event) {
+    private Change change(Event event) {
       var kv = event.getKv();
-      boolean put = event.getType() == kontiki.kvstore.api.pb.Event.EventType.PUT;
+      boolean put = event.getType() == Event.EventType.PUT;
       return new Change(
           kv.getModRevision(),
           put ? Change.Kind.PUT : Change.Kind.DELETE,

@@ -18,6 +18,7 @@ import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.KvWatch;
 import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.api.WatchListener;
+import kontiki.kvstore.api.pb.Event;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 
 /**
@@ -88,10 +89,10 @@ final class RegisterWatches {
     }
 
     @Override
-    public void onEvents(List<kontiki.kvstore.api.pb.Event> events, long revision) {
+    public void onEvents(List<Event> events, long revision) {
       for (var event : events) {
         var kv = event.getKv();
-        boolean put = event.getType() == kontiki.kvstore.api.pb.Event.EventType.PUT;
+        boolean put = event.getType() == Event.EventType.PUT;
         record.accept(
             new Change(
                 kv.getModRevision(),

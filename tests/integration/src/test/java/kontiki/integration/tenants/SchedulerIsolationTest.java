@@ -16,6 +16,7 @@ import java.util.Random;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.ScheduleResult;
 import kontiki.orchestrator.scheduler.SchedulingAlgorithm;
+import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot.StorageLister;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PdbInfo;
@@ -92,7 +93,7 @@ class SchedulerIsolationTest extends NamespaceIsolationProperty {
                         .toList()))
             .toList();
     var cluster =
-        new kontiki.orchestrator.scheduler.model.ClusterSnapshot(
+        new ClusterSnapshot(
             nodes,
             Map.of(),
             _ -> Optional.empty(),

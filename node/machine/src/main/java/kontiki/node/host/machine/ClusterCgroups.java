@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.PodResources.PodLimits;
 
 /**
@@ -50,8 +51,7 @@ public final class ClusterCgroups {
    */
   public static void setCpuWeight() throws IOException {
     long shares = Math.min(1024L * Runtime.getRuntime().availableProcessors(), 262_144);
-    new kontiki.node.kubelet.runtime.CgroupManager(MOUNT)
-        .create("/" + ROOT, new PodLimits(shares, null, null));
+    new CgroupManager(MOUNT).create("/" + ROOT, new PodLimits(shares, null, null));
   }
 
   /**

@@ -6,6 +6,7 @@ import java.util.function.Function;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.CustomVersion;
 import kontiki.orchestrator.api.table.TableLayout;
+import kontiki.orchestrator.api.table.Tables;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
@@ -70,8 +71,6 @@ public final class TableConverter {
 
   private static TableLayout layout(ResourceType type) {
     CustomVersion custom = type.custom();
-    return custom == null
-        ? kontiki.orchestrator.api.table.Tables.of(type.group(), type.kind())
-        : custom.table();
+    return custom == null ? Tables.of(type.group(), type.kind()) : custom.table();
   }
 }

@@ -9,6 +9,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
@@ -315,7 +316,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
 
   /** Dispatches inbound frames to their streams. */
   private static final class Listener extends Http2FrameAdapter {
-    private final io.netty.handler.codec.http2.Http2Connection.PropertyKey streamKey;
+    private final Http2Connection.PropertyKey streamKey;
     private final Http2StreamAcceptor streams;
     private @Nullable Http2ServerConnection owner;
     private final Http2ConnectionAdapter closeListener =
@@ -330,9 +331,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
           }
         };
 
-    Listener(
-        io.netty.handler.codec.http2.Http2Connection.PropertyKey streamKey,
-        Http2StreamAcceptor streams) {
+    Listener(Http2Connection.PropertyKey streamKey, Http2StreamAcceptor streams) {
       this.streamKey = streamKey;
       this.streams = streams;
     }
