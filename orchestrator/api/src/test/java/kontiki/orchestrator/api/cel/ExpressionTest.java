@@ -88,6 +88,7 @@ class ExpressionTest {
         "timestamp('2024-02-29T12:30:00Z') + duration('24h') == timestamp('2024-03-01T12:30:00Z')",
         "bytes('abc').size() == 3 && b'abc' == bytes('abc')",
         "5 % 3 == 2 && -5 / 2 == -2",
+        "b'a' < b'ab' && b'\\xff' > b'a' && [b'b', b'a'].min() == b'a'",
         // Optional values and macros with two variables
         "self.?name.orValue('x') == 'web' && self.?other.orValue('x') == 'x'",
         "self.?other.name.hasValue() == false && self.?labels.app.value() == 'web'",

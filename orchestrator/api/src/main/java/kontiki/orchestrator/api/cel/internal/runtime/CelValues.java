@@ -195,6 +195,8 @@ public final class CelValues {
     }
     return switch (one) {
       case String a when other instanceof String b -> a.compareTo(b);
+      case CelByteString a when other instanceof CelByteString b ->
+          CelByteString.unsignedLexicographicalComparator().compare(a, b);
       case Boolean a when other instanceof Boolean b -> a.compareTo(b);
       case Instant a when other instanceof Instant b -> a.compareTo(b);
       case Duration a when other instanceof Duration b -> a.compareTo(b);
