@@ -89,6 +89,10 @@ class ExpressionTest {
         "bytes('abc').size() == 3 && b'abc' == bytes('abc')",
         "5 % 3 == 2 && -5 / 2 == -2",
         "b'a' < b'ab' && b'\\xff' > b'a' && [b'b', b'a'].min() == b'a'",
+        "'%s %s'.format([type(ip('::1')), type(cidr('::/0'))]) == 'net.IP net.CIDR'",
+        "'%s %s'.format([type(url('/a')), type(quantity('1'))]) == 'kubernetes.URL"
+            + " kubernetes.Quantity'",
+        "'%s'.format([type(authorizer.group('a'))]) == 'kubernetes.authorization.GroupCheck'",
         // Optional values and macros with two variables
         "self.?name.orValue('x') == 'web' && self.?other.orValue('x') == 'x'",
         "self.?other.name.hasValue() == false && self.?labels.app.value() == 'web'",

@@ -8,6 +8,7 @@ import kontiki.orchestrator.api.cel.Authorizer;
 import kontiki.orchestrator.api.cel.Authorizer.Decision;
 import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
+import kontiki.orchestrator.api.cel.internal.runtime.CelTypeValue;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -19,7 +20,13 @@ import kontiki.orchestrator.api.value.Names;
  */
 public final class AuthorizerFunctions {
   /** An authorization check that is still being built. */
-  public record Question(Authorizer authorizer, JsonObject spec) {
+  public record Question(Authorizer authorizer, JsonObject spec) implements CelTypeValue.Opaque {
+    @Override
+    public String typeName() {
+      CelValueType check = spec.at(RESOURCE, "resource") == null ? GROUP_CHECK : RESOURCE_CHECK;
+      return (spec.has(PATH) ? PATH_CHECK : spec.has(RESOURCE) ? check : AUTHORIZER).type().name();
+    }
+
     private Question with(String section, String key, Object value) {
       JsonObject copy = spec.deepCopy();
       (section.isEmpty() ? copy : copy.ensureObject(section)).put(key, value);

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
+import kontiki.orchestrator.api.cel.internal.runtime.CelTypeValue;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 import kontiki.orchestrator.api.value.Formats;
 import kontiki.orchestrator.api.value.Names;
@@ -20,7 +21,13 @@ import kontiki.orchestrator.api.value.Names;
  */
 final class FormatFunctions {
   /** A named string format, with a function that returns the validation errors of a string. */
-  private record Format(String name, Function<String, List<String>> check) {}
+  private record Format(String name, Function<String, List<String>> check)
+      implements CelTypeValue.Opaque {
+    @Override
+    public String typeName() {
+      return FORMAT.type().name();
+    }
+  }
 
   private static final CelValueType FORMAT =
       CelValueType.opaque("kubernetes.NamedFormat", Format.class);
