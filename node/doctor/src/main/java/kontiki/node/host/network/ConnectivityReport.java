@@ -50,7 +50,7 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
     }
     List<String> problems = problems();
     lines.addAll(problems);
-    if (problems.isEmpty()) {
+    if (isHealthy()) {
       lines.add(healthySummary());
     }
     return String.join(System.lineSeparator(), lines);

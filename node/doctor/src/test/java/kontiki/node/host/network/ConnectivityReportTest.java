@@ -118,4 +118,14 @@ class ConnectivityReportTest {
     assertThat(new ConnectivityReport(many, "").text())
         .endsWith("Each node probes 8 others, and reaches them.");
   }
+
+  @Test
+  void incompleteReportClaimsNoConnectivity() {
+    ConnectivityReport report =
+        new ConnectivityReport(
+            List.of(node(BETA, reachable(ALPHA, 1250)), node(ALPHA, reachable(BETA, 300))),
+            "The list is incomplete.");
+
+    assertThat(report.text()).endsWith("The list is incomplete.");
+  }
 }
