@@ -33,8 +33,8 @@ public final class HostNetworkSync {
   private final Map<String, String> lastErrors = new HashMap<>();
   private @Nullable ResolvConfForwarder forwarder;
 
-  private interface Task {
-    void run(ClusterSpec spec) throws IOException;
+  interface Task {
+    void run() throws IOException;
   }
 
   public HostNetworkSync(Supplier<ClusterSpec> cluster) {
@@ -51,11 +51,11 @@ public final class HostNetworkSync {
     try {
       while (true) {
         ClusterSpec spec = cluster.get();
-        attempt("firewall", spec, HostNetworkSync::syncFirewall);
+        attempt("firewall", () -> syncFirewall(spec));
         if (!spec.network().isHostNode()) {
-          attempt("NAT", spec, HostNetworkSync::syncNat);
-          attempt("DNS forwarder", spec, this::syncForwarder);
-          attempt("resolv.conf", spec, NodeResolvConf::write);
+          attempt("NAT", () -> syncNat(spec));
+          attempt("DNS forwarder", () -> syncForwarder(spec));
+          attempt("resolv.conf", () -> NodeResolvConf.write(spec));
         }
         wakeUps.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
       }
@@ -65,12 +65,13 @@ public final class HostNetworkSync {
   }
 
   /** Runs a task so that its failure does not block the others. Each error is logged once. */
-  private void attempt(String name, ClusterSpec spec, Task task) {
+  void attempt(String name, Task task) {
     try {
-      task.run(spec);
+      task.run();
       lastErrors.remove(name);
-    } catch (IOException failed) {
-      String error = String.valueOf(failed.getMessage());
+    } catch (IOException | RuntimeException failed) {
+      String error =
+          failed instanceof IOException ? String.valueOf(failed.getMessage()) : failed.toString();
       if (!error.equals(lastErrors.put(name, error))) {
         LOG.error("cannot set up the {}, retrying: reason={}", name, error);
       }

@@ -1,0 +1,25 @@
+package kontiki.node.host.outbound;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.junit.jupiter.api.Test;
+
+class HostNetworkSyncTest {
+  @Test
+  void uncheckedFailureOfTaskDoesNotEndLoop() {
+    HostNetworkSync sync =
+        new HostNetworkSync(() -> {
+          throw new AssertionError("the spec is not needed");
+        });
+
+    assertThatCode(() ->
+            sync.attempt(
+                "firewall",
+                () -> {
+                  throw new UncheckedIOException(new IOException("disk full"));
+                }))
+        .doesNotThrowAnyException();
+  }
+}
