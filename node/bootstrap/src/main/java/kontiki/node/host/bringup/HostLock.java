@@ -39,7 +39,8 @@ public final class HostLock implements AutoCloseable {
       if (lock == null) {
         channel.close();
         throw new IOException(
-            "another 'kontiki up' or 'kontiki down' is in progress: wait for it to finish");
+            "another kontiki command is changing this host (up, down, init, join, reset, upgrade,"
+                + " backup or secrets): wait for it to finish");
       }
       // The previous holder may have deleted the file after it was opened here.
       if (opened != null && opened.equals(fileKey())) {
