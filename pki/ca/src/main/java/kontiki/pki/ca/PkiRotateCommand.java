@@ -2,19 +2,23 @@ package kontiki.pki.ca;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import kontiki.pki.ca.internal.cli.PkiCliFormats;
 import kontiki.pki.ca.internal.cli.PkiDirOption;
 import kontiki.pki.ca.internal.files.CaRotation;
 import kontiki.pki.ca.internal.files.CaRotation.Phase;
 import kontiki.pki.ca.internal.files.CaStore;
+import kontiki.pki.ca.internal.files.CrlStore;
 import kontiki.pki.ca.internal.files.IssuedCertificateStore;
 import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.SubjectIdentity;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -55,12 +59,33 @@ final class PkiRotateCommand implements Callable<Integer> {
   @Option(names = "--step", description = "Run only the next phase.")
   private boolean step;
 
+  @Option(
+      names = "--phase",
+      paramLabel = "N",
+      description = "Like --step, but fail unless this is the next phase.")
+  private @Nullable Integer expectedPhase;
+
+  @Option(
+      names = "--self-signed",
+      description = "Allow replacing an imported CA with a self-signed one.")
+  private boolean selfSigned;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     PkiDirectory directory = PkiDirectory.open(dirOption.path());
     CaRotation rotation = new CaRotation(directory, set, InstantSource.system());
     PrintWriter out = spec.commandLine().getOut();
     Phase phase = rotation.phase();
+    if (expectedPhase != null) {
+      requireNext(phase, expectedPhase);
+      step = true;
+    }
+    if (!selfSigned && rotation.wouldReplaceImportedCa()) {
+      throw new PkiException(
+          set.directory()
+              + ": the CA was imported, and clients that trust only its issuer would reject the"
+              + " new, self-signed CA: pass --self-signed to replace it anyway");
+    }
     if (!step && phase != Phase.TRUST) {
       // After an interruption, it is unknown which hosts have picked up the last phase.
       awaitFollowers(directory);
@@ -80,6 +105,17 @@ final class PkiRotateCommand implements Callable<Integer> {
     }
   }
 
+  private void requireNext(Phase next, int expected) {
+    int number = List.of(Phase.values()).indexOf(next) + 1;
+    if (number != expected) {
+      throw new PkiException(
+          set.directory()
+              + ": nothing was changed: the next phase is "
+              + number
+              + (next == Phase.TRUST ? ", which starts a new rotation" : ""));
+    }
+  }
+
   private void awaitFollowers(PkiDirectory directory) throws IOException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     parent
@@ -95,22 +131,25 @@ final class PkiRotateCommand implements Callable<Integer> {
 
   /** Removing the old CA would silently lock out the holders of certificates that it issued. */
   private void requireNoOldCertificates(PkiDirectory directory) throws IOException {
-    List<X509Certificate> issued =
-        new IssuedCertificateStore(directory).unexpired(set, InstantSource.system().instant());
     X509Certificate ca = new CaStore(directory).bundle(set).getFirst();
-    String users =
-        issued.stream()
-            .filter(one -> !CertificateChecks.isSignedBy(one, ca))
-            .map(one -> SubjectIdentity.of(one).name())
-            .distinct()
-            .collect(Collectors.joining(", "));
+    List<X509CRL> crls = new CrlStore(directory).crls(set);
+    Set<String> users = new TreeSet<>();
+    Set<String> reissued = new TreeSet<>();
+    for (X509Certificate one :
+        new IssuedCertificateStore(directory).unexpired(set, InstantSource.system().instant())) {
+      if (Revocations.revoked(crls, one).isEmpty()) {
+        (CertificateChecks.isSignedBy(one, ca) ? reissued : users)
+            .add(SubjectIdentity.of(one).name());
+      }
+    }
+    users.removeAll(reissued);
     if (!users.isEmpty()) {
       throw new PkiException(
           set.directory()
               + ": both CAs are still trusted, because these users have a certificate from the old"
               + " CA: "
-              + users
-              + ": issue new certificates to them, then finish with --step");
+              + String.join(", ", users)
+              + ": issue new certificates to them, then run the command again");
     }
   }
 }

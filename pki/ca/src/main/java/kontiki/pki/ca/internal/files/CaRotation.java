@@ -118,6 +118,19 @@ public final class CaRotation {
         .getFirst();
   }
 
+  private String generatedName() {
+    return "kontiki-" + set.directory() + "-ca";
+  }
+
+  /** Returns whether the next phase starts to replace a signing CA that Kontiki did not create. */
+  public boolean wouldReplaceImportedCa() throws IOException {
+    return !Files.exists(stagedCertificate)
+        && caStore
+            .signer(set)
+            .filter(ca -> !ca.getSubjectX500Principal().getName().equals("CN=" + generatedName()))
+            .isPresent();
+  }
+
   /** Writes the certificate last: its presence means that the new CA is complete. */
   private void createNewCa() throws IOException {
     var _ = caStore.load(set, clock.instant());
@@ -125,12 +138,13 @@ public final class CaRotation {
       return;
     }
     KeyPair keys = CertificateAuthority.newKeys();
-    String name = "kontiki-" + set.directory() + "-ca";
+
     PkiFiles.createDirectories(stagedCertificate.resolveSibling("."));
     PkiFiles.writePrivate(stagedKey, CertificateAuthority.encode(keys));
     PkiFiles.writePublic(
         stagedCertificate,
-        Pem.encode(CertificateAuthority.selfSigned(name, keys, clock.instant()).certificate()));
+        Pem.encode(
+            CertificateAuthority.selfSigned(generatedName(), keys, clock.instant()).certificate()));
   }
 
   private void trustBoth() throws IOException {

@@ -123,4 +123,20 @@ class PkiImportCommandTest {
     assertThat(cli.run("import", "node").code()).isEqualTo(2);
     assertThat(Files.exists(cli.root().resolve("node"))).isFalse();
   }
+
+  @Test
+  void rotationReplacesImportedCaOnlyOnRequest() throws Exception {
+    Path corp = createCa("corp");
+    PkiCliRunner cli = new PkiCliRunner(tempDir.resolve("pki"));
+    succeeds(
+        cli.run("import", "store-peer", "--authority", corp, "--key", tempDir.resolve("corp.key")));
+    succeeds(init(cli));
+
+    assertThat(cli.run("rotate", "store-peer").out()).contains("was imported", "--self-signed");
+    assertThat(cli.root().resolve("store-peer/next")).doesNotExist();
+
+    succeeds(cli.run("rotate", "store-peer", "--step", "--self-signed"));
+    succeeds(cli.run("rotate", "store-peer"));
+    succeeds(cli.run("verify"));
+  }
 }

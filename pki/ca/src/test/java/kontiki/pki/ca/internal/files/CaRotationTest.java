@@ -86,4 +86,37 @@ class CaRotationTest {
     assertConsistent(cli.directory());
     assertThat(Files.exists(cli.root().resolve("store-peer/next"))).isFalse();
   }
+
+  @Test
+  void replacedAndRevokedCertificatesDoNotNeedOldCa() throws IOException {
+    PkiCliRunner cli = PkiCliRunner.init(tempDir.resolve("pki"));
+    assertThat(cli.run("issue", "apiserver", "alice", "--out", tempDir).code()).isZero();
+    assertThat(cli.run("issue", "apiserver", "bob", "--out", tempDir).code()).isZero();
+    assertThat(cli.run("revoke", "apiserver/bob").code()).isZero();
+    assertThat(cli.run("rotate", "apiserver").out()).contains("from the old CA: alice: ");
+
+    assertThat(
+            cli.run(
+                    "issue",
+                    "apiserver",
+                    "alice",
+                    "--out",
+                    Files.createDirectory(tempDir.resolve("new")))
+                .code())
+        .isZero();
+
+    assertThat(cli.run("rotate", "apiserver").out()).contains("the old CA is no longer trusted");
+  }
+
+  @Test
+  void repeatingLastPhaseStartsNoRotation() {
+    PkiCliRunner cli = PkiCliRunner.init(tempDir.resolve("pki"));
+    for (int phase = 1; phase <= 3; phase++) {
+      assertThat(cli.run("rotate", "store-peer", "--phase", phase).code()).isZero();
+    }
+
+    assertThat(cli.run("rotate", "store-peer", "--phase", 3).out())
+        .contains("the next phase is 1, which starts a new rotation");
+    assertThat(cli.root().resolve("store-peer/next")).doesNotExist();
+  }
 }
