@@ -1,0 +1,140 @@
+package kontiki.orchestrator.apiserver;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import kontiki.orchestrator.apiserver.aggregation.AggregatedRoutes;
+import kontiki.orchestrator.apiserver.aggregation.OpenApiDownloader;
+import kontiki.orchestrator.apiserver.audit.Auditor;
+import kontiki.orchestrator.apiserver.connect.ConnectRoutes;
+import kontiki.orchestrator.apiserver.fairness.FlowControl;
+import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
+import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
+import kontiki.orchestrator.apiserver.health.CertificateMetrics;
+import kontiki.orchestrator.apiserver.http.AccessLog;
+import kontiki.orchestrator.apiserver.http.CacheSyncGate;
+import kontiki.orchestrator.apiserver.http.ComponentStatusRoutes;
+import kontiki.orchestrator.apiserver.http.DiscoveryRoutes;
+import kontiki.orchestrator.apiserver.http.FlowControlFilter;
+import kontiki.orchestrator.apiserver.http.HandlerChain;
+import kontiki.orchestrator.apiserver.http.NonResourceRoutes;
+import kontiki.orchestrator.apiserver.http.OidcDiscoveryRoutes;
+import kontiki.orchestrator.apiserver.http.OpenApiRoutes;
+import kontiki.orchestrator.apiserver.http.RequestDispatcher;
+import kontiki.orchestrator.apiserver.http.RequestMetrics;
+import kontiki.orchestrator.apiserver.http.ResourceRoutes;
+import kontiki.orchestrator.apiserver.http.ResponseWriter;
+import kontiki.orchestrator.apiserver.http.SubresourceRoutes;
+import kontiki.orchestrator.apiserver.http.TableConverter;
+import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
+import kontiki.pki.transport.HttpsClient;
+import kontiki.pki.transport.TlsIdentity;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the HTTP side of an API server: authentication, audit, flow control, the routes and the
+ * handler chain. {@link ApiServer} closes them.
+ */
+final class HandlerComponents {
+  final Auditor audit;
+  final AuthenticatorChain authenticators;
+  final @Nullable HttpsClient kubeletClient;
+  final ConnectRoutes connections;
+  final FlowControl flowControl;
+  final RequestMetrics metrics;
+
+  private final ApiServerConfiguration configuration;
+  private final RegistryComponents core;
+  private final InstantSource clock;
+  private final ResponseWriter responses;
+  private final ResourceRoutes routes;
+
+  HandlerComponents(
+      ApiServerConfiguration configuration,
+      RegistryComponents core,
+      ServerCredentials identities,
+      FlowControlDefaults flows,
+      InstantSource clock)
+      throws IOException {
+    this.configuration = configuration;
+    this.core = core;
+    this.clock = clock;
+    RandomGenerator random = new SecureRandom();
+    ResourceRegistry registry = core.registry;
+    TableConverter tables = new TableConverter(clock);
+    this.responses = new ResponseWriter(tables);
+    this.kubeletClient = kubeletClient(configuration.kubelets());
+    AccessConfiguration settings = configuration.access();
+    this.audit = Auditor.start(settings.audit(), clock);
+    this.authenticators =
+        new AuthenticatorChain(settings.authentication(), identities, registry, clock);
+    SubresourceRoutes special =
+        new SubresourceRoutes(
+            registry,
+            responses,
+            core.authorizer,
+            core.rbac,
+            new SubresourceRoutes.TokenServices(
+                authenticators.serviceAccounts(), authenticators.tokens()),
+            clock);
+    this.connections =
+        new ConnectRoutes(registry, core.admission, core.authorizer, kubeletClient, random);
+    connections.addTo(special.subresources());
+    this.flowControl =
+        new FlowControl(
+            settings.requestsInFlight(),
+            registry.cache("flowschemas.flowcontrol.apiserver.k8s.io"),
+            registry.cache("prioritylevelconfigurations.flowcontrol.apiserver.k8s.io"),
+            flows);
+    this.metrics =
+        new RequestMetrics()
+            .with(flowControl::writeMetrics)
+            .with(audit::writeMetrics)
+            .with(new CertificateMetrics(registry.cache("nodes"))::write);
+    this.routes = new ResourceRoutes(registry, special.subresources(), responses, tables, random);
+  }
+
+  /** Returns the handler of all requests to the server at the given host and port. */
+  HandlerChain handlerChain(ApiServerHealthChecks health, String address) {
+    ResourceRegistry registry = core.registry;
+    String keysUri = configuration.accounts().jwksUri();
+    NonResourceRoutes paths =
+        new NonResourceRoutes(
+            health,
+            metrics,
+            new DiscoveryRoutes(core.aggregation::catalog, address),
+            new OpenApiRoutes(
+                registry::catalog, new OpenApiDownloader(core.aggregation, core.frontProxy)),
+            new OidcDiscoveryRoutes(
+                authenticators.serviceAccounts(),
+                keysUri == null ? "https://" + address + OidcDiscoveryRoutes.KEYS_PATH : keysUri));
+    return new HandlerChain(
+        new CacheSyncGate(core.crdController.served(), configuration.access().requestTimeout()),
+        authenticators.authentication(),
+        audit,
+        core.authorizer,
+        new AccessLog(metrics),
+        new FlowControlFilter(flowControl, registry),
+        new RequestDispatcher(
+            List.of(
+                new AggregatedRoutes(core.aggregation, core.frontProxy),
+                new ComponentStatusRoutes(registry, core.feed::problem, responses, clock),
+                new ResourceMetricsRoutes(
+                    registry, new KubeletConnector(registry, kubeletClient), responses, clock)),
+            paths,
+            routes),
+        responses);
+  }
+
+  private static @Nullable HttpsClient kubeletClient(
+      ApiServerConfiguration.@Nullable Kubelets kubelets) {
+    return kubelets == null
+        ? null
+        : HttpsClient.create(
+            TlsIdentity.load(kubelets.certificate(), kubelets.privateKey(), kubelets.caFile()));
+  }
+}

@@ -1,0 +1,131 @@
+package kontiki.orchestrator.apiserver;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.random.RandomGenerator;
+import kontiki.orchestrator.api.catalog.ResourceCatalog;
+import kontiki.orchestrator.apiserver.admission.AdmissionChain;
+import kontiki.orchestrator.apiserver.admission.policy.PolicyTypeCheckController;
+import kontiki.orchestrator.apiserver.aggregation.AggregationController;
+import kontiki.orchestrator.apiserver.aggregation.ApiServiceRegistrar;
+import kontiki.orchestrator.apiserver.aggregation.FrontProxy;
+import kontiki.orchestrator.apiserver.authorization.BootstrapPolicy;
+import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
+import kontiki.orchestrator.apiserver.authorization.ReloadableAuthorizer;
+import kontiki.orchestrator.apiserver.cache.StorageCompactor;
+import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
+import kontiki.orchestrator.apiserver.definitions.CrdController;
+import kontiki.orchestrator.apiserver.encryption.EncryptedStorage;
+import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
+import kontiki.orchestrator.apiserver.outbound.WebhookClient;
+import kontiki.orchestrator.apiserver.registry.BuiltinStrategies;
+import kontiki.orchestrator.apiserver.registry.HeapGuard;
+import kontiki.orchestrator.apiserver.registry.ObjectDeleter;
+import kontiki.orchestrator.apiserver.registry.ObjectReader;
+import kontiki.orchestrator.apiserver.registry.ObjectWriter;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.registry.ServiceAllocator;
+import kontiki.orchestrator.apiserver.registry.ServiceCidrSource;
+import kontiki.orchestrator.apiserver.registry.ServiceStrategy;
+import kontiki.orchestrator.apiserver.registry.StoredResource;
+import kontiki.orchestrator.apiserver.reload.ConfigReloaderGroup;
+import kontiki.orchestrator.apiserver.storage.Storage;
+import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
+
+/**
+ * Creates the parts of an API server behind its HTTP handlers: storage, watch caches,
+ * authorization, admission, the registry and the controllers that extend it. {@link ApiServer}
+ * starts and closes them.
+ */
+final class RegistryComponents {
+  final EncryptedStorage storage;
+  final ServiceAllocator allocations;
+  final WatchCacheUpdater feed;
+  final WebhookClient webhookClient;
+  final FrontProxy frontProxy;
+  final BootstrapPolicy policy;
+  final RbacAuthorizer rbac;
+  final ReloadableAuthorizer authorizer;
+  final AdmissionChain admission;
+  final StorageCompactor compactor;
+  final ResourceRegistry registry;
+  final PolicyTypeCheckController typeCheckController;
+  final CrdController crdController;
+  final AggregationController aggregation;
+  private final AccessControlFactory access;
+
+  /** Creates the components. API aggregation waits until {@code ready} is counted down. */
+  RegistryComponents(
+      ApiServerConfiguration configuration,
+      Storage store,
+      ServerCredentials identities,
+      CountDownLatch ready,
+      InstantSource clock)
+      throws IOException {
+    RandomGenerator random = new SecureRandom();
+    this.storage = new EncryptedStorage(store, configuration.encryption().initial());
+    ServiceCidrSource ranges =
+        new ServiceCidrSource(configuration.services(), resource -> registry().cache(resource));
+    this.allocations =
+        new ServiceAllocator(storage, ranges, configuration.nodePorts(), clock, random);
+    ResourceCatalog catalog = ResourceCatalog.builtin();
+    List<StoredResource> resources =
+        ResourceRegistry.stored(catalog, BuiltinStrategies.all(new ServiceStrategy(allocations)));
+    this.feed =
+        new WatchCacheUpdater(storage, resources.stream().map(StoredResource::cache).toList());
+    this.access = new AccessControlFactory(resources, storage);
+    ServiceResolver addresses = new ServiceResolver(access.resourceNamed("services"));
+    this.webhookClient = new WebhookClient(addresses);
+    this.frontProxy = new FrontProxy(identities.frontProxy(), addresses);
+    this.policy = BootstrapPolicy.read();
+    this.rbac = access.rbac();
+    this.authorizer =
+        new ReloadableAuthorizer(
+            access.authorizerChain(configuration.authorization().initial(), policy, rbac));
+    this.admission = access.admission(authorizer, rbac, this::registry, webhookClient, clock);
+    this.compactor = new StorageCompactor(storage, feed, configuration.store().historyRetention());
+    this.registry =
+        new ResourceRegistry(
+            catalog,
+            resources,
+            new ObjectReader(storage, feed),
+            new ObjectWriter(storage, admission, HeapGuard.ofThisProcess(), clock, random),
+            new ObjectDeleter(storage, admission, clock));
+    this.typeCheckController = new PolicyTypeCheckController(registry, feed);
+    this.crdController = new CrdController(registry, feed, webhookClient, clock);
+    this.aggregation =
+        new AggregationController(
+            registry,
+            ready,
+            frontProxy,
+            new ApiServiceRegistrar(registry, clock),
+            ResourceMetricsRoutes.TYPES);
+  }
+
+  private ResourceRegistry registry() {
+    return registry;
+  }
+
+  /**
+   * Returns the reloader of the encryption, authentication and authorization configuration files.
+   */
+  ConfigReloaderGroup configReloader(
+      ApiServerConfiguration configuration,
+      AuthenticatorChain authenticators,
+      String address,
+      InstantSource clock) {
+    return new ConfigReloaderGroup(address, clock)
+        .with("encryption", configuration.encryption(), storage::use)
+        .with(
+            "authentication",
+            configuration.access().authentication().issuers(),
+            authenticators.oidc()::replace)
+        .with(
+            "authorization",
+            configuration.authorization(),
+            authorizers -> authorizer.replace(access.authorizerChain(authorizers, policy, rbac)));
+  }
+}
