@@ -65,11 +65,6 @@ final class PkiRotateCommand implements Callable<Integer> {
       description = "Like --step, but fail unless this is the next phase.")
   private @Nullable Integer expectedPhase;
 
-  @Option(
-      names = "--self-signed",
-      description = "Allow replacing an imported CA with a self-signed one.")
-  private boolean selfSigned;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     PkiDirectory directory = PkiDirectory.open(dirOption.path());
@@ -80,11 +75,8 @@ final class PkiRotateCommand implements Callable<Integer> {
       requireNext(phase, expectedPhase);
       step = true;
     }
-    if (!selfSigned && rotation.wouldReplaceImportedCa()) {
-      throw new PkiException(
-          set.directory()
-              + ": the CA was imported, and clients that trust only its issuer would reject the"
-              + " new, self-signed CA: pass --self-signed to replace it anyway");
+    if (rotation.wouldReplaceImportedCa()) {
+      out.println("warning: the CA of " + set.directory() + " was imported, and the new CA is self-signed. Clients that trust only the old CA's issuer will need the new ca.crt.");
     }
     if (!step && phase != Phase.TRUST) {
       // After an interruption, it is unknown which hosts have picked up the last phase.

@@ -125,17 +125,14 @@ class PkiImportCommandTest {
   }
 
   @Test
-  void rotationReplacesImportedCaOnlyOnRequest() throws Exception {
+  void rotationWarnsThatItReplacesImportedCa() throws Exception {
     Path corp = createCa("corp");
     PkiCliRunner cli = new PkiCliRunner(tempDir.resolve("pki"));
     succeeds(
         cli.run("import", "store-peer", "--authority", corp, "--key", tempDir.resolve("corp.key")));
     succeeds(init(cli));
 
-    assertThat(cli.run("rotate", "store-peer").out()).contains("was imported", "--self-signed");
-    assertThat(cli.root().resolve("store-peer/next")).doesNotExist();
-
-    succeeds(cli.run("rotate", "store-peer", "--step", "--self-signed"));
+    assertThat(cli.run("rotate", "store-peer", "--step").out()).contains("was imported", "self-signed");
     succeeds(cli.run("rotate", "store-peer"));
     succeeds(cli.run("verify"));
   }
