@@ -25,10 +25,10 @@ public final class SegmentReader implements AutoCloseable {
     this.path = path;
     this.file = file;
     this.size = file.size();
-    byte[] magic = new byte[(int) Math.min(size, SegmentFormat.MAGIC.length)];
+    byte[] magic = new byte[(int) Math.min(size, BackupSegmentFormat.MAGIC.length)];
     read(ByteBuffer.wrap(magic));
     position = magic.length;
-    byte[] first = Arrays.equals(magic, SegmentFormat.MAGIC) ? content() : null;
+    byte[] first = Arrays.equals(magic, BackupSegmentFormat.MAGIC) ? content() : null;
     if (first == null) {
       throw new BackupException(path + " is damaged: its header is missing");
     }
@@ -84,31 +84,31 @@ public final class SegmentReader implements AutoCloseable {
 
   private byte @Nullable [] content() throws IOException {
     long left = size - position;
-    if (left < SegmentFormat.PREFIX) {
+    if (left < BackupSegmentFormat.PREFIX) {
       cutOff = left > 0;
       return null;
     }
-    ByteBuffer prefix = ByteBuffer.allocate(SegmentFormat.PREFIX);
+    ByteBuffer prefix = ByteBuffer.allocate(BackupSegmentFormat.PREFIX);
     read(prefix);
     int length = prefix.getInt(0);
     if (length < 0
-        || length > SegmentFormat.MAX_RECORD_BYTES
-        || prefix.getInt(4) != SegmentFormat.lengthChecksum(length)) {
+        || length > BackupSegmentFormat.MAX_RECORD_BYTES
+        || prefix.getInt(4) != BackupSegmentFormat.lengthChecksum(length)) {
       throw damaged();
     }
-    if (left < SegmentFormat.PREFIX + length) {
+    if (left < BackupSegmentFormat.PREFIX + length) {
       cutOff = true;
       return null;
     }
     ByteBuffer content = ByteBuffer.allocate(length);
-    file.position(position + SegmentFormat.PREFIX);
+    file.position(position + BackupSegmentFormat.PREFIX);
     read(content);
-    int found = SegmentFormat.checksum(checksum, content.array());
+    int found = BackupSegmentFormat.checksum(checksum, content.array());
     if (found != prefix.getInt(8)) {
       throw damaged();
     }
     checksum = found;
-    position += SegmentFormat.PREFIX + length;
+    position += BackupSegmentFormat.PREFIX + length;
     file.position(position);
     return content.array();
   }

@@ -36,7 +36,7 @@ public final class SegmentWriter implements AutoCloseable {
             part, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnly.FILE);
     SegmentWriter writer = new SegmentWriter(file, 0, 0);
     try {
-      writer.write(ByteBuffer.wrap(SegmentFormat.MAGIC));
+      writer.write(ByteBuffer.wrap(BackupSegmentFormat.MAGIC));
       writer.add(header);
       Files.move(part, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
       OwnerOnly.sync(directory);
@@ -71,8 +71,8 @@ public final class SegmentWriter implements AutoCloseable {
 
   private void add(Message message) throws IOException {
     byte[] content = message.toByteArray();
-    write(SegmentFormat.encode(content, checksum));
-    checksum = SegmentFormat.checksum(checksum, content);
+    write(BackupSegmentFormat.encode(content, checksum));
+    checksum = BackupSegmentFormat.checksum(checksum, content);
     file.force(true);
   }
 

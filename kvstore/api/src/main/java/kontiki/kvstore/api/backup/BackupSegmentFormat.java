@@ -10,14 +10,14 @@ import java.util.zip.CRC32C;
  * the payload (4), and the payload, a protobuf message. Each record is synced before the next is
  * written, so only the last can be truncated.
  */
-final class SegmentFormat {
+final class BackupSegmentFormat {
   static final byte[] MAGIC = "KTBACKUP".getBytes(StandardCharsets.US_ASCII);
   static final int PREFIX = 12;
 
   /** Far larger than any record that the writer produces. */
   static final int MAX_RECORD_BYTES = 64 << 20;
 
-  private SegmentFormat() {}
+  private BackupSegmentFormat() {}
 
   /** Returns the framed record, ready to be written. */
   static ByteBuffer encode(byte[] content, int previousChecksum) {
