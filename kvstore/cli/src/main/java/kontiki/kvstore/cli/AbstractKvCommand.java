@@ -5,8 +5,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.io.InputStream;
 import java.util.List;
-import kontiki.kvstore.cli.output.CommandOutput;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
+import kontiki.kvstore.cli.output.KvOutputWriter;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import kontiki.kvstore.cli.snapshot.OfflineStore;
 import picocli.CommandLine.Model.CommandSpec;
@@ -73,7 +73,7 @@ public abstract class AbstractKvCommand implements Runnable {
     return kv().options();
   }
 
-  public final CommandOutput out() {
+  public final KvOutputWriter out() {
     return kv().out();
   }
 
@@ -88,13 +88,13 @@ public abstract class AbstractKvCommand implements Runnable {
   /** Sends one request and prints the success message. */
   public final <Q, R extends Message> void callAndPrint(
       MethodDescriptor<Q, R> method, Q request, String successMessage) {
-    var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+    var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
     try (var store = options().connection().open()) {
       printer.auth(store.call(method, request), successMessage);
     }
   }
 
-  public final ResponsePrinter printer(OutputFormat.ResponseKind kind) {
+  public final ResponsePrinter printer(EtcdctlOutputFormat.ResponseKind kind) {
     return options().printer(kind, out());
   }
 }

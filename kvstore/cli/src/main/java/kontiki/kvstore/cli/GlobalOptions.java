@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-import kontiki.kvstore.cli.output.CommandOutput;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
+import kontiki.kvstore.cli.output.KvOutputWriter;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
@@ -200,11 +200,11 @@ public final class GlobalOptions {
     return hex.get();
   }
 
-  ResponsePrinter printer(OutputFormat.ResponseKind kind, CommandOutput out) {
-    return OutputFormat.parse(format()).printer(kind, hex(), false, out);
+  ResponsePrinter printer(EtcdctlOutputFormat.ResponseKind kind, KvOutputWriter out) {
+    return EtcdctlOutputFormat.parse(format()).printer(kind, hex(), false, out);
   }
 
-  public ConnectionConfig connection() {
-    return ConnectionConfig.of(this);
+  public KvConnectionConfig connection() {
+    return KvConnectionConfig.of(this);
   }
 }

@@ -24,8 +24,8 @@ import kontiki.kvstore.cli.cluster.MemberCommand;
 import kontiki.kvstore.cli.cluster.MoveLeaderCommand;
 import kontiki.kvstore.cli.concurrency.ElectCommand;
 import kontiki.kvstore.cli.concurrency.LockCommand;
-import kontiki.kvstore.cli.direct.DirectKvClient;
-import kontiki.kvstore.cli.output.CommandOutput;
+import kontiki.kvstore.cli.direct.SingleConnectionKvClient;
+import kontiki.kvstore.cli.output.KvOutputWriter;
 import kontiki.kvstore.cli.snapshot.HashKvCommand;
 import kontiki.kvstore.cli.snapshot.KvHistoryHash;
 import kontiki.kvstore.cli.snapshot.OfflineStore;
@@ -61,12 +61,12 @@ public final class KvCommand implements Runnable {
   /** The subcommands, in the order the help lists them. */
   private static final List<Subcommand> SUBCOMMANDS =
       List.of(
-          new Subcommand("get", "Get a key or a range of keys.", () -> new GetCommand().spec()),
+          new Subcommand("get", "Get a key or a range of keys.", () -> new KvGetCommand().spec()),
           new Subcommand("put", "Write a key.", () -> new PutCommand().spec()),
           new Subcommand(
               "del",
               "Delete a key or a range of keys, and print how many were deleted.",
-              () -> new DeleteCommand().spec()),
+              () -> new KvDeleteCommand().spec()),
           new Subcommand(
               "txn",
               "Run a transaction: compare, then apply one of two request lists atomically.",
@@ -131,7 +131,7 @@ public final class KvCommand implements Runnable {
           this, "kv", "Work with the key-value store, using etcdctl's flags and output.");
   private final GlobalOptions options = new GlobalOptions(words);
   private final InputStream in;
-  private final CommandOutput out;
+  private final KvOutputWriter out;
   private OfflineStore offlineStore = new UnsupportedOfflineStore();
 
   /** The default for programs that do not include the server code. */
@@ -157,12 +157,12 @@ public final class KvCommand implements Runnable {
     this(
         new FileInputStream(FileDescriptor.in),
         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES));
-    DirectKvClient.warmUp();
+    SingleConnectionKvClient.warmUp();
   }
 
   public KvCommand(InputStream in, OutputStream out) {
     this.in = in;
-    this.out = new CommandOutput(out);
+    this.out = new KvOutputWriter(out);
     options.setInput(in);
     words.inheritedOption(
         OptionSpec.builder("-h", "--help").type(boolean.class).usageHelp(true), "Show this help.");
@@ -232,7 +232,7 @@ public final class KvCommand implements Runnable {
     return in;
   }
 
-  CommandOutput out() {
+  KvOutputWriter out() {
     return out;
   }
 

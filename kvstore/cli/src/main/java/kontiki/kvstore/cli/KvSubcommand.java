@@ -27,7 +27,7 @@ public abstract class KvSubcommand extends AbstractKvCommand {
   }
 
   /** Returns the endpoints and credentials selected by the global flags. */
-  protected final ConnectionConfig connection() {
+  protected final KvConnectionConfig connection() {
     return options().connection();
   }
 
@@ -35,7 +35,7 @@ public abstract class KvSubcommand extends AbstractKvCommand {
    * Returns the connection settings for other endpoints. Non-null TLS files override the global
    * flags.
    */
-  protected final ConnectionConfig connection(
+  protected final KvConnectionConfig connection(
       List<String> endpoints, @Nullable Path cacert, @Nullable Path cert, @Nullable Path key) {
     return connection().withEndpoints(endpoints, cacert, cert, key);
   }

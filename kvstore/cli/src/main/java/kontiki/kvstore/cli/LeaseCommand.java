@@ -12,8 +12,8 @@ import kontiki.kvstore.api.pb.LeaseKeepAliveResponse;
 import kontiki.kvstore.api.pb.LeaseLeasesRequest;
 import kontiki.kvstore.api.pb.LeaseRevokeRequest;
 import kontiki.kvstore.api.pb.LeaseTimeToLiveRequest;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.GoFormat;
-import kontiki.kvstore.cli.output.OutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
@@ -56,7 +56,7 @@ final class LeaseCommand extends GroupCommand {
 
     @Override
     public void execute() {
-      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
       try (var store = options().connection().open()) {
         var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
         printer.grant(store.call(LeaseGrpc.getLeaseGrantMethod(), request));
@@ -75,7 +75,7 @@ final class LeaseCommand extends GroupCommand {
 
     @Override
     public void execute() {
-      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
       long id = parseId(lease, "bad lease ID arg");
       try (var store = options().connection().open()) {
         var request = LeaseRevokeRequest.newBuilder().setID(id).build();
@@ -103,7 +103,7 @@ final class LeaseCommand extends GroupCommand {
 
     @Override
     public void execute() {
-      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
       long id = parseId(lease, "bad lease ID arg");
       try (var store = options().connection().open()) {
         var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build();
@@ -120,7 +120,7 @@ final class LeaseCommand extends GroupCommand {
   static final class ListLeases extends AbstractKvCommand {
     @Override
     public void execute() {
-      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
       try (var store = options().connection().open()) {
         printer.leases(
             store.call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()));
@@ -142,7 +142,7 @@ final class LeaseCommand extends GroupCommand {
 
     @Override
     public void execute() throws InterruptedException, StatusException {
-      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
       long id = parseId(lease, "bad lease ID arg");
       var connection = options().connection();
       var channel = connection.channel();

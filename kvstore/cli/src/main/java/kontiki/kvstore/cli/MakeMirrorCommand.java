@@ -89,8 +89,8 @@ final class MakeMirrorCommand extends KvSubcommand {
       throw badArguments(
           "--dest-insecure-transport is not supported: for plaintext, use an http:// destination");
     }
-    ConnectionConfig from = connection();
-    ConnectionConfig to = destination();
+    KvConnectionConfig from = connection();
+    KvConnectionConfig to = destination();
     String targetPrefix = noPrefix ? "" : destinationPrefix.isEmpty() ? prefix : destinationPrefix;
     ManagedChannel source = from.channel();
     ManagedChannel destination = to.channel();
@@ -109,8 +109,8 @@ final class MakeMirrorCommand extends KvSubcommand {
     }
   }
 
-  private ConnectionConfig destination() {
-    ConnectionConfig base = connection(arguments, cacert, cert, key);
+  private KvConnectionConfig destination() {
+    KvConnectionConfig base = connection(arguments, cacert, cert, key);
     UserCredentials credentials = null;
     if (!user.isEmpty()) {
       int colon = user.indexOf(':');
@@ -123,7 +123,7 @@ final class MakeMirrorCommand extends KvSubcommand {
             new UserCredentials(user, PasswordReader.read("Destination Password: ", in()));
       }
     }
-    return new ConnectionConfig(
+    return new KvConnectionConfig(
         base.endpoints(),
         base.certificates(),
         base.dialTimeout(),

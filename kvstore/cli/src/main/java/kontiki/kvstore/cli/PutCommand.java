@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.PutRequest;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 
 /** The {@code put} command. */
 final class PutCommand extends AbstractKvCommand {
@@ -33,7 +33,7 @@ final class PutCommand extends AbstractKvCommand {
 
   @Override
   public void execute() throws IOException {
-    var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+    var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
     // Read the password first, because it may precede the value on standard input.
     var _ = options().credentials();
     var request = request(arguments.get().size() == 1 && !ignoreValue.get());

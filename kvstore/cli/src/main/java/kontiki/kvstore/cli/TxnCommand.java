@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import kontiki.kvstore.api.pb.KVGrpc;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -34,7 +34,7 @@ final class TxnCommand extends AbstractKvCommand {
 
   @Override
   public void execute() throws IOException {
-    var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+    var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
     // Read the password first, because it may be the first line of standard input.
     var _ = options().credentials();
     var input = new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8));

@@ -109,7 +109,7 @@ final class TxnReader {
     try {
       return switch (words.getFirst()) {
         case "get" -> {
-          var get = new GetCommand();
+          var get = new KvGetCommand();
           new CommandLine(get.spec()).parseArgs(arguments);
           yield RequestOp.newBuilder().setRequestRange(get.request()).build();
         }
@@ -119,7 +119,7 @@ final class TxnReader {
           yield RequestOp.newBuilder().setRequestPut(put.request(false)).build();
         }
         case "del" -> {
-          var delete = new DeleteCommand();
+          var delete = new KvDeleteCommand();
           new CommandLine(delete.spec()).parseArgs(arguments);
           yield RequestOp.newBuilder().setRequestDeleteRange(delete.request()).build();
         }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -68,15 +68,15 @@ final class WatchCommand extends AbstractKvCommand {
       throw KvCommandException.badArguments(
           KEY_ENV + " is empty but got " + RANGE_END_ENV + "=" + env(RANGE_END_ENV));
     }
-    var printer = printer(OutputFormat.ResponseKind.MESSAGE);
-    WatchRunner.WatchSpec watchSpec = interactive ? null : watchSpec(originalArgs());
+    var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+    KvWatchRunner.WatchSpec watchSpec = interactive ? null : watchSpec(originalArgs());
     var connection = options().connection();
     var channel = connection.channel();
     try {
       if (watchSpec == null) {
         runInteractive(connection.authenticate(channel), printer);
       } else {
-        new WatchRunner(watchSpec, printer, out()).run(connection.authenticate(channel));
+        new KvWatchRunner(watchSpec, printer, out()).run(connection.authenticate(channel));
       }
     } finally {
       channel.shutdownNow();
@@ -92,10 +92,10 @@ final class WatchCommand extends AbstractKvCommand {
     return System.getenv().getOrDefault(name, "");
   }
 
-  private WatchRunner.WatchSpec watchSpec(List<String> words) {
+  private KvWatchRunner.WatchSpec watchSpec(List<String> words) {
     var parsed = WatchArguments.of(arguments, words, env(KEY_ENV), env(RANGE_END_ENV));
-    var range = GetCommand.KeyRangeParser.of("watch", parsed.range(), prefix, false);
-    return new WatchRunner.WatchSpec(
+    var range = KvGetCommand.KeyRangeParser.of("watch", parsed.range(), prefix, false);
+    return new KvWatchRunner.WatchSpec(
         WatchCreateRequest.newBuilder()
             .setKey(range.key())
             .setRangeEnd(range.end())
@@ -135,17 +135,17 @@ final class WatchCommand extends AbstractKvCommand {
   private void readRequests(Channel channel, ResponsePrinter printer, CompletableFuture<Void> done)
       throws IOException, InterruptedException {
     var input = new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8));
-    var watchers = new ArrayList<WatchRunner>();
+    var watchers = new ArrayList<KvWatchRunner>();
     for (String line = input.readLine(); line != null; line = input.readLine()) {
       List<String> words = TxnReader.splitWords(line);
       switch (words.isEmpty() ? "" : words.getFirst()) {
         case "watch" -> {
-          var watcher = new WatchRunner(parse(words), printer, out());
+          var watcher = new KvWatchRunner(parse(words), printer, out());
           watchers.add(watcher);
           Thread.ofVirtual().name("watch").start(() -> run(watcher, channel, done));
         }
         case "progress" -> {
-          for (WatchRunner watcher : watchers) {
+          for (KvWatchRunner watcher : watchers) {
             watcher.requestProgress();
           }
         }
@@ -157,7 +157,7 @@ final class WatchCommand extends AbstractKvCommand {
         KvCommandException.ExitCode.INVALID_INPUT, "error reading watch request line: EOF");
   }
 
-  private static void run(WatchRunner watcher, Channel channel, CompletableFuture<Void> done) {
+  private static void run(KvWatchRunner watcher, Channel channel, CompletableFuture<Void> done) {
     try {
       watcher.run(channel);
     } catch (KvCommandException e) {
@@ -170,7 +170,7 @@ final class WatchCommand extends AbstractKvCommand {
     }
   }
 
-  private static WatchRunner.WatchSpec parse(List<String> words) {
+  private static KvWatchRunner.WatchSpec parse(List<String> words) {
     var command = new WatchCommand();
     List<String> rest = words.subList(1, words.size());
     try {

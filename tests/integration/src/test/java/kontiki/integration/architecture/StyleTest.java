@@ -135,7 +135,7 @@ class StyleTest {
                         // Kubernetes specifies.
                         && !one.startsWith("kontiki.node.proxy.ServiceHealthServer")
                         // Enabled by --insecure-skip-tls-verify.
-                        && !one.equals("kontiki.kvstore.cli.ConnectionConfig")
+                        && !one.equals("kontiki.kvstore.cli.KvConnectionConfig")
                         && !one.startsWith("kontiki.kvstore.server.MemberCertificates")))
         .isEmpty();
   }

@@ -12,7 +12,7 @@ import kontiki.kvstore.api.pb.AuthStatusResponse;
 import kontiki.kvstore.api.pb.AuthUserGrantRoleRequest;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.UnaryKvClient;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -100,7 +100,7 @@ public final class AuthCommand extends GroupCommand {
     @Override
     public void execute() {
       requireArgumentCount(arguments, 0, "auth status command does not accept any arguments");
-      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
       try (var store = options().connection().open()) {
         AuthStatusResponse status =
             store.call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());

@@ -14,7 +14,7 @@ import kontiki.kvstore.api.pb.UserAddOptions;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.PasswordReader;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -123,7 +123,7 @@ public final class UserCommand extends GroupCommand {
     @Override
     public void execute() {
       requireArgumentCount(arguments, 1, "user get command requires user name as its argument");
-      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
       String name = arguments.getFirst();
       try (var store = options().connection().open()) {
         var user =
@@ -158,7 +158,7 @@ public final class UserCommand extends GroupCommand {
     @Override
     public void execute() {
       requireArgumentCount(arguments, 0, "user list command requires no arguments");
-      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
       try (var store = options().connection().open()) {
         var users =
             store.call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());

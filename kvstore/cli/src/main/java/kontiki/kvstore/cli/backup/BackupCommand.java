@@ -15,9 +15,9 @@ import java.util.concurrent.TimeoutException;
 import kontiki.kvstore.api.backup.BackupException;
 import kontiki.kvstore.api.backup.BackupWriter;
 import kontiki.kvstore.api.backup.Position;
-import kontiki.kvstore.cli.ConnectionConfig;
+import kontiki.kvstore.cli.CliInterruptSignal;
+import kontiki.kvstore.cli.KvConnectionConfig;
 import kontiki.kvstore.cli.KvSubcommand;
-import kontiki.kvstore.cli.ShutdownSignal;
 import kontiki.kvstore.cli.output.TerminalDetector;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -95,12 +95,12 @@ public final class BackupCommand extends KvSubcommand {
     if (keep < 1 || baseBytes < 1 || segmentBytes < 1 || baseEvery.toMillis() < 1) {
       throw badArguments("--keep, --base-every, --base-bytes and --segment-bytes must be positive");
     }
-    ConnectionConfig connection = connection();
+    KvConnectionConfig connection = connection();
     BackupConsole console = new BackupConsole(System.err, TerminalDetector.isStderrTerminal());
-    try (ShutdownSignal signal = ShutdownSignal.install();
+    try (CliInterruptSignal signal = CliInterruptSignal.install();
         BackupWriter writer = BackupWriter.open(target, segmentBytes)) {
-      BackupRecorder recorder =
-          new BackupRecorder(
+      BackupChangeWriter recorder =
+          new BackupChangeWriter(
               writer,
               new BackupSettings(once, baseEvery, baseBytes, keep),
               console,
@@ -124,10 +124,10 @@ public final class BackupCommand extends KvSubcommand {
 
   /** Records changes, and reconnects with backoff after retryable errors. */
   private void recordWithRetry(
-      BackupRecorder recorder,
-      ConnectionConfig connection,
+      BackupChangeWriter recorder,
+      KvConnectionConfig connection,
       BackupConsole console,
-      ShutdownSignal signal)
+      CliInterruptSignal signal)
       throws IOException, InterruptedException, ExecutionException {
     int failures = 0;
     while (!signal.hasArrived()) {
@@ -155,7 +155,7 @@ public final class BackupCommand extends KvSubcommand {
     }
   }
 
-  private static void backOff(ShutdownSignal signal, int seconds)
+  private static void backOff(CliInterruptSignal signal, int seconds)
       throws InterruptedException, ExecutionException {
     try {
       signal.arrived().get(seconds, TimeUnit.SECONDS);

@@ -28,7 +28,7 @@ abstract class AbstractBenchCommand extends KvSubcommand {
   @Spec private CommandSpec command = CommandSpec.create();
 
   /** Builds the workload from the flags. */
-  abstract KvWorkload workload();
+  abstract KvBenchWorkload workload();
 
   /** Adds the workload's flags and their values, for the report. */
   abstract void addSettings(SequencedMap<String, String> settings);
@@ -80,7 +80,7 @@ abstract class AbstractBenchCommand extends KvSubcommand {
   }
 
   private KvBenchReport runBenchmark(ProgressReporter progress) throws InterruptedException {
-    KvWorkload workload = workload();
+    KvBenchWorkload workload = workload();
     var targets = targets();
     int endpoints =
         targets.stream().mapToInt(target -> target.connection().endpoints().size()).max().orElse(1);

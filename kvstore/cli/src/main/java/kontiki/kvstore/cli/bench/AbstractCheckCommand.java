@@ -36,7 +36,8 @@ abstract class AbstractCheckCommand extends KvSubcommand {
   abstract String prefix();
 
   /** Runs the check. */
-  abstract CheckResult check(KvBenchTarget target, LoadModel model, ProgressReporter progress)
+  abstract CheckResult check(
+      KvBenchTarget target, EtcdctlCheckLoad model, ProgressReporter progress)
       throws IOException, InterruptedException;
 
   /**
@@ -48,7 +49,7 @@ abstract class AbstractCheckCommand extends KvSubcommand {
 
   @Override
   protected final void perform() throws IOException, InterruptedException {
-    LoadModel model = LoadModel.parse(load);
+    EtcdctlCheckLoad model = EtcdctlCheckLoad.parse(load);
     if (model == null) {
       throw unsupported("unknown load option " + load);
     }
@@ -80,7 +81,7 @@ abstract class AbstractCheckCommand extends KvSubcommand {
   /** Runs one round of puts and then deletes the keys. */
   final RoundResult put(
       KvBenchTarget target,
-      LoadModel model,
+      EtcdctlCheckLoad model,
       BenchKeySpace keys,
       int valueBytes,
       WriteLoad writeLoad,
@@ -89,7 +90,7 @@ abstract class AbstractCheckCommand extends KvSubcommand {
     var values = new RandomValuePool(valueBytes);
     var requests =
         IntStream.range(0, model.clients())
-            .mapToObj(client -> new PutOperation(target, client, keys, values))
+            .mapToObj(client -> new PutBenchOperation(target, client, keys, values))
             .toList();
     progress.begin("writing");
     try {

@@ -24,7 +24,7 @@ abstract class AbstractWatchBenchCommand extends AbstractBenchCommand {
               + " ${DEFAULT-VALUE}).")
   private int watchedKeys;
 
-  final KvWorkload watchWorkload(String name, int watchers, int streams, double rate) {
+  final KvBenchWorkload watchWorkload(String name, int watchers, int streams, double rate) {
     checkRange("--watchers", watchers, 1, MAX_WATCHERS);
     checkRange("--streams", streams, 1, MAX_STREAMS);
     checkRange("--watched-keys", watchedKeys, 1, MAX_KEYS);

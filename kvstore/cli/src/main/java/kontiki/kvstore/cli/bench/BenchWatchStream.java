@@ -24,7 +24,7 @@ import kontiki.kvstore.api.pb.WatchResponse;
  */
 final class BenchWatchStream extends ClientCall.Listener<WatchResponse> implements AutoCloseable {
   private final ClientCall<WatchRequest, WatchResponse> call;
-  private final ConnectionStats stats;
+  private final BenchConnectionStats stats;
   private final CountDownLatch created;
   private final List<WatchDeliveryCheck> checks = new ArrayList<>();
   private final Queue<WatchDeliveryCheck> unconfirmed = new ArrayDeque<>();
@@ -32,8 +32,8 @@ final class BenchWatchStream extends ClientCall.Listener<WatchResponse> implemen
   private long roundEndNanos = Long.MAX_VALUE;
   private boolean finished;
 
-  BenchWatchStream(Channel channel, ConnectionStats stats, CountDownLatch created) {
-    this.call = channel.newCall(WatchGrpc.getWatchMethod(), UnaryOperation.OPTIONS);
+  BenchWatchStream(Channel channel, BenchConnectionStats stats, CountDownLatch created) {
+    this.call = channel.newCall(WatchGrpc.getWatchMethod(), UnaryCallBenchOperation.OPTIONS);
     this.stats = stats;
     this.created = created;
     call.start(this, new Metadata());

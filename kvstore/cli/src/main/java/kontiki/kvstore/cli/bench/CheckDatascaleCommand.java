@@ -43,7 +43,7 @@ final class CheckDatascaleCommand extends AbstractCheckCommand {
   }
 
   @Override
-  CheckResult check(KvBenchTarget target, LoadModel model, ProgressReporter progress)
+  CheckResult check(KvBenchTarget target, EtcdctlCheckLoad model, ProgressReporter progress)
       throws IOException, InterruptedException {
     double before = residentMemory(target, "before");
     print(

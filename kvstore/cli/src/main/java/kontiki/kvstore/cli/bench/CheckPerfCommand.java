@@ -45,7 +45,7 @@ final class CheckPerfCommand extends AbstractCheckCommand {
   }
 
   @Override
-  CheckResult check(KvBenchTarget target, LoadModel model, ProgressReporter progress)
+  CheckResult check(KvBenchTarget target, EtcdctlCheckLoad model, ProgressReporter progress)
       throws InterruptedException {
     var keys = new BenchKeySpace(prefix, prefix.length() + KEY_BYTES, KEYS, false);
     var rate = new WriteLoad(time, Long.MAX_VALUE, model.rate());

@@ -29,7 +29,7 @@ final class ClosedLoopDriver {
   private static final String NO_ANSWER = "NO_ANSWER";
 
   private final List<Client> clients = new ArrayList<>();
-  private final List<ConnectionStats> stats = new ArrayList<>();
+  private final List<BenchConnectionStats> stats = new ArrayList<>();
   private final RoundLimits limits;
   private final RequestPacer pacer;
   private final ProgressReporter progress;
@@ -61,7 +61,7 @@ final class ClosedLoopDriver {
     this.progress = progress;
     this.activeClients = new CountDownLatch(requests.size());
     for (int i = 0; i < connections; i++) {
-      stats.add(new ConnectionStats(pacer.intervalNanos()));
+      stats.add(new BenchConnectionStats(pacer.intervalNanos()));
     }
     for (int i = 0; i < requests.size(); i++) {
       clients.add(new Client(requests.get(i), stats.get(i % connections)));
@@ -79,7 +79,7 @@ final class ClosedLoopDriver {
       await();
       long length = Math.min(System.nanoTime(), end) - start;
       closed = true;
-      return ConnectionStats.toRoundResult(stats, length / 1e9);
+      return BenchConnectionStats.toRoundResult(stats, length / 1e9);
     } finally {
       closed = true;
       timer.shutdownNow();
@@ -94,7 +94,7 @@ final class ClosedLoopDriver {
     while (!activeClients.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
       long now = System.nanoTime();
       long finished =
-          completedOperations() + stats.stream().mapToLong(ConnectionStats::failures).sum();
+          completedOperations() + stats.stream().mapToLong(BenchConnectionStats::failures).sum();
       if (finished != lastFinished) {
         lastFinished = finished;
         lastProgressNanos = now;
@@ -119,17 +119,17 @@ final class ClosedLoopDriver {
   }
 
   private long completedOperations() {
-    return stats.stream().mapToLong(ConnectionStats::operations).sum();
+    return stats.stream().mapToLong(BenchConnectionStats::operations).sum();
   }
 
   private final class Client implements BenchOperation.Callback {
     private final BenchOperation request;
-    private final ConnectionStats connectionStats;
+    private final BenchConnectionStats connectionStats;
     private volatile long slot;
     private volatile long sentAt;
     private volatile boolean outstanding;
 
-    Client(BenchOperation request, ConnectionStats connectionStats) {
+    Client(BenchOperation request, BenchConnectionStats connectionStats) {
       this.request = request;
       this.connectionStats = connectionStats;
     }

@@ -17,7 +17,7 @@ import kontiki.kvstore.api.pb.DeleteRangeRequest;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
-import kontiki.kvstore.cli.ConnectionConfig;
+import kontiki.kvstore.cli.KvConnectionConfig;
 import kontiki.pki.transport.GrpcChannels;
 
 /**
@@ -35,7 +35,7 @@ final class KvBenchTarget implements AutoCloseable {
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final List<Channel> authenticatedChannels = new ArrayList<>();
 
-  private KvBenchTarget(String name, ConnectionConfig connection) {
+  private KvBenchTarget(String name, KvConnectionConfig connection) {
     this.name = name;
     this.endpoints = connection.endpoints();
     this.timeout = connection.commandTimeout();
@@ -46,7 +46,7 @@ final class KvBenchTarget implements AutoCloseable {
    *
    * @throws StatusRuntimeException if an endpoint is unreachable; the message names it
    */
-  static KvBenchTarget open(String name, ConnectionConfig connection, int connections) {
+  static KvBenchTarget open(String name, KvConnectionConfig connection, int connections) {
     var target = new KvBenchTarget(name, connection);
     try {
       var identity = connection.identity();

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SequencedMap;
-import kontiki.kvstore.cli.ConnectionConfig;
+import kontiki.kvstore.cli.KvConnectionConfig;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
 import kontiki.pki.transport.internal.bench.RoundOrder;
 
@@ -17,7 +17,7 @@ import kontiki.pki.transport.internal.bench.RoundOrder;
 final class KvBenchmarkRunner {
 
   /** A target as specified on the command line. */
-  record TargetSpec(String name, ConnectionConfig connection) {}
+  record TargetSpec(String name, KvConnectionConfig connection) {}
 
   /**
    * The settings that are independent of the workload.
@@ -33,7 +33,7 @@ final class KvBenchmarkRunner {
       boolean keep,
       boolean overwrite) {}
 
-  private final KvWorkload workload;
+  private final KvBenchWorkload workload;
   private final Plan plan;
   private final SequencedMap<String, String> settings;
   private final ProgressReporter progress;
@@ -41,7 +41,7 @@ final class KvBenchmarkRunner {
   private final List<List<RoundResult>> rounds = new ArrayList<>();
 
   KvBenchmarkRunner(
-      KvWorkload workload,
+      KvBenchWorkload workload,
       Plan plan,
       SequencedMap<String, String> settings,
       ProgressReporter progress) {

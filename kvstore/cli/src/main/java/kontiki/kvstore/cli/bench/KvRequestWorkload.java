@@ -15,7 +15,7 @@ record KvRequestWorkload(
     OperationFactory factory,
     Optional<BenchKeySpace> keys,
     Optional<RandomValuePool> preloadValues)
-    implements KvWorkload {
+    implements KvBenchWorkload {
 
   /** The number of clients that preload the keys, enough for servers to batch their writes. */
   private static final int PRELOAD_CLIENTS = 64;
@@ -41,7 +41,7 @@ record KvRequestWorkload(
     progress.begin("loading keys into " + target.name());
     var limits = new RoundLimits(RoundLimits.MAX_TIME, inOrder.size(), target.timeout());
     OperationFactory put =
-        (to, client) -> new PutOperation(to, client, inOrder, preloadValues.get());
+        (to, client) -> new PutBenchOperation(to, client, inOrder, preloadValues.get());
     var round = run(target, limits, progress, new Load(PRELOAD_CLIENTS, 0), put);
     if (round.failed() > 0 && !progress.isInterrupted()) {
       throw new BenchmarkException(

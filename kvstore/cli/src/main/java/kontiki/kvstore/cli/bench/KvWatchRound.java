@@ -19,7 +19,7 @@ final class KvWatchRound implements AutoCloseable {
   private final RoundLimits limits;
   private final ProgressReporter progress;
   private final TimestampedPutOperation puts;
-  private final List<ConnectionStats> stats = new ArrayList<>();
+  private final List<BenchConnectionStats> stats = new ArrayList<>();
   private final List<BenchWatchStream> streams = new ArrayList<>();
 
   KvWatchRound(
@@ -45,14 +45,14 @@ final class KvWatchRound implements AutoCloseable {
     long length = Math.min(System.nanoTime(), end) - start;
     streams.forEach(stream -> stream.finish(puts.sentCount()));
     written.errors().forEach(stats.getFirst()::recordFailure);
-    return ConnectionStats.toRoundResult(stats, length / 1e9);
+    return BenchConnectionStats.toRoundResult(stats, length / 1e9);
   }
 
   /** Opens the streams and waits until the server has confirmed every watcher. */
   private void createWatchers() throws InterruptedException {
     int connections = target.connections() - workload.extraConnections();
     for (int i = 0; i < connections; i++) {
-      stats.add(new ConnectionStats(0));
+      stats.add(new BenchConnectionStats(0));
     }
     var created = new CountDownLatch(workload.watchers());
     for (int i = 0; i < Math.min(workload.streams(), workload.watchers()); i++) {
@@ -92,7 +92,7 @@ final class KvWatchRound implements AutoCloseable {
     while (!progress.isInterrupted()
         && !streams.stream().allMatch(stream -> stream.isComplete(puts.sentCount()))) {
       long now = System.nanoTime();
-      long delivered = stats.stream().mapToLong(ConnectionStats::operations).sum();
+      long delivered = stats.stream().mapToLong(BenchConnectionStats::operations).sum();
       if (delivered != lastDelivered) {
         lastDelivered = delivered;
         lastProgressNanos = now;

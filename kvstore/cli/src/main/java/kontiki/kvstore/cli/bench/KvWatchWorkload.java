@@ -21,7 +21,7 @@ record KvWatchWorkload(
     BenchKeySpace space,
     RandomValuePool values,
     Load writer)
-    implements KvWorkload {
+    implements KvBenchWorkload {
 
   @Override
   public String unit() {

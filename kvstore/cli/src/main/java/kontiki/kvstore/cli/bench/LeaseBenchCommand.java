@@ -17,9 +17,9 @@ final class LeaseBenchCommand extends AbstractBenchCommand {
   @Mixin private ClientLoadOptions clients = new ClientLoadOptions();
 
   @Override
-  KvWorkload workload() {
+  KvBenchWorkload workload() {
     return new KvRequestWorkload(
-        "lease", clients.load(), LeaseOperation::new, Optional.empty(), Optional.empty());
+        "lease", clients.load(), LeaseBenchOperation::new, Optional.empty(), Optional.empty());
   }
 
   @Override

@@ -14,10 +14,10 @@ import picocli.CommandLine.Command;
     })
 final class PutBenchCommand extends AbstractKeyBenchCommand {
   @Override
-  KvWorkload workload() {
+  KvBenchWorkload workload() {
     var space = space();
     var values = values();
     return workload(
-        "put", space, (target, client) -> new PutOperation(target, client, space, values));
+        "put", space, (target, client) -> new PutBenchOperation(target, client, space, values));
   }
 }

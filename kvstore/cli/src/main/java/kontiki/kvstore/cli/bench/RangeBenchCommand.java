@@ -48,7 +48,7 @@ final class RangeBenchCommand extends AbstractKeyBenchCommand {
   private boolean keysOnly;
 
   @Override
-  KvWorkload workload() {
+  KvBenchWorkload workload() {
     if (!consistency.equals("l") && !consistency.equals("s")) {
       throw badArguments("--consistency must be l or s");
     }
@@ -64,7 +64,7 @@ final class RangeBenchCommand extends AbstractKeyBenchCommand {
       return preloadedWorkload(
           "range",
           space,
-          (target, client) -> new RangeOperation(target, client, request, Optional.of(space)));
+          (target, client) -> new RangeBenchOperation(target, client, request, Optional.of(space)));
     }
     template.setKey(ByteString.copyFromUtf8(range.getFirst()));
     if (range.size() > 1) {
@@ -72,7 +72,8 @@ final class RangeBenchCommand extends AbstractKeyBenchCommand {
     }
     var request = template.build();
     return keylessWorkload(
-        "range", (target, client) -> new RangeOperation(target, client, request, Optional.empty()));
+        "range",
+        (target, client) -> new RangeBenchOperation(target, client, request, Optional.empty()));
   }
 
   @Override

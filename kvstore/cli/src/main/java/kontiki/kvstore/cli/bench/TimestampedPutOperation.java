@@ -14,7 +14,7 @@ import kontiki.kvstore.api.pb.PutResponse;
  * from 0 in each round, and the send time, so that watchers can read both. Only one client sends;
  * the query methods may be called from any thread.
  */
-final class TimestampedPutOperation extends UnaryOperation<PutRequest, PutResponse> {
+final class TimestampedPutOperation extends UnaryCallBenchOperation<PutRequest, PutResponse> {
   /** The size of the sequence number and the timestamp. */
   static final int STAMP_BYTES = 2 * Long.BYTES;
 

@@ -24,12 +24,14 @@ final class TxnBenchCommand extends AbstractKeyBenchCommand {
   private int ops;
 
   @Override
-  KvWorkload workload() {
+  KvBenchWorkload workload() {
     var space = space();
     var values = values();
     checkRange("--txn-ops", ops, 1, Math.min(MAX_OPS, space.size()));
     return workload(
-        "txn", space, (target, client) -> new TxnOperation(target, client, space, values, ops));
+        "txn",
+        space,
+        (target, client) -> new TxnBenchOperation(target, client, space, values, ops));
   }
 
   @Override

@@ -38,7 +38,7 @@ final class WatchBenchCommand extends AbstractWatchBenchCommand {
   private double rate;
 
   @Override
-  KvWorkload workload() {
+  KvBenchWorkload workload() {
     return watchWorkload("watch", watchers, streams, rate);
   }
 

@@ -39,7 +39,7 @@ final class WatchLatencyBenchCommand extends AbstractWatchBenchCommand {
   private double rate;
 
   @Override
-  KvWorkload workload() {
+  KvBenchWorkload workload() {
     return watchWorkload("watch-latency", watchers, streams, rate);
   }
 

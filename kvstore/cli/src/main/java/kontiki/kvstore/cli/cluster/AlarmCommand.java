@@ -3,7 +3,7 @@ package kontiki.kvstore.cli.cluster;
 import kontiki.kvstore.api.pb.AlarmRequest;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.cli.AbstractKvCommand;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 public final class AlarmCommand extends GroupCommand {
 
   private static void send(AbstractKvCommand command, AlarmRequest.AlarmAction action) {
-    var printer = command.printer(OutputFormat.ResponseKind.MESSAGE);
+    var printer = command.printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
     try (var store = command.options().connection().open()) {
       var request = AlarmRequest.newBuilder().setAction(action).build();
       printer.alarms(store.call(MaintenanceGrpc.getAlarmMethod(), request));

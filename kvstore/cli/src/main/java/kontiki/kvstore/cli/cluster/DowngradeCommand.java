@@ -6,7 +6,7 @@ import kontiki.kvstore.api.pb.DowngradeRequest.DowngradeAction;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.KvCommandException;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -24,7 +24,7 @@ public final class DowngradeCommand extends GroupCommand {
 
   private static void send(
       AbstractKvCommand command, DowngradeAction action, String name, String version) {
-    var printer = command.printer(OutputFormat.ResponseKind.LINE);
+    var printer = command.printer(EtcdctlOutputFormat.ResponseKind.LINE);
     var request = DowngradeRequest.newBuilder().setAction(action).setVersion(version).build();
     try (var store = command.options().connection().open()) {
       var response = store.call(MaintenanceGrpc.getDowngradeMethod(), request);

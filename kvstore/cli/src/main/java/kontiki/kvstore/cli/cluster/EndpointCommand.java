@@ -12,7 +12,7 @@ import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.StatusRequest;
 import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.UnaryKvClient;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
@@ -55,7 +55,7 @@ public final class EndpointCommand extends GroupCommand {
   static final class HealthCheck extends EndpointSubcommand {
     @Override
     public void execute() {
-      var printer = printer(OutputFormat.ResponseKind.ROWS);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.ROWS);
       var results = new ArrayList<ResponsePrinter.EndpointHealth>();
       forEachEndpoint((endpoint, store) -> results.add(health(endpoint, store)));
       printer.health(results);
@@ -88,7 +88,7 @@ public final class EndpointCommand extends GroupCommand {
   static final class ShowStatus extends EndpointSubcommand {
     @Override
     public void execute() {
-      var printer = printer(OutputFormat.ResponseKind.ROWS);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.ROWS);
       var results = new ArrayList<ResponsePrinter.EndpointStatus>();
       var failed = new ArrayList<String>();
       forEachEndpoint((endpoint, store) -> {
@@ -120,7 +120,7 @@ public final class EndpointCommand extends GroupCommand {
 
     @Override
     public void execute() {
-      var printer = printer(OutputFormat.ResponseKind.ROWS);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.ROWS);
       var results = new ArrayList<ResponsePrinter.EndpointHash>();
       var request = HashKVRequest.newBuilder().setRevision(revision).build();
       forEachEndpoint((endpoint, store) ->

@@ -19,9 +19,9 @@ import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.UnaryKvClient;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.GoFormat;
-import kontiki.kvstore.cli.output.MemberChangeResult;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.MemberCommandOutput;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -56,7 +56,7 @@ public final class MemberCommand extends GroupCommand {
   static final class ListMembers extends AbstractKvCommand {
     @Override
     public void execute() {
-      var printer = printer(OutputFormat.ResponseKind.MEMBERS);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MEMBERS);
       try (var store = options().connection().open()) {
         printer.members(list(store));
       }
@@ -65,10 +65,10 @@ public final class MemberCommand extends GroupCommand {
 
   private static final String CLUSTER_SUFFIX = " cluster %16x";
 
-  private static MemberChangeResult changeResult(
+  private static MemberCommandOutput changeResult(
       long id, String action, ResponseHeader header, Message response) {
     String line = ("Member %16x " + action + CLUSTER_SUFFIX).formatted(id, header.getClusterId());
-    return new MemberChangeResult(List.of(line), header, response);
+    return new MemberCommandOutput(List.of(line), header, response);
   }
 
   /**
@@ -126,7 +126,7 @@ public final class MemberCommand extends GroupCommand {
 
     @Override
     public void execute() throws InterruptedException {
-      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
       try (var store = options().connection().open()) {
         MemberAddResponse added =
             callWithRetry(
@@ -136,7 +136,7 @@ public final class MemberCommand extends GroupCommand {
                     .addAllPeerURLs(peerUrls)
                     .setIsLearner(learner)
                     .build());
-        printer.memberChange(new MemberChangeResult(lines(added), added.getHeader(), added));
+        printer.memberChange(new MemberCommandOutput(lines(added), added.getHeader(), added));
       }
     }
 
@@ -172,7 +172,7 @@ public final class MemberCommand extends GroupCommand {
 
     @Override
     public void execute() throws InterruptedException {
-      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
       long id = parseId(member);
       try (var store = options().connection().open()) {
         var removed =
@@ -204,7 +204,7 @@ public final class MemberCommand extends GroupCommand {
 
     @Override
     public void execute() {
-      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
       long id = parseId(member);
       try (var store = options().connection().open()) {
         var updated =
@@ -227,7 +227,7 @@ public final class MemberCommand extends GroupCommand {
 
     @Override
     public void execute() {
-      var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
       long id = parseId(member);
       try (var store = options().connection().open()) {
         var promoted =

@@ -7,7 +7,7 @@ import kontiki.kvstore.api.pb.StatusRequest;
 import kontiki.kvstore.api.pb.StatusResponse;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.KvCommandException;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -29,7 +29,7 @@ public final class MoveLeaderCommand extends AbstractKvCommand {
   @Override
   public void execute() {
     requireArgumentCount(arguments, 1, "move-leader command needs 1 argument");
-    var printer = printer(OutputFormat.ResponseKind.LINE);
+    var printer = printer(EtcdctlOutputFormat.ResponseKind.LINE);
     long target = MemberCommand.parseId(arguments.getFirst());
     var connection = options().connection();
     for (String endpoint : options().endpoints()) {

@@ -3,7 +3,7 @@ package kontiki.kvstore.cli.cluster;
 import java.util.List;
 import java.util.function.BiConsumer;
 import kontiki.kvstore.cli.AbstractKvCommand;
-import kontiki.kvstore.cli.ConnectionConfig;
+import kontiki.kvstore.cli.KvConnectionConfig;
 import kontiki.kvstore.cli.UnaryKvClient;
 
 /** Base class for commands that send a separate request to each endpoint. */
@@ -21,7 +21,7 @@ abstract class PerEndpointCommand extends AbstractKvCommand {
     }
   }
 
-  private List<String> endpoints(ConnectionConfig connection) {
+  private List<String> endpoints(KvConnectionConfig connection) {
     if (!useAllMembers()) {
       return options().endpoints();
     }

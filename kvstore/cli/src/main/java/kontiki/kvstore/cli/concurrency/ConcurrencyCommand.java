@@ -16,9 +16,9 @@ import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.cli.AbstractKvCommand;
+import kontiki.kvstore.cli.CliInterruptSignal;
 import kontiki.kvstore.cli.KvCommandException;
-import kontiki.kvstore.cli.ShutdownSignal;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import kontiki.pki.ca.TerminalWriter;
 
@@ -30,15 +30,15 @@ abstract class ConcurrencyCommand extends AbstractKvCommand {
   private static final long RETRY_MILLIS = 200;
 
   /** Runs the command. If it throws after a signal, this class prints the error. */
-  abstract void acquireAndHold(Channel channel, ShutdownSignal signal, ResponsePrinter printer)
+  abstract void acquireAndHold(Channel channel, CliInterruptSignal signal, ResponsePrinter printer)
       throws Exception;
 
   @Override
   public final void execute() throws Exception {
-    var printer = printer(OutputFormat.ResponseKind.MESSAGE);
+    var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
     var connection = options().connection();
     var channel = connection.channel();
-    try (var signal = ShutdownSignal.install()) {
+    try (var signal = CliInterruptSignal.install()) {
       try {
         acquireAndHold(connection.authenticate(channel), signal, printer);
         signal.setExitCode(0);
@@ -84,7 +84,7 @@ abstract class ConcurrencyCommand extends AbstractKvCommand {
    * a signal.
    */
   static <T> T await(
-      Supplier<ListenableFuture<T>> startCall, LeaseSession session, ShutdownSignal signal)
+      Supplier<ListenableFuture<T>> startCall, LeaseSession session, CliInterruptSignal signal)
       throws InterruptedException {
     while (true) {
       var call = startCall.get();
@@ -112,7 +112,7 @@ abstract class ConcurrencyCommand extends AbstractKvCommand {
   }
 
   /** Blocks until a signal arrives. Throws if the lease expires first. */
-  static void holdUntilSignal(LeaseSession session, ShutdownSignal signal, String lostMessage) {
+  static void holdUntilSignal(LeaseSession session, CliInterruptSignal signal, String lostMessage) {
     var _ = CompletableFuture.anyOf(signal.arrived(), session.lost()).join();
     if (!signal.hasArrived()) {
       throw new KvCommandException(KvCommandException.ExitCode.ERROR, lostMessage);

@@ -12,8 +12,8 @@ import kontiki.kvstore.api.pb.ElectionGrpc;
 import kontiki.kvstore.api.pb.LeaderRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.api.pb.ResignRequest;
+import kontiki.kvstore.cli.CliInterruptSignal;
 import kontiki.kvstore.cli.KvCommandException;
-import kontiki.kvstore.cli.ShutdownSignal;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,7 +45,7 @@ public final class ElectCommand extends ConcurrencyCommand {
   private boolean listen;
 
   @Override
-  void acquireAndHold(Channel channel, ShutdownSignal signal, ResponsePrinter printer)
+  void acquireAndHold(Channel channel, CliInterruptSignal signal, ResponsePrinter printer)
       throws Exception {
     if (arguments.isEmpty() || arguments.size() > 2) {
       throw KvCommandException.badArguments(
@@ -65,7 +65,7 @@ public final class ElectCommand extends ConcurrencyCommand {
   }
 
   private void campaign(
-      Channel channel, ByteString name, ShutdownSignal signal, ResponsePrinter printer)
+      Channel channel, ByteString name, CliInterruptSignal signal, ResponsePrinter printer)
       throws InterruptedException {
     try (var session = LeaseSession.open(channel, TTL_SECONDS, timeoutSeconds())) {
       var request =
@@ -87,7 +87,7 @@ public final class ElectCommand extends ConcurrencyCommand {
 
   /** Prints each leader. Fails over to another member if the current one becomes unavailable. */
   private void observe(
-      Channel channel, ByteString name, ShutdownSignal signal, ResponsePrinter printer)
+      Channel channel, ByteString name, CliInterruptSignal signal, ResponsePrinter printer)
       throws InterruptedException {
     var request = LeaderRequest.newBuilder().setName(name).build();
     while (!signal.hasArrived()) {

@@ -10,8 +10,8 @@ import kontiki.kvstore.api.pb.LockGrpc;
 import kontiki.kvstore.api.pb.LockRequest;
 import kontiki.kvstore.api.pb.LockResponse;
 import kontiki.kvstore.api.pb.UnlockRequest;
+import kontiki.kvstore.cli.CliInterruptSignal;
 import kontiki.kvstore.cli.KvCommandException;
-import kontiki.kvstore.cli.ShutdownSignal;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExitCodeGenerator;
@@ -58,7 +58,7 @@ public final class LockCommand extends ConcurrencyCommand {
   }
 
   @Override
-  void acquireAndHold(Channel channel, ShutdownSignal signal, ResponsePrinter printer)
+  void acquireAndHold(Channel channel, CliInterruptSignal signal, ResponsePrinter printer)
       throws Exception {
     if (arguments.isEmpty()) {
       throw KvCommandException.badArguments(
@@ -89,7 +89,7 @@ public final class LockCommand extends ConcurrencyCommand {
    * Runs the command. A signal terminates it too, because it must not keep running without the
    * lock.
    */
-  private void run(LockResponse held, ShutdownSignal signal) throws InterruptedException {
+  private void run(LockResponse held, CliInterruptSignal signal) throws InterruptedException {
     var builder =
         new ProcessBuilder(arguments.subList(1, arguments.size()))
             .redirectInput(new File("/dev/null"))

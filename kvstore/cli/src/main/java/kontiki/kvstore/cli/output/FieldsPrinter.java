@@ -28,9 +28,9 @@ import kontiki.kvstore.cli.snapshot.SnapshotStatus;
 
 /** Prints {@code -w fields} output: one field per line. */
 final class FieldsPrinter implements ResponsePrinter {
-  private final CommandOutput out;
+  private final KvOutputWriter out;
 
-  FieldsPrinter(CommandOutput out) {
+  FieldsPrinter(KvOutputWriter out) {
     this.out = out;
   }
 
@@ -181,7 +181,7 @@ final class FieldsPrinter implements ResponsePrinter {
   }
 
   @Override
-  public void memberChange(MemberChangeResult change) {
+  public void memberChange(MemberCommandOutput change) {
     header(change.header());
   }
 

@@ -12,9 +12,9 @@ import kontiki.kvstore.cli.snapshot.SnapshotStatus;
 
 /** Prints {@code -w json} output: one document per line, with keys and values in base64. */
 final class JsonPrinter extends MessagePrinter {
-  private final CommandOutput out;
+  private final KvOutputWriter out;
 
-  JsonPrinter(CommandOutput out) {
+  JsonPrinter(KvOutputWriter out) {
     super("json");
     this.out = out;
   }

@@ -79,7 +79,7 @@ abstract class MessagePrinter extends UnsupportedPrinter {
   }
 
   @Override
-  public void memberChange(MemberChangeResult change) {
+  public void memberChange(MemberCommandOutput change) {
     message(change.response());
   }
 

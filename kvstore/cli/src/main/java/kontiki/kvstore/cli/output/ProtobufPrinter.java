@@ -8,9 +8,9 @@ import com.google.protobuf.Message;
  * response.
  */
 final class ProtobufPrinter extends MessagePrinter {
-  private final CommandOutput out;
+  private final KvOutputWriter out;
 
-  ProtobufPrinter(CommandOutput out) {
+  ProtobufPrinter(KvOutputWriter out) {
     super("protobuf");
     this.out = out;
   }

@@ -56,7 +56,7 @@ public interface ResponsePrinter {
 
   void members(MemberListResponse response);
 
-  void memberChange(MemberChangeResult change);
+  void memberChange(MemberCommandOutput change);
 
   void health(List<EndpointHealth> endpoints);
 

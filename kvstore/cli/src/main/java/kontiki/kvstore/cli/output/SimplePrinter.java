@@ -26,11 +26,11 @@ import kontiki.pki.ca.TerminalWriter;
 
 /** Prints {@code -w simple} output: each key and each value on its own line. */
 public final class SimplePrinter implements ResponsePrinter {
-  private final CommandOutput out;
+  private final KvOutputWriter out;
   private final boolean hex;
   private final boolean valuesOnly;
 
-  SimplePrinter(CommandOutput out, boolean hex, boolean valuesOnly) {
+  SimplePrinter(KvOutputWriter out, boolean hex, boolean valuesOnly) {
     this.out = out;
     this.hex = hex;
     this.valuesOnly = valuesOnly;
@@ -148,13 +148,13 @@ public final class SimplePrinter implements ResponsePrinter {
   }
 
   @Override
-  public void memberChange(MemberChangeResult change) {
+  public void memberChange(MemberCommandOutput change) {
     change.lines().forEach(out::line);
   }
 
   @Override
   public void members(MemberListResponse response) {
-    rows(TableRows.members(response));
+    rows(KvOutputRows.members(response));
   }
 
   @Override
@@ -176,22 +176,22 @@ public final class SimplePrinter implements ResponsePrinter {
 
   @Override
   public void status(List<EndpointStatus> endpoints) {
-    rows(TableRows.status(endpoints));
+    rows(KvOutputRows.status(endpoints));
   }
 
   @Override
   public void hash(List<EndpointHash> endpoints) {
-    rows(TableRows.hash(endpoints));
+    rows(KvOutputRows.hash(endpoints));
   }
 
   @Override
   public void snapshot(SnapshotStatus snapshot) {
-    rows(TableRows.snapshot(snapshot));
+    rows(KvOutputRows.snapshot(snapshot));
   }
 
   @Override
   public void hashKv(KvHistoryHash hash) {
-    rows(TableRows.hashKv(hash));
+    rows(KvOutputRows.hashKv(hash));
   }
 
   @Override

@@ -90,7 +90,7 @@ abstract class UnsupportedPrinter implements ResponsePrinter {
   }
 
   @Override
-  public void memberChange(MemberChangeResult change) {
+  public void memberChange(MemberCommandOutput change) {
     throw unsupported();
   }
 

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.KvCommandException;
-import kontiki.kvstore.cli.output.OutputFormat;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,7 +38,7 @@ public final class HashKvCommand extends AbstractKvCommand {
 
   @Override
   public void execute() throws IOException {
-    ResponsePrinter printer = printer(OutputFormat.ResponseKind.ROWS);
+    ResponsePrinter printer = printer(EtcdctlOutputFormat.ResponseKind.ROWS);
     printer.hashKv(hash());
   }
 

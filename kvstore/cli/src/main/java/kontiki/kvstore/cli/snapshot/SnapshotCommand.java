@@ -8,10 +8,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import kontiki.kvstore.cli.AbstractKvCommand;
-import kontiki.kvstore.cli.ConnectionConfig;
 import kontiki.kvstore.cli.KvCommandException;
+import kontiki.kvstore.cli.KvConnectionConfig;
+import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.GoFormat;
-import kontiki.kvstore.cli.output.OutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import kontiki.kvstore.cli.output.TerminalDetector;
 import kontiki.pki.ca.internal.cli.GroupCommand;
@@ -59,7 +59,7 @@ public final class SnapshotCommand extends GroupCommand {
     }
 
     private void receive(Path part) throws IOException, InterruptedException {
-      ConnectionConfig connection = options().connection();
+      KvConnectionConfig connection = options().connection();
       ManagedChannel channel = connection.channel();
       ProgressLine progress = new ProgressLine();
       try {
@@ -114,7 +114,7 @@ public final class SnapshotCommand extends GroupCommand {
 
     @Override
     public void execute() throws IOException {
-      ResponsePrinter printer = printer(OutputFormat.ResponseKind.ROWS);
+      ResponsePrinter printer = printer(EtcdctlOutputFormat.ResponseKind.ROWS);
       try {
         printer.snapshot(SnapshotStatus.read(file));
       } catch (NoSuchFileException e) {

@@ -60,7 +60,7 @@ public final class KvTopCommand extends KvSubcommand {
       throw badArguments("--interval must be between 100ms and 1h");
     }
     boolean terminal = System.console() != null && System.console().isTerminal();
-    try (var cluster = new ClusterMonitor(connection())) {
+    try (var cluster = new KvTopClusterPoller(connection())) {
       if (once || (interval == null && !terminal)) {
         // Computing rates takes two samples.
         var _ = cluster.poll(connection().commandTimeout().toNanos());
@@ -79,22 +79,22 @@ public final class KvTopCommand extends KvSubcommand {
     }
   }
 
-  private void show(List<MemberView> members, boolean terminal) {
+  private void show(List<KvTopRow> members, boolean terminal) {
     if (members.stream().allMatch(member -> member.status() == null) && !terminal) {
       throw failed(
           "no member is reachable: "
               + String.join(", ", members.stream().map(KvTopCommand::describeError).toList()));
     }
     if (format().equals("json")) {
-      print(TopJsonFormatter.format(Instant.now(), members));
+      print(KvTopJsonFormatter.format(Instant.now(), members));
     } else if (terminal) {
-      redraw(TopTableFormatter.lines(members));
+      redraw(KvTopTableFormatter.lines(members));
     } else {
-      print(String.join("\n", TopTableFormatter.lines(members)) + "\n");
+      print(String.join("\n", KvTopTableFormatter.lines(members)) + "\n");
     }
   }
 
-  private static String describeError(MemberView member) {
+  private static String describeError(KvTopRow member) {
     return member.name() + " (" + String.join(", ", member.alarms()) + ")";
   }
 

@@ -1,0 +1,51 @@
+package kontiki.kvstore.cli.bench;
+
+import org.jspecify.annotations.Nullable;
+
+/** The workload sizes of etcdctl's checks. */
+enum EtcdctlCheckLoad {
+  SMALL("s", 150, 50, 10_000),
+  MEDIUM("m", 1_000, 200, 100_000),
+  LARGE("l", 8_000, 500, 1_000_000),
+  XLARGE("xl", 15_000, 1_000, 3_000_000);
+
+  private final String abbreviation;
+  private final int rate;
+  private final int clients;
+  private final long pairs;
+
+  EtcdctlCheckLoad(String abbreviation, int rate, int clients, long pairs) {
+    this.abbreviation = abbreviation;
+    this.rate = rate;
+    this.clients = clients;
+    this.pairs = pairs;
+  }
+
+  /**
+   * Returns the model with this abbreviation or name, such as {@code xl} or {@code xLarge}, or null
+   * if there is none.
+   */
+  static @Nullable EtcdctlCheckLoad parse(String name) {
+    for (EtcdctlCheckLoad model : values()) {
+      if (name.equals(model.abbreviation) || name.equalsIgnoreCase(model.name())) {
+        return model;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the writes per second that the cluster must sustain. */
+  int rate() {
+    return rate;
+  }
+
+  /** Returns the number of concurrent clients. */
+  int clients() {
+    return clients;
+  }
+
+  /** Returns the number of keys to write. */
+  long pairs() {
+    return pairs;
+  }
+}

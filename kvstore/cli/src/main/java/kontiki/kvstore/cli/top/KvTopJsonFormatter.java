@@ -1,0 +1,52 @@
+package kontiki.kvstore.cli.top;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Instant;
+import java.util.List;
+import kontiki.kvstore.cli.output.GoJsonWriter;
+
+/** Formats the output of {@code top} as one line of JSON, omitting unavailable values. */
+final class KvTopJsonFormatter {
+  private static final int DIGITS = 4;
+
+  private KvTopJsonFormatter() {}
+
+  static String format(Instant time, List<KvTopRow> members) {
+    var json = new GoJsonWriter().open('{');
+    json.name("time").string(time.toString()).name("members").open('[');
+    members.forEach(member -> member(json, member));
+    return json.close(']').close('}') + "\n";
+  }
+
+  private static void member(GoJsonWriter json, KvTopRow member) {
+    json.open('{').name("name").string(member.name());
+    var status = member.status();
+    if (status != null) {
+      json.name("id").string(status.id()).name("role").string(status.role());
+      json.field("term", status.term())
+          .field("index", status.index())
+          .field("lag", status.lag())
+          .field("dbSize", status.size())
+          .field("dbSizeInUse", status.sizeInUse());
+      optionalNumber(json, "requestsPerSecond", status.requests());
+      optionalNumber(json, "putsPerSecond", status.puts());
+      optionalNumber(json, "p99Seconds", status.p99());
+      optionalNumber(json, "fsyncP99Seconds", status.syncP99());
+      json.field("watchers", status.watchers())
+          .field("slowWatchers", status.slowWatchers())
+          .field("pendingEvents", status.pendingEvents());
+    }
+    json.name(status == null ? "problems" : "alarms").open('[');
+    member.alarms().forEach(alarm -> json.string(alarm.strip()));
+    json.close(']').close('}');
+  }
+
+  private static void optionalNumber(GoJsonWriter json, String name, double value) {
+    if (Double.isFinite(value)) {
+      var number = BigDecimal.valueOf(value).setScale(DIGITS, RoundingMode.HALF_UP);
+      json.name(name)
+          .literal(number.signum() == 0 ? "0" : number.stripTrailingZeros().toPlainString());
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package kontiki.kvstore.cli.top;
+
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import kontiki.kvstore.cli.KvSubcommand;
+
+/**
+ * Formats the output of {@code top} as a table with one row per member, followed by alarms and
+ * errors.
+ */
+final class KvTopTableFormatter {
+  private static final List<String> HEADER =
+      List.of(
+          "MEMBER", "ROLE", "TERM", "INDEX", "LAG", "DB", "IN USE", "REQ/S", "PUT/S", "P99",
+          "FSYNC", "WATCH", "SLOW", "PENDING");
+
+  /** Text columns are left-aligned, and numbers are right-aligned. */
+  private static final int LEFT_ALIGNED_COLUMNS = 2;
+
+  private KvTopTableFormatter() {}
+
+  /** Returns the lines, without line terminators. */
+  static List<String> lines(List<KvTopRow> members) {
+    List<List<String>> rows = new ArrayList<>(List.of(HEADER));
+    List<String> problems = new ArrayList<>();
+    for (KvTopRow member : members) {
+      rows.add(row(member));
+      member.alarms().forEach(alarm -> problems.add(member.name() + ": " + alarm.strip()));
+    }
+    int[] widths = new int[HEADER.size()];
+    for (List<String> row : rows) {
+      for (int i = 0; i < row.size(); i++) {
+        widths[i] = Math.max(widths[i], row.get(i).length());
+      }
+    }
+    List<String> lines = new ArrayList<>();
+    for (List<String> row : rows) {
+      var line = new StringBuilder();
+      for (int i = 0; i < row.size(); i++) {
+        String gap = " ".repeat(widths[i] - row.get(i).length());
+        line.append(i < LEFT_ALIGNED_COLUMNS ? row.get(i) + gap : gap + row.get(i)).append("  ");
+      }
+      lines.add(line.toString().stripTrailing());
+    }
+    lines.addAll(problems);
+    return lines;
+  }
+
+  private static List<String> row(KvTopRow member) {
+    var status = member.status();
+    if (status == null) {
+      List<String> row = new ArrayList<>(List.of(member.name(), "down"));
+      row.addAll(Collections.nCopies(HEADER.size() - row.size(), "-"));
+      return row;
+    }
+    return List.of(
+        member.name(),
+        status.role().equals("leader") ? "*leader" : status.role(),
+        Long.toString(status.term()),
+        Long.toString(status.index()),
+        Long.toString(status.lag()),
+        KvSubcommand.formatBytes(status.size()),
+        KvSubcommand.formatBytes(status.sizeInUse()),
+        rate(status.requests()),
+        rate(status.puts()),
+        time(status.p99()),
+        time(status.syncP99()),
+        Long.toString(status.watchers()),
+        Long.toString(status.slowWatchers()),
+        Long.toString(status.pendingEvents()));
+  }
+
+  private static String rate(double perSecond) {
+    return Double.isNaN(perSecond) ? "-" : Long.toString(Math.round(perSecond));
+  }
+
+  /** Formats a histogram bucket bound, which is only an upper bound on the latency. */
+  private static String time(double seconds) {
+    if (Double.isNaN(seconds)) {
+      return "-";
+    }
+    if (Double.isInfinite(seconds)) {
+      return "longer";
+    }
+    boolean small = seconds < 1;
+    BigDecimal number = BigDecimal.valueOf(seconds).movePointRight(small ? 3 : 0);
+    return "<" + number.stripTrailingZeros().toPlainString() + (small ? "ms" : "s");
+  }
+}
