@@ -29,12 +29,12 @@ final class EmbeddedMember implements AutoCloseable {
 
   private static final String LOOPBACK = "https://127.0.0.1:";
 
-  private final TempStoreDirectory directory;
+  private final JunitEtcdTempDirectory directory;
   private final EtcdServer server;
   private final AtomicReference<@Nullable Throwable> fatalError;
 
   private EmbeddedMember(
-      TempStoreDirectory directory,
+      JunitEtcdTempDirectory directory,
       EtcdServer server,
       AtomicReference<@Nullable Throwable> fatalError) {
     this.directory = directory;
@@ -47,7 +47,7 @@ final class EmbeddedMember implements AutoCloseable {
    *
    * @param port the client port, or 0 for a free one
    */
-  static EmbeddedMember start(TempStoreDirectory directory, int port) {
+  static EmbeddedMember start(JunitEtcdTempDirectory directory, int port) {
     AtomicReference<@Nullable Throwable> fatalError = new AtomicReference<>();
     EtcdServer server =
         EtcdServer.start(config(directory, port), InstantSource.system(), fatalError::set);
@@ -75,7 +75,7 @@ final class EmbeddedMember implements AutoCloseable {
         TlsIdentity.load(directory.certificate(), directory.key(), directory.caCertificate());
     try (KvClient client =
         new KvClient(GrpcChannels.open(List.of(URI.create(LOOPBACK + port())), root))) {
-      StoreCleaner.clear(client);
+      JunitEtcdCleaner.clear(client);
     }
   }
 
@@ -89,15 +89,16 @@ final class EmbeddedMember implements AutoCloseable {
     }
   }
 
-  private static EtcdConfig config(TempStoreDirectory directory, int port) {
+  private static EtcdConfig config(JunitEtcdTempDirectory directory, int port) {
     String client = LOOPBACK + port;
     // No peer ever connects, so any port will do, and it may change between restarts.
     String peer = LOOPBACK + 0;
     RaftSettings raft = RaftSettings.DEFAULT;
     return new EtcdConfig(
-        TempStoreDirectory.MEMBER,
+        JunitEtcdTempDirectory.MEMBER,
         directory.data(),
-        InitialCluster.parse(TempStoreDirectory.MEMBER + "=" + peer, directory.root().toString()),
+        InitialCluster.parse(
+            JunitEtcdTempDirectory.MEMBER + "=" + peer, directory.root().toString()),
         false,
         false,
         List.of(client),

@@ -30,7 +30,7 @@ public final class KontikiStore
   private final boolean clearBeforeEach;
   private int activeScopes;
   private int port;
-  private @Nullable TempStoreDirectory directory;
+  private @Nullable JunitEtcdTempDirectory directory;
   private @Nullable EmbeddedMember running;
 
   private KontikiStore(boolean clearBeforeEach) {
@@ -144,7 +144,7 @@ public final class KontikiStore
       // The first load extracts the native library, which takes as long as issuing the
       // certificates.
       var _ = Thread.ofPlatform().daemon().name("kontiki-engine").start(RocksDB::loadLibrary);
-      directory = TempStoreDirectory.create();
+      directory = JunitEtcdTempDirectory.create();
       directory.issueCertificates();
     }
     if (running == null) {
@@ -159,7 +159,7 @@ public final class KontikiStore
     if (activeScopes > 0) {
       return;
     }
-    TempStoreDirectory used = directory;
+    JunitEtcdTempDirectory used = directory;
     directory = null;
     try (used) {
       if (running != null) {
@@ -168,7 +168,7 @@ public final class KontikiStore
     }
   }
 
-  private synchronized TempStoreDirectory directory() {
+  private synchronized JunitEtcdTempDirectory directory() {
     if (directory == null) {
       throw new IllegalStateException(
           "the store does not run outside of tests: use it in a test or in a @BeforeAll or"

@@ -14,7 +14,7 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.internal.files.DurableFiles;
 
 /** The temporary directory of one store, with its data and its throwaway certificates. */
-record TempStoreDirectory(Path root) implements AutoCloseable {
+record JunitEtcdTempDirectory(Path root) implements AutoCloseable {
   static final String MEMBER = "kontiki";
 
   private static final String CLIENT = "kv";
@@ -23,9 +23,9 @@ record TempStoreDirectory(Path root) implements AutoCloseable {
   private static final CertificateSet CERTIFICATE_SET = CertificateSet.STORE_CLIENT;
 
   /** Creates an empty directory. */
-  static TempStoreDirectory create() {
+  static JunitEtcdTempDirectory create() {
     try {
-      return new TempStoreDirectory(Files.createTempDirectory("kontiki-junit"));
+      return new JunitEtcdTempDirectory(Files.createTempDirectory("kontiki-junit"));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot create a temporary directory for the store: " + e, e);
     }

@@ -15,8 +15,8 @@ import kontiki.kvstore.api.pb.LeaseLeasesRequest;
 import kontiki.kvstore.api.pb.LeaseStatus;
 
 /** Deletes all users, roles, leases and keys from a store through the client API. */
-final class StoreCleaner {
-  private StoreCleaner() {}
+final class JunitEtcdCleaner {
+  private JunitEtcdCleaner() {}
 
   static void clear(KvClient client) {
     Channel channel = client.channel();
