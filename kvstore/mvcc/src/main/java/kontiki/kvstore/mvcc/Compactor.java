@@ -59,7 +59,7 @@ public final class Compactor {
     if (version.isTombstone()) {
       return version.revision().main() < target;
     }
-    byte[] key = new SupersededKey(version.key().toByteArray(), version.revision()).encode();
+    byte[] key = new MvccOldVersionKey(version.key().toByteArray(), version.revision()).encode();
     byte[] successor = view.get(Table.SUPERSEDED, key);
     return successor != null && Revision.decode(successor).main() <= target;
   }
@@ -94,7 +94,7 @@ public final class Compactor {
       writes.delete(Table.HISTORY, previous.encode());
       removed++;
       writes.delete(
-          Table.SUPERSEDED, new SupersededKey(version.key().toByteArray(), previous).encode());
+          Table.SUPERSEDED, new MvccOldVersionKey(version.key().toByteArray(), previous).encode());
     }
     if (version.isTombstone() && version.revision().main() < target) {
       writes.delete(Table.HISTORY, version.revision().encode());

@@ -73,7 +73,8 @@ public final class HistoryImport {
     }
     writes.put(Table.HISTORY, at.encode(), version.bytes());
     if (old != null) {
-      writes.put(Table.SUPERSEDED, new SupersededKey(key, old.revision()).encode(), at.encode());
+      writes.put(
+          Table.SUPERSEDED, new MvccOldVersionKey(key, old.revision()).encode(), at.encode());
     }
     LeaseTable.move(
         writes, kv.getKey(), old == null ? 0 : old.lease(), tombstone ? 0 : version.lease());

@@ -67,7 +67,7 @@ final class KvHash {
     if (version.isTombstone()) {
       return false;
     }
-    byte[] key = new SupersededKey(version.key().toByteArray(), version.revision()).encode();
+    byte[] key = new MvccOldVersionKey(version.key().toByteArray(), version.revision()).encode();
     byte[] successor = view.get(Table.SUPERSEDED, key);
     return successor == null || Revision.decode(successor).main() > upTo;
   }

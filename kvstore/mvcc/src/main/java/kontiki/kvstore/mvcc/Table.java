@@ -11,7 +11,7 @@ public enum Table {
    */
   HISTORY,
   /**
-   * Maps the {@link SupersededKey} of each superseded version in HISTORY to the revision of its
+   * Maps the {@link MvccOldVersionKey} of each superseded version in HISTORY to the revision of its
    * successor.
    */
   SUPERSEDED

@@ -20,7 +20,7 @@ final class VersionIterator implements AutoCloseable {
   private final Cursor latest;
   private final @Nullable Cursor superseded;
   private byte @Nullable [] newest;
-  private @Nullable SupersededKey old;
+  private @Nullable MvccOldVersionKey old;
   private boolean started;
   private byte @Nullable [] current;
 
@@ -35,8 +35,8 @@ final class VersionIterator implements AutoCloseable {
             ? null
             : view.cursor(
                 Table.SUPERSEDED,
-                SupersededKey.beforeAll(from),
-                to == null ? null : SupersededKey.beforeAll(to));
+                MvccOldVersionKey.beforeAll(from),
+                to == null ? null : MvccOldVersionKey.beforeAll(to));
   }
 
   static VersionIterator open(EngineView view, KeyRange range, long atRevision) {
@@ -119,17 +119,17 @@ final class VersionIterator implements AutoCloseable {
    * Returns the next superseded version that was current at the revision, and moves the cursor past
    * its key.
    */
-  private @Nullable SupersededKey nextSuperseded(Cursor superseded) {
+  private @Nullable MvccOldVersionKey nextSuperseded(Cursor superseded) {
     while (superseded.valid()) {
-      byte[] key = SupersededKey.decode(superseded.key()).key();
-      SupersededKey found = null;
-      superseded.seek(SupersededKey.notAfter(key, atRevision));
+      byte[] key = MvccOldVersionKey.decode(superseded.key()).key();
+      MvccOldVersionKey found = null;
+      superseded.seek(MvccOldVersionKey.notAfter(key, atRevision));
       if (superseded.valid()) {
-        SupersededKey candidate = SupersededKey.decode(superseded.key());
+        MvccOldVersionKey candidate = MvccOldVersionKey.decode(superseded.key());
         boolean valid = Revision.decode(superseded.value()).main() > atRevision;
         found = valid && Arrays.equals(candidate.key(), key) ? candidate : null;
       }
-      superseded.seek(SupersededKey.afterAll(key));
+      superseded.seek(MvccOldVersionKey.afterAll(key));
       if (found != null) {
         return found;
       }

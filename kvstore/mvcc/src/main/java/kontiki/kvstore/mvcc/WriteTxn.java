@@ -194,7 +194,7 @@ final class WriteTxn {
     if (old != null) {
       writes.put(
           Table.SUPERSEDED,
-          new SupersededKey(old.key().toByteArray(), old.revision()).encode(),
+          new MvccOldVersionKey(old.key().toByteArray(), old.revision()).encode(),
           version.revision().encode());
     }
     changes.add(new Change(version, () -> old));

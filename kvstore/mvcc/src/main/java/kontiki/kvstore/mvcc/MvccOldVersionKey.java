@@ -8,7 +8,7 @@ import java.util.Arrays;
  * A key in {@link Table#SUPERSEDED}: the user key, then the version's revision, newest first. The
  * user key is escaped so that the sort order is preserved and no key is a prefix of another.
  */
-record SupersededKey(byte[] key, Revision revision) {
+record MvccOldVersionKey(byte[] key, Revision revision) {
   private static final byte ESCAPE = 0;
   private static final byte ESCAPED_ZERO = (byte) 0xff;
   private static final byte END = 1;
@@ -36,7 +36,7 @@ record SupersededKey(byte[] key, Revision revision) {
     return prefix(key);
   }
 
-  static SupersededKey decode(byte[] encoded) {
+  static MvccOldVersionKey decode(byte[] encoded) {
     ByteArrayOutputStream key = new ByteArrayOutputStream(encoded.length);
     int i = 0;
     while (true) {
@@ -50,7 +50,7 @@ record SupersededKey(byte[] key, Revision revision) {
       }
     }
     ByteBuffer revision = ByteBuffer.wrap(encoded, i, Revision.BYTES);
-    return new SupersededKey(
+    return new MvccOldVersionKey(
         key.toByteArray(), new Revision(~revision.getLong(), ~revision.getInt()));
   }
 
@@ -81,7 +81,7 @@ record SupersededKey(byte[] key, Revision revision) {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof SupersededKey that
+    return other instanceof MvccOldVersionKey that
         && Arrays.equals(key, that.key)
         && revision.equals(that.revision);
   }
