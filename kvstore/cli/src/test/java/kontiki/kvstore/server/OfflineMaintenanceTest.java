@@ -51,7 +51,7 @@ class OfflineMaintenanceTest {
       List<HashKVResponse> served = hashes(client.channel());
       Path data = cluster.dataDirectory(1);
       assertThatThrownBy(() -> OfflineMaintenance.checksum(data, 0))
-          .isInstanceOf(StartException.class)
+          .isInstanceOf(EtcdMemberStartException.class)
           .hasMessageContaining("is in use by another process");
       cluster.stop(1);
       for (HashKVResponse hash : served) {

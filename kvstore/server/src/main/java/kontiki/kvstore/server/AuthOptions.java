@@ -30,10 +30,12 @@ final class AuthOptions {
 
   AuthSettings settings() {
     if (bcryptCost < 4 || bcryptCost > 31) {
-      throw new StartException("--bcrypt-cost must be between 4 and 31, not " + bcryptCost);
+      throw new EtcdMemberStartException(
+          "--bcrypt-cost must be between 4 and 31, not " + bcryptCost);
     }
     if (tokenTtlSeconds <= 0) {
-      throw new StartException("--auth-token-ttl must be positive, not " + tokenTtlSeconds);
+      throw new EtcdMemberStartException(
+          "--auth-token-ttl must be positive, not " + tokenTtlSeconds);
     }
     return new AuthSettings(token, Duration.ofSeconds(tokenTtlSeconds), bcryptCost);
   }

@@ -17,7 +17,7 @@ public sealed interface CompactionRetention {
    * Parses the two flags as etcd does: a bare number means hours or revisions, and 0 keeps
    * everything.
    *
-   * @throws StartException if a value is invalid
+   * @throws EtcdMemberStartException if a value is invalid
    */
   static CompactionRetention parse(String mode, String retention) {
     String flag = "--auto-compaction-retention";
@@ -33,13 +33,13 @@ public sealed interface CompactionRetention {
       }
       case "revision" -> {
         if (!number) {
-          throw new StartException(
+          throw new EtcdMemberStartException(
               flag + ": \"" + retention + "\" is not a number of revisions such as 1000");
         }
         yield count == 0 ? new Everything() : new Revisions(count);
       }
       default ->
-          throw new StartException(
+          throw new EtcdMemberStartException(
               "--auto-compaction-mode must be periodic or revision, not " + mode);
     };
   }

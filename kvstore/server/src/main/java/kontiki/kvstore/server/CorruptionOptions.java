@@ -76,12 +76,13 @@ final class CorruptionOptions {
     String value = gate.substring(equals + 1);
     boolean enable = value.equalsIgnoreCase("true");
     if (equals < 0 || !(enable || value.equalsIgnoreCase("false"))) {
-      throw new StartException("--feature-gates: expected NAME=true or NAME=false, not " + gate);
+      throw new EtcdMemberStartException(
+          "--feature-gates: expected NAME=true or NAME=false, not " + gate);
     }
     if (name.equals(INITIAL_CORRUPT_CHECK) || name.equals(COMPACT_HASH_CHECK)) {
       var _ = enable ? enabled.add(name) : enabled.remove(name);
     } else if (!IGNORED_GATES.containsKey(name)) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "--feature-gates: etcd has no feature "
               + name
               + "; supported: "

@@ -35,7 +35,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * @throws StartException if the directory is in use or belongs to another member or cluster
+   * @throws EtcdMemberStartException if the directory is in use or belongs to another member or
+   *     cluster
    */
   static DataDirectory open(Path root, String name, long clusterId, long memberId) {
     Path member = root.resolve("member");
@@ -59,7 +60,7 @@ final class DataDirectory implements AutoCloseable {
     try {
       checkIdentity(root, member.resolve("identity"), name, clusterId, memberId);
       return new DataDirectory(member, channel);
-    } catch (StartException | IOException e) {
+    } catch (EtcdMemberStartException | IOException e) {
       channel.close();
       throw e;
     }
@@ -68,7 +69,7 @@ final class DataDirectory implements AutoCloseable {
   /**
    * Locks a data directory until the returned channel is closed.
    *
-   * @throws StartException if the directory is in use
+   * @throws EtcdMemberStartException if the directory is in use
    */
   static FileChannel lock(Path root) throws IOException {
     FileChannel channel =
@@ -82,7 +83,7 @@ final class DataDirectory implements AutoCloseable {
       }
     }
     if (!locked) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "the data directory " + root + " is in use by another process; stop it first");
     }
     return channel;
@@ -110,7 +111,7 @@ final class DataDirectory implements AutoCloseable {
       stored.load(reader);
     }
     if (!cluster.equals(stored.getProperty("cluster"))) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "the data directory "
               + root
               + " belongs to another cluster ("
@@ -120,7 +121,7 @@ final class DataDirectory implements AutoCloseable {
               + "): its --initial-cluster or --initial-cluster-token was different");
     }
     if (!id.equals(stored.getProperty("member"))) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "the data directory "
               + root
               + " belongs to member "

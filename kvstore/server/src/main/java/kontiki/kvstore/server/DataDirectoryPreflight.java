@@ -22,7 +22,8 @@ final class DataDirectoryPreflight {
   /**
    * Migrates etcd's data if this store has no data in the directory yet.
    *
-   * @throws StartException if the directory does not belong to this store and cannot be migrated
+   * @throws EtcdMemberStartException if the directory does not belong to this store and cannot be
+   *     migrated
    */
   static void checkAndMigrate(EtcdConfig config) throws IOException {
     Path root = config.dataDirectory();
@@ -47,7 +48,7 @@ final class DataDirectoryPreflight {
   /** Rejects likely path mistakes: an empty store in the wrong place looks like total data loss. */
   private static void requireDataDirectory(Path root) throws IOException {
     if (!Files.isDirectory(root)) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "--data-dir "
               + root
               + " is a file, not a directory. If it is a snapshot, restore it with: kontiki kv"
@@ -59,11 +60,11 @@ final class DataDirectoryPreflight {
     }
     List<Path> nested = dataDirectoriesIn(root);
     if (!nested.isEmpty()) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "--data-dir " + root + " contains data directories: specify one of " + joinPaths(nested));
     }
     if (Files.isDirectory(root.resolve("wal")) && Files.isDirectory(root.resolve("snap"))) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "--data-dir "
               + root
               + " is the "

@@ -49,13 +49,14 @@ final class DeprecatedFlags implements IParameterPreprocessor {
         .keySet()
         .forEach(flag -> {
           String deprecatedValue =
-              all.remove(UnsupportedFlagChecker.environmentVariable(PREFIX + flag.substring(2)));
+              all.remove(
+                  UnsupportedEtcdFlagChecker.environmentVariable(PREFIX + flag.substring(2)));
           if (deprecatedValue != null) {
-            all.putIfAbsent(UnsupportedFlagChecker.environmentVariable(flag), deprecatedValue);
+            all.putIfAbsent(UnsupportedEtcdFlagChecker.environmentVariable(flag), deprecatedValue);
           }
         });
     GATES.forEach((flag, gate) -> {
-      String deprecatedValue = all.remove(UnsupportedFlagChecker.environmentVariable(flag));
+      String deprecatedValue = all.remove(UnsupportedEtcdFlagChecker.environmentVariable(flag));
       if (deprecatedValue != null) {
         all.merge("ETCD_FEATURE_GATES", gate + "=" + deprecatedValue, (a, b) -> b + "," + a);
       }

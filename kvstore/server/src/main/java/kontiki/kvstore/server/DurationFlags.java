@@ -12,7 +12,8 @@ public final class DurationFlags {
     try {
       return GoDuration.parse(text);
     } catch (IllegalArgumentException invalid) {
-      throw new StartException(flag + ": \"" + text + "\" is not a duration such as 10m or 500ms");
+      throw new EtcdMemberStartException(
+          flag + ": \"" + text + "\" is not a duration such as 10m or 500ms");
     }
   }
 }

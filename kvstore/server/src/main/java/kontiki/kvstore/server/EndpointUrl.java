@@ -25,7 +25,8 @@ record EndpointUrl(String scheme, String host, int port) {
     try {
       uri = new URI(url.strip());
     } catch (URISyntaxException e) {
-      throw new StartException(flag + ": \"" + url + "\" is not a URL: " + e.getReason(), e);
+      throw new EtcdMemberStartException(
+          flag + ": \"" + url + "\" is not a URL: " + e.getReason(), e);
     }
     String scheme = String.valueOf(uri.getScheme());
     if (UNIX_SCHEMES.contains(scheme)) {
@@ -33,11 +34,11 @@ record EndpointUrl(String scheme, String host, int port) {
       return new EndpointUrl(scheme, authority + uri.getPath(), 0);
     }
     if (!scheme.equals("https") && !scheme.equals("http")) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           flag + ": \"" + url + "\" must begin with https://, http://, unixs:// or unix://");
     }
     if (uri.getHost() == null || uri.getPort() < 0) {
-      throw new StartException(flag + ": \"" + url + "\" needs a host and a port");
+      throw new EtcdMemberStartException(flag + ": \"" + url + "\" needs a host and a port");
     }
     return new EndpointUrl(scheme, uri.getHost(), uri.getPort());
   }
@@ -47,7 +48,8 @@ record EndpointUrl(String scheme, String host, int port) {
     List<EndpointUrl> all =
         Stream.of(urls.split(",")).map(url -> EndpointUrl.parsePeer(flag, url.strip())).toList();
     if (all.stream().map(EndpointUrl::isEncrypted).distinct().count() > 1) {
-      throw new StartException(flag + ": \"" + urls + "\": all must be https://, or all http://");
+      throw new EtcdMemberStartException(
+          flag + ": \"" + urls + "\": all must be https://, or all http://");
     }
     return all;
   }
@@ -56,7 +58,8 @@ record EndpointUrl(String scheme, String host, int port) {
   static EndpointUrl parsePeer(String flag, String url) {
     EndpointUrl endpoint = parse(flag, url);
     if (UNIX_SCHEMES.contains(endpoint.scheme)) {
-      throw new StartException(flag + ": \"" + url + "\": a peer URL needs a host and a port");
+      throw new EtcdMemberStartException(
+          flag + ": \"" + url + "\": a peer URL needs a host and a port");
     }
     return endpoint;
   }

@@ -135,9 +135,9 @@ public final class EtcdCommand implements Callable<Integer> {
       })
   boolean promoteLearners;
 
-  @Mixin CertificateOptions certificates = new CertificateOptions();
+  @Mixin EtcdTlsOptions certificates = new EtcdTlsOptions();
   @Mixin RaftOptions raft = new RaftOptions();
-  @Mixin LimitOptions limits = new LimitOptions();
+  @Mixin EtcdLimitOptions limits = new EtcdLimitOptions();
   @Mixin AuthOptions auth = new AuthOptions();
   @Mixin CorruptionOptions corruption = new CorruptionOptions();
 
@@ -156,7 +156,7 @@ public final class EtcdCommand implements Callable<Integer> {
     @Override
     public @Nullable String defaultValue(ArgSpec argument) {
       return argument instanceof OptionSpec option && !option.usageHelp() && !option.versionHelp()
-          ? variables.get(UnsupportedFlagChecker.environmentVariable(option.longestName()))
+          ? variables.get(UnsupportedEtcdFlagChecker.environmentVariable(option.longestName()))
           : null;
     }
   }
@@ -193,7 +193,7 @@ public final class EtcdCommand implements Callable<Integer> {
     failed.await();
     // The disk can no longer be trusted, so halt without a graceful shutdown.
     System.err.println(
-        "error: the store cannot continue: " + FatalErrorMessages.describe(fault.get()));
+        "error: the store cannot continue: " + EtcdFatalErrorMessages.describe(fault.get()));
     Runtime.getRuntime().halt(1);
     return 1;
   }
@@ -206,11 +206,11 @@ public final class EtcdCommand implements Callable<Integer> {
     if (configFile != null) {
       return fromFile(configFile);
     }
-    UnsupportedFlagChecker.check(unmatched == null ? List.of() : unmatched, environment)
+    UnsupportedEtcdFlagChecker.check(unmatched == null ? List.of() : unmatched, environment)
         .forEach(warning -> LOG.warn("{}", warning));
     warnOfShadowedVariables();
     if (!initialClusterState.equals("new") && !initialClusterState.equals("existing")) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "--initial-cluster-state must be new or existing, not " + initialClusterState);
     }
     String peerUrl =
@@ -226,7 +226,7 @@ public final class EtcdCommand implements Callable<Integer> {
     boolean fresh = !Files.exists(directory.resolve("member"));
     InitialCluster cluster = member.cluster(peerUrl, fresh);
     if (fresh && initialClusterState.equals("new") && cluster.members().containsKey("")) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "--initial-cluster has a URL without a name: use m1=https://host:2380,..., or"
               + " --initial-cluster-state existing to join a running cluster");
     }
@@ -275,8 +275,8 @@ public final class EtcdCommand implements Callable<Integer> {
       if (onCommandLine && !name.equals("--config-file")) {
         ignored.add(name);
       }
-      if (environment.containsKey(UnsupportedFlagChecker.environmentVariable(name))) {
-        ignored.add(UnsupportedFlagChecker.environmentVariable(name));
+      if (environment.containsKey(UnsupportedEtcdFlagChecker.environmentVariable(name))) {
+        ignored.add(UnsupportedEtcdFlagChecker.environmentVariable(name));
       }
     }
     if (unmatched != null) {
@@ -291,14 +291,14 @@ public final class EtcdCommand implements Callable<Integer> {
     try {
       line.parseArgs(EtcdConfigFile.arguments(file).toArray(String[]::new));
     } catch (CommandLine.ParameterException e) {
-      throw new StartException("--config-file " + file + ": " + e.getMessage(), e);
+      throw new EtcdMemberStartException("--config-file " + file + ": " + e.getMessage(), e);
     }
     return command.config();
   }
 
   private void warnOfShadowedVariables() {
     for (OptionSpec option : spec.options()) {
-      String variable = UnsupportedFlagChecker.environmentVariable(option.longestName());
+      String variable = UnsupportedEtcdFlagChecker.environmentVariable(option.longestName());
       if (environment.containsKey(variable)
           && spec.commandLine().getParseResult().hasMatchedOption(option)) {
         LOG.warn("{} is given, so {} is ignored", option.longestName(), variable);

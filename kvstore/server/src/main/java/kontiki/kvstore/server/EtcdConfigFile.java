@@ -69,22 +69,23 @@ final class EtcdConfigFile {
   /**
    * Returns the file's settings as {@code --name=value} arguments.
    *
-   * @throws StartException if the file cannot be read or has an unknown key
+   * @throws EtcdMemberStartException if the file cannot be read or has an unknown key
    */
   static List<String> arguments(Path file) {
     Object content;
     try {
       content = YamlFiles.parse(TextFiles.read(file));
     } catch (IOException e) {
-      throw new StartException("--config-file " + file + " cannot be read: " + e, e);
+      throw new EtcdMemberStartException("--config-file " + file + " cannot be read: " + e, e);
     } catch (IllegalArgumentException e) {
-      throw new StartException("--config-file " + file + " " + e.getMessage(), e);
+      throw new EtcdMemberStartException("--config-file " + file + " " + e.getMessage(), e);
     }
     EtcdConfigFile config = new EtcdConfigFile(file);
     if (content instanceof Map<?, ?> keys) {
       keys.forEach((key, value) -> config.add(String.valueOf(key), value));
     } else if (content != null) {
-      throw new StartException("--config-file " + file + " must be a mapping of keys to values");
+      throw new EtcdMemberStartException(
+          "--config-file " + file + " must be a mapping of keys to values");
     }
     return config.arguments;
   }
@@ -106,7 +107,8 @@ final class EtcdConfigFile {
         addFlag(names.getOrDefault(keyName, prefix + keyName), name + "." + keyName, value);
       });
     } else if (content != null) {
-      throw new StartException("--config-file " + file + ": " + name + " must be a mapping");
+      throw new EtcdMemberStartException(
+          "--config-file " + file + ": " + name + " must be a mapping");
     }
   }
 
@@ -120,11 +122,12 @@ final class EtcdConfigFile {
     if (!(deprecated || known.containsKey("--" + name))
         || name.equals("config-file")
         || name.equals("version")) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "--config-file " + file + ": unknown key " + key + "; keys are etcd's flags, without --");
     }
     if (value instanceof Map) {
-      throw new StartException("--config-file " + file + ": " + key + " must not be a mapping");
+      throw new EtcdMemberStartException(
+          "--config-file " + file + ": " + key + " must not be a mapping");
     }
     if (value != null) {
       boolean nanos = value instanceof Number && DURATIONS.contains(currentName);

@@ -11,7 +11,7 @@ public final class EtcdFlagCheck {
    * Checks the flags of a command that picocli has filled in.
    *
    * @return warnings about flags of etcd that have no effect here
-   * @throws StartException if a member would refuse them
+   * @throws EtcdMemberStartException if a member would refuse them
    */
   public static List<String> check(EtcdCommand command) {
     var _ = command.limits.limits();
@@ -19,7 +19,7 @@ public final class EtcdFlagCheck {
     var _ = command.raft.settings(1, command.limits.maxRequestBytes());
     var _ = command.auth.settings();
     var _ = command.corruption.settings();
-    return UnsupportedFlagChecker.check(
+    return UnsupportedEtcdFlagChecker.check(
         command.unmatched == null ? List.of() : command.unmatched, Map.of());
   }
 }

@@ -28,6 +28,8 @@ import kontiki.kvstore.server.front.CallTrackingInterceptor;
 import kontiki.kvstore.server.front.ClientHttpHandler;
 import kontiki.kvstore.server.front.ClusterService;
 import kontiki.kvstore.server.front.CompactionWorker;
+import kontiki.kvstore.server.front.EtcdRequestLimits;
+import kontiki.kvstore.server.front.EtcdRequestLogger;
 import kontiki.kvstore.server.front.GrpcServices;
 import kontiki.kvstore.server.front.HealthService;
 import kontiki.kvstore.server.front.KvService;
@@ -35,8 +37,6 @@ import kontiki.kvstore.server.front.LeaderMonitor;
 import kontiki.kvstore.server.front.LearnerInterceptor;
 import kontiki.kvstore.server.front.LeaseService;
 import kontiki.kvstore.server.front.MaintenanceService;
-import kontiki.kvstore.server.front.RequestLimits;
-import kontiki.kvstore.server.front.RequestLog;
 import kontiki.kvstore.server.front.SpaceQuota;
 import kontiki.kvstore.server.front.WatchService;
 import kontiki.kvstore.server.gateway.JsonGateway;
@@ -56,7 +56,7 @@ import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.RaftNodeConfig;
 import kontiki.kvstore.server.raft.RaftStatus;
 import kontiki.kvstore.server.raft.storage.CorruptionErrors;
-import kontiki.kvstore.server.snapshot.SnapshotProvider;
+import kontiki.kvstore.server.snapshot.ClientSnapshotFileCreator;
 import kontiki.kvstore.server.watch.WatchHub;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TransportLimits;
@@ -91,7 +91,7 @@ public final class EtcdServer implements AutoCloseable {
   private final LeaderMonitor leaderMonitor;
   private final MembershipReconciler membership;
   private final CorruptionCheck corruption;
-  private final HousekeepingLoop housekeeping;
+  private final EtcdPeriodicTasks housekeeping;
   private final JsonGateway gateway;
   private final ClientListeners server;
   private boolean closed;
@@ -117,8 +117,8 @@ public final class EtcdServer implements AutoCloseable {
             config.dataDirectory(), config.name(), identity.clusterId(), self.getID());
     bootstrap.persist(identity);
     HeaderIds ids = new HeaderIds(identity.clusterId(), self.getID());
-    RequestLimits limits =
-        new RequestLimits(
+    EtcdRequestLimits limits =
+        new EtcdRequestLimits(
             config.limits().maxRequestBytes(),
             config.limits().maxTxnOps(),
             config.minLeaseTtlSeconds(),
@@ -177,7 +177,7 @@ public final class EtcdServer implements AutoCloseable {
             new LeaseIdGenerator(self.getID(), clock)::next);
     dispatcher.connect(node, hub, lessor, compaction, leases, tokens);
     this.housekeeping =
-        new HousekeepingLoop(config, node, quota, membership, leaderMonitor, corruption);
+        new EtcdPeriodicTasks(config, node, quota, membership, leaderMonitor, corruption);
     startRaft();
     HealthService health = new HealthService(() -> node.role().hasLeader());
     leaderMonitor.onTick(health::tick);
@@ -193,7 +193,7 @@ public final class EtcdServer implements AutoCloseable {
             rpcs,
             new CallTrackingInterceptor(
                 rpcs,
-                new RequestLog(config.limits().slowRequest()),
+                new EtcdRequestLogger(config.limits().slowRequest()),
                 System::nanoTime,
                 Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CALL),
             authInterceptor,
@@ -207,7 +207,7 @@ public final class EtcdServer implements AutoCloseable {
                 node,
                 authInterceptor,
                 membership,
-                new SnapshotProvider(directory.member().resolve("snapshots")),
+                new ClientSnapshotFileCreator(directory.member().resolve("snapshots")),
                 compaction,
                 quota),
             new AuthService(
@@ -234,7 +234,7 @@ public final class EtcdServer implements AutoCloseable {
    * Starts a member. Use {@link #awaitReady} to wait until it is ready.
    *
    * @param onFault called once on a fatal error; the process must then exit
-   * @throws StartException if the member cannot start with this configuration
+   * @throws EtcdMemberStartException if the member cannot start with this configuration
    */
   public static EtcdServer start(
       EtcdConfig config, InstantSource clock, Consumer<Throwable> onFault) {
@@ -327,7 +327,7 @@ public final class EtcdServer implements AutoCloseable {
       corruption.close();
       node.close();
       directory.close();
-      StartException damage = CorruptionErrors.find(e);
+      EtcdMemberStartException damage = CorruptionErrors.find(e);
       if (damage != null) {
         throw damage;
       }

@@ -31,9 +31,9 @@ final class FailpointOptions {
         Failpoints.watchFile(file);
       }
     } catch (IllegalArgumentException e) {
-      throw new StartException("--failpoints: " + e.getMessage(), e);
+      throw new EtcdMemberStartException("--failpoints: " + e.getMessage(), e);
     } catch (IOException e) {
-      throw new StartException("--failpoints-file: cannot read " + e.getMessage(), e);
+      throw new EtcdMemberStartException("--failpoints-file: cannot read " + e.getMessage(), e);
     }
   }
 }

@@ -16,7 +16,7 @@ import kontiki.kvstore.server.membership.MemberIds;
 public record InitialCluster(long clusterId, TreeMap<String, Member> members) {
   /**
    * @param text {@code name=url,name=url}; a name may have several URLs
-   * @throws StartException if the text is malformed
+   * @throws EtcdMemberStartException if the text is malformed
    */
   public static InitialCluster parse(String text, String token) {
     TreeMap<String, List<String>> urls = new TreeMap<>();
@@ -24,7 +24,7 @@ public record InitialCluster(long clusterId, TreeMap<String, Member> members) {
       int equals = part.indexOf('=');
       // A member that was added but never started has no name yet: etcdctl prints "=url".
       if (equals < 0 || equals == part.length() - 1) {
-        throw new StartException(
+        throw new EtcdMemberStartException(
             "--initial-cluster: \"" + part + "\" is not name=url; use m1=https://host:2380,...");
       }
       String url = part.substring(equals + 1);
@@ -47,7 +47,7 @@ public record InitialCluster(long clusterId, TreeMap<String, Member> members) {
   public Member member(String name) {
     Member member = members.get(name);
     if (member == null) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "--name "
               + name
               + " is not in --initial-cluster, which has "

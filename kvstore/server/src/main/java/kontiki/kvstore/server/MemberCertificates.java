@@ -48,7 +48,7 @@ final class MemberCertificates {
 
   /**
    * @param kind "client" or "peer", for error messages
-   * @throws StartException if the certificate has expired or is not yet valid
+   * @throws EtcdMemberStartException if the certificate has expired or is not yet valid
    */
   static TlsIdentity load(String kind, EtcdConfig.Certificates files, InstantSource clock) {
     Path trust = files.trust();
@@ -61,10 +61,10 @@ final class MemberCertificates {
     try {
       leaf.checkValidity(Date.from(clock.instant()));
     } catch (CertificateExpiredException e) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           description + " expired on " + leaf.getNotAfter().toInstant() + "; renew it", e);
     } catch (CertificateNotYetValidException e) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           description
               + " is not valid until "
               + leaf.getNotBefore().toInstant()
@@ -78,7 +78,7 @@ final class MemberCertificates {
         identity.trustAnchors().stream()
             .anyMatch(ca -> ca.getSubjectX500Principal().equals(leaf.getIssuerX500Principal()));
     if (!trusted && identity.certificateChain().size() == 1) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           description
               + " was issued by "
               + leaf.getIssuerX500Principal()

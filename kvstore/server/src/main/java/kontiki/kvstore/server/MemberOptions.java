@@ -34,7 +34,7 @@ final class MemberOptions {
    * @param listenPeer the member's peer URL if none is advertised
    * @param fresh whether this is the first start; afterwards the data directory holds the member's
    *     identity and original URL
-   * @throws StartException if the options conflict
+   * @throws EtcdMemberStartException if the options conflict
    */
   InitialCluster cluster(String listenPeer, boolean fresh) {
     String advertised = advertisePeer == null ? listenPeer : advertisePeer;
@@ -48,7 +48,7 @@ final class MemberOptions {
     if (fresh
         && advertisePeer != null
         && !self.getPeerURLsList().containsAll(List.of(advertisePeer.split(",")))) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "--initial-cluster has "
               + String.join(", ", self.getPeerURLsList())
               + " for "

@@ -10,7 +10,7 @@ import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
-import kontiki.kvstore.server.raft.storage.StateDirectories;
+import kontiki.kvstore.server.raft.storage.MemberDbDirectories;
 
 /**
  * Operations on the data directory of a stopped member, which is locked while they run. They see
@@ -25,14 +25,14 @@ public final class OfflineMaintenance {
 
   /** Returns whether the directory is a data directory of this store. */
   public static boolean isDataDirectory(Path directory) {
-    return StateDirectories.exist(directory.resolve(MEMBER));
+    return MemberDbDirectories.exist(directory.resolve(MEMBER));
   }
 
   /**
    * Computes the checksum of the member's data.
    *
    * @param revision the last revision to include; 0 for the latest
-   * @throws StartException if the member is running or the directory has no member
+   * @throws EtcdMemberStartException if the member is running or the directory has no member
    * @throws kontiki.kvstore.mvcc.RefusedException if the revision is compacted or in the future
    */
   public static Checksum checksum(Path directory, long revision) throws IOException {
@@ -52,7 +52,7 @@ public final class OfflineMaintenance {
   /**
    * Removes compacted versions and reclaims the space of removed and overwritten data.
    *
-   * @throws StartException if the member is running or the directory has no member
+   * @throws EtcdMemberStartException if the member is running or the directory has no member
    */
   public static void defragment(Path directory) throws IOException {
     var _ =
@@ -72,7 +72,7 @@ public final class OfflineMaintenance {
   private static <T> T withEngine(Path directory, Function<RocksEngine, T> work)
       throws IOException {
     if (!isDataDirectory(directory)) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           directory
               + " is not the data directory of a member (no "
               + directory.resolve(MEMBER).resolve("db")
@@ -81,7 +81,7 @@ public final class OfflineMaintenance {
     try (var lock = DataDirectory.lock(directory);
         RocksEngine engine =
             RocksEngine.open(
-                StateDirectories.newest(directory.resolve(MEMBER)), RocksSettings.DEFAULT)) {
+                MemberDbDirectories.newest(directory.resolve(MEMBER)), RocksSettings.DEFAULT)) {
       if (!lock.isOpen()) {
         throw new IllegalStateException(directory + " is not locked");
       }

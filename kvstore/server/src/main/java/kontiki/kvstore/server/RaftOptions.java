@@ -48,10 +48,10 @@ final class RaftOptions {
     Duration firstElection =
         members == 1 ? Duration.ofMillis(20) : RaftSettings.DEFAULT.firstElection();
     if (snapshotCount <= 0) {
-      throw new StartException("--snapshot-count must be positive, not " + snapshotCount);
+      throw new EtcdMemberStartException("--snapshot-count must be positive, not " + snapshotCount);
     }
     if (catchUpEntries < 0) {
-      throw new StartException("--snapshot-catchup-entries must not be negative");
+      throw new EtcdMemberStartException("--snapshot-catchup-entries must not be negative");
     }
     try {
       return new RaftSettings(
@@ -63,7 +63,7 @@ final class RaftOptions {
           catchUpEntries,
           strictCheck ? HEALTH_INTERVAL : Duration.ZERO);
     } catch (IllegalArgumentException e) {
-      throw new StartException("--election-timeout: " + e.getMessage(), e);
+      throw new EtcdMemberStartException("--election-timeout: " + e.getMessage(), e);
     }
   }
 }

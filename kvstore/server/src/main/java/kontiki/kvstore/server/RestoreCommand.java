@@ -102,7 +102,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (bump < 1) {
-      throw new StartException("--bump-revision must be at least 1; see --keep-revision");
+      throw new EtcdMemberStartException("--bump-revision must be at least 1; see --keep-revision");
     }
     InitialCluster cluster = member.cluster("https://localhost:2380", true);
     Member self = cluster.member(member.name);
@@ -139,11 +139,11 @@ public final class RestoreCommand implements Callable<Integer> {
   /** Returns the point in the backup to restore, or null when restoring a single snapshot. */
   private Backup.@Nullable Point restorePoint() throws IOException {
     if (revision != null && time != null) {
-      throw new StartException("--to-revision and --to-time are mutually exclusive");
+      throw new EtcdMemberStartException("--to-revision and --to-time are mutually exclusive");
     }
     if (!Files.isDirectory(snapshot)) {
       if (time != null) {
-        throw new StartException(
+        throw new EtcdMemberStartException(
             "--to-time needs a directory from 'kontiki kv backup': a snapshot has no timestamps");
       }
       return null;
@@ -155,7 +155,7 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       return revision == null ? backup.newest() : backup.at(revision);
     } catch (BackupException e) {
-      throw new StartException(String.valueOf(e.getMessage()));
+      throw new EtcdMemberStartException(String.valueOf(e.getMessage()));
     }
   }
 
@@ -203,7 +203,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     try (Stream<Path> content = Files.list(root)) {
       if (content.findAny().isPresent()) {
-        throw new StartException(
+        throw new EtcdMemberStartException(
             "the data directory "
                 + root
                 + " is not empty: nothing was restored; specify a new directory");

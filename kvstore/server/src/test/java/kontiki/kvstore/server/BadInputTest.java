@@ -32,7 +32,7 @@ class BadInputTest {
     Path root = directory.resolve("data");
     DataDirectory first = DataDirectory.open(root, "m1", 1, 2);
     assertThatThrownBy(() -> DataDirectory.open(root, "m1", 1, 2))
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(EtcdMemberStartException.class)
         .hasMessageContaining("is in use by another process");
     first.close();
     assertThatThrownBy(() -> DataDirectory.open(root, "m1", 9, 2))
@@ -48,7 +48,7 @@ class BadInputTest {
       EtcdConfig.Certificates good = cluster.config(1).client();
       InstantSource later = InstantSource.offset(InstantSource.system(), Duration.ofDays(40_000));
       assertThatThrownBy(() -> MemberCertificates.load("client", good, later))
-          .isInstanceOf(StartException.class)
+          .isInstanceOf(EtcdMemberStartException.class)
           .hasMessageContaining("expired on");
       InstantSource before = InstantSource.fixed(Instant.EPOCH);
       assertThatThrownBy(() -> MemberCertificates.load("client", good, before))
@@ -116,7 +116,7 @@ class BadInputTest {
         .contains("is not in --initial-cluster");
     assertThat(startError("--heartbeat-interval", "900")).contains("--election-timeout");
     assertThat(startError("--watch-progress-notify-interval", "soon")).contains("not a duration");
-    assertThat(UnsupportedFlagChecker.environmentVariable("--listen-client-urls"))
+    assertThat(UnsupportedEtcdFlagChecker.environmentVariable("--listen-client-urls"))
         .isEqualTo("ETCD_LISTEN_CLIENT_URLS");
   }
 
@@ -144,7 +144,7 @@ class BadInputTest {
     try {
       command.config();
       return "accepted";
-    } catch (StartException e) {
+    } catch (EtcdMemberStartException e) {
       return e.getMessage();
     }
   }

@@ -25,8 +25,8 @@ import kontiki.kvstore.mvcc.Table;
 import kontiki.kvstore.mvcc.WriteSet;
 import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
-import kontiki.kvstore.server.corruption.ChecksumComparison;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
+import kontiki.kvstore.server.corruption.MemberHashComparison;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,7 +104,7 @@ class CorruptionTest {
       cluster.stop(2);
       corruptValue(cluster, 2, Table.HISTORY, GOOD, BAD);
       assertThatThrownBy(() -> cluster.start(2))
-          .isInstanceOf(StartException.class)
+          .isInstanceOf(EtcdMemberStartException.class)
           .hasMessageContaining("this member's data differs from the other members'")
           .hasMessageContaining("kontiki kv member remove");
       corruptValue(cluster, 2, Table.HISTORY, BAD, GOOD);
@@ -141,7 +141,7 @@ class CorruptionTest {
   }
 
   private static void agree(TestCluster cluster) throws InterruptedException {
-    ChecksumComparison comparison = cluster.server(cluster.leader()).corruption().compare();
+    MemberHashComparison comparison = cluster.server(cluster.leader()).corruption().compare();
     assertThat(comparison.isComplete()).isTrue();
     assertThat(comparison.corruptMembers()).isEmpty();
   }

@@ -119,7 +119,7 @@ class DamageTest {
         assertThatThrownBy(() -> client.range(KeyRange.prefix("w/")))
             .isInstanceOf(StatusRuntimeException.class);
       }
-      assertThat(FatalErrorMessages.describe(cluster.awaitFault(1)))
+      assertThat(EtcdFatalErrorMessages.describe(cluster.awaitFault(1)))
           .contains(".sst", "kontiki kv member remove");
     }
   }
@@ -155,7 +155,7 @@ class DamageTest {
               .orElseThrow();
       flipBit(next, HEADER_BYTES + 6);
       cluster.start(away);
-      assertThat(FatalErrorMessages.describe(cluster.awaitFault(leader)))
+      assertThat(EtcdFatalErrorMessages.describe(cluster.awaitFault(leader)))
           .startsWith("the log file " + next + " is damaged");
     }
   }
@@ -216,7 +216,7 @@ class DamageTest {
 
   private static void startError(TestCluster cluster, String... output) {
     assertThatThrownBy(() -> cluster.start(1))
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(EtcdMemberStartException.class)
         .message()
         .contains(output)
         .doesNotContain("\n");

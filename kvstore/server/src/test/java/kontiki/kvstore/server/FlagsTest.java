@@ -114,14 +114,15 @@ class FlagsTest {
   @Test
   void treatsEnvironmentVariablesLikeFlags() {
     assertThat(
-            UnsupportedFlagChecker.check(
+            UnsupportedEtcdFlagChecker.check(
                 List.of(), Map.of("ETCD_MAX_WALS", "5", "ETCD_NO_SUCH", "1")))
         .hasSize(2)
         .anyMatch(warning -> warning.startsWith("ETCD_MAX_WALS has no effect"))
         .anyMatch(
             warning -> warning.startsWith("ETCD_NO_SUCH in the environment is not an etcd flag"));
-    assertThatThrownBy(() -> UnsupportedFlagChecker.check(List.of(), Map.of("ETCD_WAL_DIR", "/x")))
-        .isInstanceOf(StartException.class)
+    assertThatThrownBy(
+            () -> UnsupportedEtcdFlagChecker.check(List.of(), Map.of("ETCD_WAL_DIR", "/x")))
+        .isInstanceOf(EtcdMemberStartException.class)
         .hasMessageContaining("ETCD_WAL_DIR is not supported with \"/x\"");
   }
 
@@ -260,12 +261,12 @@ class FlagsTest {
   }
 
   private static List<String> warnings(String... arguments) {
-    return UnsupportedFlagChecker.check(List.of(arguments), Map.of());
+    return UnsupportedEtcdFlagChecker.check(List.of(arguments), Map.of());
   }
 
   private static void assertRejected(String text, String... arguments) {
     assertThatThrownBy(() -> warnings(arguments))
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(EtcdMemberStartException.class)
         .hasMessageContaining(text);
   }
 }

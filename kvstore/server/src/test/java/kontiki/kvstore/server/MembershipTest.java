@@ -105,7 +105,7 @@ class MembershipTest {
       cluster.stop(3);
       cluster.wipe(3);
       assertThatThrownBy(() -> cluster.start(3))
-          .isInstanceOf(StartException.class)
+          .isInstanceOf(EtcdMemberStartException.class)
           .hasMessageContaining("its data directory is empty")
           .hasMessageContaining("kontiki kv member remove " + Long.toHexString(lost));
       assertThat(error(() -> client.cluster().memberAdd(add("https://127.0.0.1:1", false))))

@@ -26,7 +26,7 @@ class PeerAdmissionTest {
       try (KvClient client = cluster.client(1)) {
         add(client, cluster.peerUrl(2), true);
         assertThatThrownBy(() -> cluster.join(2))
-            .isInstanceOf(StartException.class)
+            .isInstanceOf(EtcdMemberStartException.class)
             .hasMessageContaining("no member of --initial-cluster is reachable");
         add(client, cluster.peerUrl(3), false);
         cluster.join(3);

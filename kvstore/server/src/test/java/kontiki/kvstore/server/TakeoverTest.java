@@ -75,7 +75,7 @@ class TakeoverTest {
       }
       Files.move(directory.resolve("etcd"), cluster.dataDirectory(1));
       assertThatThrownBy(() -> cluster.start(1))
-          .isInstanceOf(StartException.class)
+          .isInstanceOf(EtcdMemberStartException.class)
           .hasMessageContaining("which has run on it again since the migration");
     }
   }
@@ -134,7 +134,7 @@ class TakeoverTest {
         RealEtcd etcd = RealEtcd.start(directory)) {
       Files.createSymbolicLink(cluster.dataDirectory(1), directory.resolve("etcd"));
       assertThatThrownBy(() -> cluster.start(1))
-          .isInstanceOf(StartException.class)
+          .isInstanceOf(EtcdMemberStartException.class)
           .hasMessageContaining("Stop etcd first");
       put(etcd.channel(), "still there");
     }
@@ -278,7 +278,7 @@ class TakeoverTest {
 
   private static void assertStartFails(TestCluster cluster, String why) {
     assertThatThrownBy(() -> cluster.start(1))
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(EtcdMemberStartException.class)
         .hasMessageContaining(why);
   }
 
@@ -311,7 +311,7 @@ class TakeoverTest {
       Files.move(directory.resolve("etcd"), cluster.dataDirectory(1));
       for (int start = 0; start < 2; start++) {
         assertThatThrownBy(() -> cluster.start(1))
-            .isInstanceOf(StartException.class)
+            .isInstanceOf(EtcdMemberStartException.class)
             .hasMessageContaining(why)
             .hasMessageContaining(advice);
       }

@@ -25,7 +25,7 @@ import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.lease.Lessor;
 import kontiki.kvstore.server.raft.proposal.Proposer;
 import kontiki.kvstore.server.raft.read.ReadIndex;
-import kontiki.kvstore.server.raft.storage.StateDirectories;
+import kontiki.kvstore.server.raft.storage.MemberDbDirectories;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +106,7 @@ public final class InjectedBugs {
 
   /** Installs a snapshot into the existing state directory while a reader is still using it. */
   public static void replaceInPlace(Path snapshot, Path member) throws IOException {
-    Path only = StateDirectories.newest(member);
+    Path only = MemberDbDirectories.newest(member);
     try (Stream<Path> files = Files.list(only)) {
       for (Path file : files.toList()) {
         Files.delete(file);

@@ -47,7 +47,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 
   private final RaftNode node;
   private final TokenProvider tokens;
-  private final UnknownUserLogger unknownUsers = new UnknownUserLogger();
+  private final UnknownEtcdUserLogger unknownUsers = new UnknownEtcdUserLogger();
 
   public AuthInterceptor(RaftNode node, TokenProvider tokens) {
     this.node = node;

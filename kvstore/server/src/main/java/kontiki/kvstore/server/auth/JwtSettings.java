@@ -39,7 +39,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import kontiki.kvstore.server.DurationFlags;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.TextFiles;
@@ -221,7 +221,7 @@ record JwtSettings(
     return KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(encoded));
   }
 
-  private static StartException invalidFlag(String reason) {
-    return new StartException("--auth-token: " + reason);
+  private static EtcdMemberStartException invalidFlag(String reason) {
+    return new EtcdMemberStartException("--auth-token: " + reason);
   }
 }

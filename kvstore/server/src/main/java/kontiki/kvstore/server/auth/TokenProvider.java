@@ -4,7 +4,7 @@ import java.time.InstantSource;
 import java.util.function.LongSupplier;
 import kontiki.kvstore.mvcc.AuthState;
 import kontiki.kvstore.mvcc.Identity;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves auth tokens to identities. Thread-safe. */
@@ -14,7 +14,7 @@ public sealed interface TokenProvider permits SimpleTokenProvider, JwtTokenProvi
 
   /**
    * @param nanoTime a clock like {@link System#nanoTime}, for simple tokens
-   * @throws StartException if the settings are invalid
+   * @throws EtcdMemberStartException if the settings are invalid
    */
   static TokenProvider of(AuthSettings settings, InstantSource clock, LongSupplier nanoTime) {
     if (settings.token().equals("simple")) {
@@ -23,7 +23,7 @@ public sealed interface TokenProvider permits SimpleTokenProvider, JwtTokenProvi
     if (settings.token().startsWith("jwt,")) {
       return new JwtTokenProvider(JwtSettings.parse(settings.token()), clock);
     }
-    throw new StartException(
+    throw new EtcdMemberStartException(
         "--auth-token must be simple or"
             + " jwt,sign-method=METHOD,priv-key=FILE,pub-key=FILE,ttl=DURATION; not "
             + settings.token());

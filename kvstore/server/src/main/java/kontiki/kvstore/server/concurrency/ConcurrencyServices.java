@@ -18,7 +18,7 @@ public record ConcurrencyServices(LockService lock, ElectionService election) {
   public static ConcurrencyServices of(KVImplBase kv, LeaseImplBase leases, WatchHub hub) {
     LocalKvClient store = new LocalKvClient(kv, leases);
     LockWaitQueue waitQueue = new LockWaitQueue(store, hub);
-    BlockingCallRunner calls = new BlockingCallRunner(BlockingCallRunner.LIMIT);
+    BlockingRpcRunner calls = new BlockingRpcRunner(BlockingRpcRunner.LIMIT);
     return new ConcurrencyServices(
         new LockService(store, waitQueue, calls),
         new ElectionService(store, waitQueue, calls, hub));

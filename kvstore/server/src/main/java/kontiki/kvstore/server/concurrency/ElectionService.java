@@ -34,11 +34,11 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   private final LocalKvClient store;
   private final LockWaitQueue waitQueue;
-  private final BlockingCallRunner calls;
+  private final BlockingRpcRunner calls;
   private final WatchHub hub;
 
   ElectionService(
-      LocalKvClient store, LockWaitQueue waitQueue, BlockingCallRunner calls, WatchHub hub) {
+      LocalKvClient store, LockWaitQueue waitQueue, BlockingRpcRunner calls, WatchHub hub) {
     this.store = store;
     this.waitQueue = waitQueue;
     this.calls = calls;
@@ -84,10 +84,10 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
   }
 
   /** Waits to be elected, and withdraws the candidate if its client disconnects. */
-  private void awaitLeadership(Waiter own, BlockingCall call) {
+  private void awaitLeadership(Waiter own, LockOrElectionCall call) {
     try {
       if (waitQueue.awaitTurn(own, call) == null) {
-        throw BlockingCallRunner.recipeError(NOT_LEADER);
+        throw BlockingRpcRunner.recipeError(NOT_LEADER);
       }
       call.throwIfCanceled();
     } catch (StatusRuntimeException e) {
@@ -100,7 +100,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   @Override
   public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> client) {
-    BlockingCallRunner.respond(
+    BlockingRpcRunner.respond(
         client,
         () -> {
           requireLeader(request.hasLeader());
@@ -121,14 +121,14 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 .addCompare(LocalKvClient.createdAt(key, created))
                 .addSuccess(LocalKvClient.put(key, value, lease)));
     if (!result.getSucceeded()) {
-      throw BlockingCallRunner.recipeError(NOT_LEADER);
+      throw BlockingRpcRunner.recipeError(NOT_LEADER);
     }
     return result.getHeader();
   }
 
   @Override
   public void resign(ResignRequest request, StreamObserver<ResignResponse> client) {
-    BlockingCallRunner.respond(
+    BlockingRpcRunner.respond(
         client,
         () -> {
           requireLeader(request.hasLeader());
@@ -141,19 +141,19 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   private static void requireLeader(boolean hasLeader) {
     if (!hasLeader) {
-      throw BlockingCallRunner.recipeError("\"leader\" field must be provided");
+      throw BlockingRpcRunner.recipeError("\"leader\" field must be provided");
     }
   }
 
   @Override
   public void leader(LeaderRequest request, StreamObserver<LeaderResponse> client) {
-    BlockingCallRunner.respond(
+    BlockingRpcRunner.respond(
         client,
         () -> {
           RangeResponse found =
               store.range(LocalKvClient.first(LockWaitQueue.prefix(request.getName())));
           if (found.getKvsCount() == 0) {
-            throw BlockingCallRunner.recipeError("election: no leader");
+            throw BlockingRpcRunner.recipeError("election: no leader");
           }
           return response(found.getHeader(), found.getKvs(0));
         });
@@ -184,7 +184,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
   }
 
   /** Blocks until there may be a leader. */
-  private void awaitCandidate(ByteString prefix, long from, BlockingCall call) {
+  private void awaitCandidate(ByteString prefix, long from, LockOrElectionCall call) {
     KeyRange range = KeyRange.prefix(prefix);
     try (LocalWatch feed = new LocalWatch(hub).watch(range.key(), range.end(), from)) {
       WatchResponse update = feed.next(call);
@@ -196,7 +196,10 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   /** Sends each value that the leader proclaims until its key is deleted. */
   private void followLeader(
-      ByteString key, long from, BlockingCall call, BiConsumer<ResponseHeader, KeyValue> send) {
+      ByteString key,
+      long from,
+      LockOrElectionCall call,
+      BiConsumer<ResponseHeader, KeyValue> send) {
     try (LocalWatch feed = new LocalWatch(hub).watch(key, ByteString.EMPTY, from)) {
       while (true) {
         WatchResponse update = feed.next(call);

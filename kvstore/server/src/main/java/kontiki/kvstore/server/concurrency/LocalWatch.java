@@ -48,7 +48,7 @@ final class LocalWatch implements WatchSink, AutoCloseable {
    *
    * @throws io.grpc.StatusRuntimeException if the server stops or the client cancels
    */
-  WatchResponse next(BlockingCall call) {
+  WatchResponse next(LockOrElectionCall call) {
     while (true) {
       CompletableFuture<Void> signal;
       boolean wasFull;

@@ -22,9 +22,9 @@ import kontiki.kvstore.server.concurrency.LockWaitQueue.Waiter;
 public final class LockService extends LockGrpc.LockImplBase {
   private final LocalKvClient store;
   private final LockWaitQueue waitQueue;
-  private final BlockingCallRunner calls;
+  private final BlockingRpcRunner calls;
 
-  LockService(LocalKvClient store, LockWaitQueue waitQueue, BlockingCallRunner calls) {
+  LockService(LocalKvClient store, LockWaitQueue waitQueue, BlockingRpcRunner calls) {
     this.store = store;
     this.waitQueue = waitQueue;
     this.calls = calls;
@@ -61,7 +61,7 @@ public final class LockService extends LockGrpc.LockImplBase {
   }
 
   /** Waits for the lock, and deletes the caller's key if the wait fails. */
-  private ResponseHeader awaitLock(Waiter own, BlockingCall call) {
+  private ResponseHeader awaitLock(Waiter own, LockOrElectionCall call) {
     ResponseHeader acquired;
     try {
       acquired = waitQueue.awaitTurn(own, call);
@@ -71,14 +71,14 @@ public final class LockService extends LockGrpc.LockImplBase {
       throw e;
     }
     if (acquired == null) {
-      throw BlockingCallRunner.recipeError("mutex: session is expired");
+      throw BlockingRpcRunner.recipeError("mutex: session is expired");
     }
     return acquired;
   }
 
   @Override
   public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> client) {
-    BlockingCallRunner.respond(
+    BlockingRpcRunner.respond(
         client,
         () ->
             UnlockResponse.newBuilder()

@@ -56,7 +56,7 @@ final class LockWaitQueue {
    * @return the header of the read that found it there; null if its key is gone because the lease
    *     expired or the key was deleted
    */
-  @Nullable ResponseHeader awaitTurn(Waiter own, BlockingCall call) {
+  @Nullable ResponseHeader awaitTurn(Waiter own, LockOrElectionCall call) {
     while (true) {
       call.throwIfCanceled();
       TxnResponse result =

@@ -112,7 +112,7 @@ public final class CorruptionCheck implements AutoCloseable {
   }
 
   private void compareCompaction(long compacted) {
-    ChecksumComparison comparison = compare(StoreState::compactRevision, CHECKSUM_TIMEOUT);
+    MemberHashComparison comparison = compare(StoreState::compactRevision, CHECKSUM_TIMEOUT);
     raiseAlarms(comparison);
     if (comparison.isComplete()) {
       comparedCompaction = compacted;
@@ -122,16 +122,17 @@ public final class CorruptionCheck implements AutoCloseable {
   /**
    * Runs the initial check before this member serves clients. Blocks.
    *
-   * @throws kontiki.kvstore.server.StartException if its data differs from the other members'
+   * @throws kontiki.kvstore.server.EtcdMemberStartException if its data differs from the other
+   *     members'
    */
   public void start() {
     if (!settings.atStart || node.store().state().revision() <= StoreState.INITIAL.revision()) {
       return;
     }
-    ChecksumComparison comparison = compare(StoreState::revision, STARTUP_CHECKSUM_TIMEOUT);
+    MemberHashComparison comparison = compare(StoreState::revision, STARTUP_CHECKSUM_TIMEOUT);
     List<Long> corrupt = comparison.corruptMembers();
     if (corrupt.contains(node.role().self())
-        || corrupt.contains(ChecksumComparison.UNKNOWN_MEMBER)) {
+        || corrupt.contains(MemberHashComparison.UNKNOWN_MEMBER)) {
       throw CorruptionErrors.of(
           "this member's data differs from the other members': " + describe(comparison));
     }
@@ -177,11 +178,11 @@ public final class CorruptionCheck implements AutoCloseable {
   }
 
   /** Compares all data up to this member's latest revision. Blocks. */
-  public ChecksumComparison compare() {
+  public MemberHashComparison compare() {
     return compare(StoreState::revision, CHECKSUM_TIMEOUT);
   }
 
-  private ChecksumComparison compare(ToLongFunction<StoreState> revisionOf, Duration timeout) {
+  private MemberHashComparison compare(ToLongFunction<StoreState> revisionOf, Duration timeout) {
     StoreView view = node.store().view();
     long revision = revisionOf.applyAsLong(view.state());
     CompletableFuture<Checksum> own = computeChecksum(view, revision);
@@ -217,10 +218,10 @@ public final class CorruptionCheck implements AutoCloseable {
             String.valueOf(e.getCause()));
       }
     });
-    return new ChecksumComparison(checksums, members.size());
+    return new MemberHashComparison(checksums, members.size());
   }
 
-  private void raiseAlarms(ChecksumComparison comparison) {
+  private void raiseAlarms(MemberHashComparison comparison) {
     List<Long> corrupt = comparison.corruptMembers();
     if (corrupt.isEmpty()) {
       LOG.info("corruption check passed members={}", comparison.checksums().size());
@@ -243,7 +244,7 @@ public final class CorruptionCheck implements AutoCloseable {
     }
   }
 
-  private static String describe(ChecksumComparison comparison) {
+  private static String describe(MemberHashComparison comparison) {
     StringBuilder text = new StringBuilder();
     comparison
         .checksums()

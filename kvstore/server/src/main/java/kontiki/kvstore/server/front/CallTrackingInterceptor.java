@@ -16,18 +16,18 @@ import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.RequestId;
 import kontiki.kvstore.server.metrics.GrpcMethodMetrics;
 import kontiki.kvstore.server.metrics.GrpcServerMetrics;
-import kontiki.kvstore.server.telemetry.RequestTrace;
+import kontiki.kvstore.server.telemetry.EtcdRequestTrace;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks every call from start to finish: records metrics and passes unary calls to the {@link
- * RequestLog}. Streams are not logged, because the client controls their duration. Also limits the
- * total number of open calls, since one connection may carry any number. Thread-safe; completion is
- * recorded on the responding thread.
+ * EtcdRequestLogger}. Streams are not logged, because the client controls their duration. Also
+ * limits the total number of open calls, since one connection may carry any number. Thread-safe;
+ * completion is recorded on the responding thread.
  */
 public final class CallTrackingInterceptor implements ServerInterceptor {
   private final GrpcServerMetrics meters;
-  private final RequestLog log;
+  private final EtcdRequestLogger log;
   private final LongSupplier nanoTime;
   private final long maxOpenCalls;
   private final AtomicLong openCalls = new AtomicLong();
@@ -37,7 +37,7 @@ public final class CallTrackingInterceptor implements ServerInterceptor {
    * @param maxOpenCalls the maximum number of concurrent calls
    */
   public CallTrackingInterceptor(
-      GrpcServerMetrics meters, RequestLog log, LongSupplier nanoTime, long maxOpenCalls) {
+      GrpcServerMetrics meters, EtcdRequestLogger log, LongSupplier nanoTime, long maxOpenCalls) {
     this.maxOpenCalls = maxOpenCalls;
     this.meters = meters;
     this.log = log;
@@ -62,14 +62,14 @@ public final class CallTrackingInterceptor implements ServerInterceptor {
     private final AtomicBoolean finished = new AtomicBoolean();
     private final GrpcMethodMetrics meter;
     private final @Nullable String id;
-    private final @Nullable RequestTrace trace;
+    private final @Nullable EtcdRequestTrace trace;
     private volatile @Nullable Q request;
     private volatile @Nullable A response;
 
     TrackedCall(ServerCall<Q, A> call, @Nullable String id, boolean unary) {
       super(call);
       this.id = id;
-      this.trace = unary ? new RequestTrace(started) : null;
+      this.trace = unary ? new EtcdRequestTrace(started) : null;
       this.meter = meters.of(call.getMethodDescriptor());
       meter.started();
       openCalls.incrementAndGet();
@@ -131,7 +131,7 @@ public final class CallTrackingInterceptor implements ServerInterceptor {
       meter.handled(code, now - started);
       if (trace != null && log.shouldLog(now - started)) {
         log.logCompleted(
-            new RequestLog.Call(getMethodDescriptor(), id, request, response, code, trace),
+            new EtcdRequestLogger.Call(getMethodDescriptor(), id, request, response, code, trace),
             started,
             now);
       }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import kontiki.kvstore.server.EtcdVersion;
-import kontiki.kvstore.server.front.HealthChecks.Result;
+import kontiki.kvstore.server.front.EtcdHealthChecks.Result;
 import kontiki.kvstore.server.gateway.JsonGateway;
 import kontiki.kvstore.server.metrics.MemberMetricsExporter;
 import kontiki.kvstore.server.raft.RaftNode;
@@ -21,7 +21,7 @@ public final class ClientHttpHandler implements HttpHandler {
   private static final Headers METRICS =
       Headers.of("content-type", "text/plain; version=0.0.4; charset=utf-8");
 
-  private final HealthChecks checks;
+  private final EtcdHealthChecks checks;
   private final MemberMetricsExporter metrics;
   private final JsonGateway gateway;
 
@@ -30,7 +30,7 @@ public final class ClientHttpHandler implements HttpHandler {
    */
   public ClientHttpHandler(
       RaftNode node, BooleanSupplier learner, MemberMetricsExporter metrics, JsonGateway gateway) {
-    this.checks = new HealthChecks(node, learner);
+    this.checks = new EtcdHealthChecks(node, learner);
     this.metrics = metrics;
     this.gateway = gateway;
   }

@@ -33,7 +33,7 @@ import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.auth.AuthInterceptor;
 import kontiki.kvstore.server.metrics.StoreMetrics;
 import kontiki.kvstore.server.raft.RaftNode;
-import kontiki.kvstore.server.telemetry.RequestTrace;
+import kontiki.kvstore.server.telemetry.EtcdRequestTrace;
 
 /**
  * Implements the KV API. Writes are proposed to raft and completed on the apply thread. Reads run
@@ -53,7 +53,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
   private final RaftNode node;
   private final AuthInterceptor authInterceptor;
-  private final RequestLimits limits;
+  private final EtcdRequestLimits limits;
   private final SpaceQuota quota;
   private final CompactionWorker compaction;
   private final StoreMetrics meters;
@@ -61,7 +61,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   public KvService(
       RaftNode node,
       AuthInterceptor authInterceptor,
-      RequestLimits limits,
+      EtcdRequestLimits limits,
       SpaceQuota quota,
       CompactionWorker compaction,
       StoreMetrics meters) {
@@ -133,13 +133,13 @@ public final class KvService extends KVGrpc.KVImplBase {
     Runnable response =
         Context.current()
             .wrap(
-                RequestTrace.propagate(
+                EtcdRequestTrace.propagate(
                     () -> GrpcResponses.respond(() -> fromView(reader), client)));
     if (serializable) {
       node.background().execute(response);
       return;
     }
-    RequestTrace.enter(RequestTrace.Step.INDEX);
+    EtcdRequestTrace.enter(EtcdRequestTrace.Step.INDEX);
     var _ =
         node.reads()
             .barrier()
@@ -155,10 +155,10 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   private <T> T fromView(Function<StoreView, T> reader) {
-    RequestTrace.enter(RequestTrace.Step.RANGE);
+    EtcdRequestTrace.enter(EtcdRequestTrace.Step.RANGE);
     try (StoreView view = node.store().view()) {
       T response = reader.apply(view);
-      RequestTrace.enter(RequestTrace.Step.ANSWER);
+      EtcdRequestTrace.enter(EtcdRequestTrace.Step.ANSWER);
       return response;
     }
   }
@@ -286,10 +286,10 @@ public final class KvService extends KVGrpc.KVImplBase {
   /** Waits for a read barrier unless the read is serializable. */
   private void awaitReadIndex(boolean serializable) {
     if (!serializable) {
-      RequestTrace.enter(RequestTrace.Step.INDEX);
+      EtcdRequestTrace.enter(EtcdRequestTrace.Step.INDEX);
       GrpcResponses.awaitBarrier(node.reads().barrier());
     }
-    RequestTrace.enter(RequestTrace.Step.RANGE);
+    EtcdRequestTrace.enter(EtcdRequestTrace.Step.RANGE);
   }
 
   private static boolean rejectIfInvalid(Runnable check, StreamObserver<?> client) {

@@ -28,7 +28,7 @@ public final class LeaderMonitor implements ServerInterceptor {
   private final Supplier<RaftStatus> role;
   private final Executor background;
   private final long timeoutNanos;
-  private final Set<AbortableCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
+  private final Set<AbortableGrpcServerCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
   private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
   private long lastSeenNanos = System.nanoTime();
   private long lastLeader;
@@ -56,7 +56,7 @@ public final class LeaderMonitor implements ServerInterceptor {
     if (call.getMethodDescriptor().getType() == MethodType.UNARY) {
       return next.startCall(call, headers);
     }
-    AbortableCall<Q, R> stream = new AbortableCall<>(call, streams::remove);
+    AbortableGrpcServerCall<Q, R> stream = new AbortableGrpcServerCall<>(call, streams::remove);
     streams.add(stream);
     return stream.wrapListener(next.startCall(stream, headers));
   }
@@ -82,7 +82,7 @@ public final class LeaderMonitor implements ServerInterceptor {
         leaderChanges.incrementAndGet();
       }
     } else if (System.nanoTime() - lastSeenNanos > timeoutNanos) {
-      for (AbortableCall<?, ?> stream : streams) {
+      for (AbortableGrpcServerCall<?, ?> stream : streams) {
         background.execute(() -> stream.abort(EtcdError.NO_LEADER.status()));
       }
     }

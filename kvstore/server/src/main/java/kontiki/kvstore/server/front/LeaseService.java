@@ -44,7 +44,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private final RaftNode node;
   private final AuthInterceptor authInterceptor;
   private final Lessor lessor;
-  private final RequestLimits limits;
+  private final EtcdRequestLimits limits;
   private final SpaceQuota quota;
   private final LongSupplier ids;
 
@@ -55,7 +55,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       RaftNode node,
       AuthInterceptor authInterceptor,
       Lessor lessor,
-      RequestLimits limits,
+      EtcdRequestLimits limits,
       SpaceQuota quota,
       LongSupplier ids) {
     this.node = node;
@@ -68,7 +68,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> client) {
-    if (request.getTTL() > RequestLimits.MAX_LEASE_TTL_SECONDS) {
+    if (request.getTTL() > EtcdRequestLimits.MAX_LEASE_TTL_SECONDS) {
       client.onError(EtcdError.LEASE_TTL_TOO_LARGE.asException());
       return;
     }

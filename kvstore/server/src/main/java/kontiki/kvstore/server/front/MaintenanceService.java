@@ -39,8 +39,8 @@ import kontiki.kvstore.server.auth.AuthInterceptor;
 import kontiki.kvstore.server.membership.MembershipReconciler;
 import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.RaftStatus;
-import kontiki.kvstore.server.snapshot.SnapshotProvider;
-import kontiki.kvstore.server.snapshot.SnapshotProvider.Snapshot;
+import kontiki.kvstore.server.snapshot.ClientSnapshotFileCreator;
+import kontiki.kvstore.server.snapshot.ClientSnapshotFileCreator.Snapshot;
 
 /**
  * Implements the Maintenance API: status, alarms, defragmentation, hashes, snapshots and leader
@@ -52,7 +52,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   private final RaftNode node;
   private final AuthInterceptor authInterceptor;
   private final MembershipReconciler membership;
-  private final SnapshotProvider snapshots;
+  private final ClientSnapshotFileCreator snapshots;
   private final CompactionWorker compaction;
   private final SpaceQuota quota;
 
@@ -60,7 +60,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       RaftNode node,
       AuthInterceptor authInterceptor,
       MembershipReconciler membership,
-      SnapshotProvider snapshots,
+      ClientSnapshotFileCreator snapshots,
       CompactionWorker compaction,
       SpaceQuota quota) {
     this.node = node;

@@ -10,7 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.api.pb.SnapshotResponse;
-import kontiki.kvstore.server.snapshot.SnapshotProvider.Snapshot;
+import kontiki.kvstore.server.snapshot.ClientSnapshotFileCreator.Snapshot;
 
 /**
  * Streams a snapshot at the client's pace: 32 KiB blobs followed by their SHA-256, as etcd does.

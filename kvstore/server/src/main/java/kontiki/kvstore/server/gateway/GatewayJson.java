@@ -37,7 +37,7 @@ final class GatewayJson {
 
   /** Reads consecutive JSON values from a request body. Not thread-safe. */
   static final class RequestReader {
-    private final BoundedBodyStream body;
+    private final JsonValueLimitStream body;
     private final JsonStreamParser values;
     private final Message prototype;
 
@@ -45,7 +45,7 @@ final class GatewayJson {
      * @param limit the maximum size of one value, in bytes
      */
     RequestReader(InputStream body, Message prototype, int limit) {
-      this.body = new BoundedBodyStream(body, limit);
+      this.body = new JsonValueLimitStream(body, limit);
       this.values = new JsonStreamParser(new InputStreamReader(this.body, StandardCharsets.UTF_8));
       this.prototype = prototype;
     }

@@ -26,7 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import kontiki.kvstore.server.gateway.GatewayJson.BadJsonException;
 import kontiki.kvstore.server.gateway.GatewayJson.RequestReader;
-import kontiki.kvstore.server.gateway.GatewayRoutes.Route;
+import kontiki.kvstore.server.gateway.GrpcGatewayPathTable.Route;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.ResponseBody;
@@ -45,7 +45,7 @@ public final class JsonGateway implements AutoCloseable {
   private static final String METADATA_PREFIX = "grpc-metadata-";
 
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
-  private final GatewayRoutes routes;
+  private final GrpcGatewayPathTable routes;
   private final int maxBodyBytes;
   private final Server server;
   private final ManagedChannel channel;
@@ -55,7 +55,7 @@ public final class JsonGateway implements AutoCloseable {
    * @param maxBodyBytes the maximum size of one JSON value
    */
   public JsonGateway(List<ServerServiceDefinition> services, int maxBodyBytes) {
-    this.routes = new GatewayRoutes(services);
+    this.routes = new GrpcGatewayPathTable(services);
     this.maxBodyBytes = maxBodyBytes;
     String name = InProcessServerBuilder.generateName();
     try {
@@ -116,7 +116,7 @@ public final class JsonGateway implements AutoCloseable {
       unary(exchange, intercepted, route, first == null ? route.prototype() : first);
       return;
     }
-    GatewayCall call = GatewayCall.start(intercepted, route.method());
+    GrpcGatewayStreamingCall call = GrpcGatewayStreamingCall.start(intercepted, route.method());
     try {
       stream(exchange, route, call, requests, first);
     } finally {
@@ -141,7 +141,7 @@ public final class JsonGateway implements AutoCloseable {
   private void stream(
       HttpExchange exchange,
       Route route,
-      GatewayCall call,
+      GrpcGatewayStreamingCall call,
       RequestReader requests,
       @Nullable Message first)
       throws IOException, InterruptedException {
@@ -165,7 +165,7 @@ public final class JsonGateway implements AutoCloseable {
   }
 
   private static void send(
-      Route route, GatewayCall call, RequestReader requests, @Nullable Message first) {
+      Route route, GrpcGatewayStreamingCall call, RequestReader requests, @Nullable Message first) {
     try {
       Message next = first == null ? route.prototype() : first;
       while (next != null) {

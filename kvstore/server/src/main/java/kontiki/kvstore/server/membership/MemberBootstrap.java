@@ -12,9 +12,9 @@ import java.util.Optional;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.kvstore.server.raft.BootstrapPeerClient;
-import kontiki.kvstore.server.raft.NewMemberGate;
+import kontiki.kvstore.server.raft.EmptyMemberJoinCheck;
 import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
@@ -60,7 +60,8 @@ public final class MemberBootstrap {
 
   /**
    * @param existing whether the cluster is already running
-   * @throws StartException if this member cannot join; the message says why and what to do
+   * @throws EtcdMemberStartException if this member cannot join; the message says why and what to
+   *     do
    */
   public MemberIdentity identify(boolean existing) throws IOException {
     Path takenOver = directory.resolve(TAKEN_OVER);
@@ -96,7 +97,7 @@ public final class MemberBootstrap {
     if (response.isPresent()) {
       rejectIfAlreadyStarted(MembershipStatus.decode(response.get()), configured.self());
     } else {
-      NewMemberGate.markUnconfirmed(directory);
+      EmptyMemberJoinCheck.markUnconfirmed(directory);
     }
   }
 
@@ -143,7 +144,7 @@ public final class MemberBootstrap {
         peers
             .fetchClusterId(otherPeerUrls(), JOIN_TIMEOUT)
             .orElseThrow(() ->
-                new StartException(
+                new EtcdMemberStartException(
                     "--initial-cluster-state existing: no member of --initial-cluster is reachable:"
                         + " "
                         + otherPeerUrls()));
@@ -169,7 +170,7 @@ public final class MemberBootstrap {
         .map(MembershipStatus::decode)
         .filter(status -> status.cluster().getMembersCount() > 0)
         .orElseThrow(() ->
-            new StartException(
+            new EtcdMemberStartException(
                 "the reachable members do not know the cluster membership yet; start this member"
                     + " later"));
   }
@@ -183,7 +184,7 @@ public final class MemberBootstrap {
       Thread.sleep(RETRY_DELAY);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new StartException("interrupted while fetching the member list");
+      throw new EtcdMemberStartException("interrupted while fetching the member list");
     }
   }
 
@@ -230,7 +231,7 @@ public final class MemberBootstrap {
         .filter(member -> member.getID() == id)
         .findFirst()
         .orElseThrow(() ->
-            new StartException(
+            new EtcdMemberStartException(
                 directory
                     + " does not identify its member: the member ID is not in the stored member"
                     + " list"));
@@ -244,8 +245,8 @@ public final class MemberBootstrap {
         .findFirst();
   }
 
-  private StartException notExpected() {
-    return new StartException(
+  private EtcdMemberStartException notExpected() {
+    return new EtcdMemberStartException(
         "the cluster expects no member at "
             + String.join(", ", configured.self().getPeerURLsList())
             + "; first run: kontiki kv member add "
@@ -257,8 +258,8 @@ public final class MemberBootstrap {
   private static void rejectIfAlreadyStarted(MembershipStatus status, Member self) {
     switch (status.state()) {
       case UNKNOWN, EXPECTED -> {}
-      case REMOVED -> throw new StartException(removedMessage(self));
-      case STARTED -> throw new StartException(alreadyStartedMessage(self));
+      case REMOVED -> throw new EtcdMemberStartException(removedMessage(self));
+      case STARTED -> throw new EtcdMemberStartException(alreadyStartedMessage(self));
     }
   }
 

@@ -18,7 +18,7 @@ import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.mvcc.Command.ChangeMembers;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.mvcc.StoreView;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.kvstore.server.raft.PeerMessage;
 import kontiki.kvstore.server.raft.RaftGroupView;
 import kontiki.kvstore.server.raft.RaftNode;
@@ -242,7 +242,7 @@ public final class MembershipReconciler {
                 .join();
         if (status.state() == MembershipStatus.State.REMOVED) {
           pause(SHUTDOWN_DELAY);
-          return new StartException(MemberBootstrap.removedMessage(identity.self()));
+          return new EtcdMemberStartException(MemberBootstrap.removedMessage(identity.self()));
         }
       } catch (CompletionException e) {
         LOG.debug("no response member={}", member.getName());
@@ -256,7 +256,7 @@ public final class MembershipReconciler {
       Thread.ofVirtual()
           .start(() -> {
             pause(SHUTDOWN_DELAY);
-            onRemoved.accept(new StartException(reason));
+            onRemoved.accept(new EtcdMemberStartException(reason));
           });
     }
   }

@@ -31,7 +31,7 @@ public record PeerTransportContext(
     long cluster,
     long member,
     PeerConnectionPool connections,
-    CommitNotifier commits,
+    FollowerCommitNotifier commits,
     BiFunction<Long, ByteBuffer, CompletableFuture<byte[]>> requestHandler,
     Runnable onConnectionClosed,
     BooleanSupplier participating,

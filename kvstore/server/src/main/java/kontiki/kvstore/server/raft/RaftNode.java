@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import kontiki.kvstore.mvcc.MvccStore;
-import kontiki.kvstore.server.peer.CommitNotifier;
+import kontiki.kvstore.server.peer.FollowerCommitNotifier;
 import kontiki.kvstore.server.peer.PeerConnectionPool;
 import kontiki.kvstore.server.peer.PeerRpc;
 import kontiki.kvstore.server.peer.PeerTraffic;
@@ -70,12 +70,12 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   private final RaftGroup group;
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
-  private final NewMemberGate newMemberGate;
+  private final EmptyMemberJoinCheck newMemberGate;
   private final Proposer proposer;
   private final ReadIndex reads;
   private final StoreStateMachine stateMachine;
   private final RaftServer server;
-  private final CommitNotifier commits = new CommitNotifier();
+  private final FollowerCommitNotifier commits = new FollowerCommitNotifier();
   private final PeerConnectionPool connections;
   private final PeerClient peerClient;
   private final CheckpointProvider checkpoints;
@@ -88,7 +88,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   private final LogBytesCounter writeCounter = new LogBytesCounter();
   private final ProposalForwarder forwarder;
   private final RaftGroupAdmin members;
-  private final LeaderFailoverAdapter failover;
+  private final RatisLeaderFailureActions failover;
   private final LeaderFailureDetector failureDetector;
 
   /**
@@ -99,7 +99,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
       throws IOException {
     this.setup = setup;
     this.group = setup.group();
-    this.newMemberGate = new NewMemberGate(setup.directory());
+    this.newMemberGate = new EmptyMemberJoinCheck(setup.directory());
     Path raftDirectory = setup.directory().resolve("raft");
     this.checkpoints =
         new CheckpointProvider(setup.directory().resolve("checkpoints"), listener::fault);
@@ -157,7 +157,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     this.members =
         new RaftGroupAdmin(setup.ids().memberId(), group.getGroupId(), server, peerClient);
     this.failover =
-        new LeaderFailoverAdapter(
+        new RatisLeaderFailureActions(
             this::role,
             members::votingMembers,
             setup.ids().memberId(),
@@ -183,7 +183,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   }
 
   /** Returns the gate that decides whether this member may participate in Raft. */
-  public NewMemberGate newMemberGate() {
+  public EmptyMemberJoinCheck newMemberGate() {
     return newMemberGate;
   }
 
@@ -335,7 +335,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     stateMachine.markClosing();
     proposer.close();
     reads.close();
-    FailedStartCleanup.close(server, group.getGroupId());
+    RatisBindFailureCleanup.close(server, group.getGroupId());
     server.close();
     connections.close();
     stateMachine.close();

@@ -15,10 +15,10 @@ import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.mvcc.StoreState;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.kvstore.server.failpoint.Failpoint;
 import kontiki.kvstore.server.failpoint.Failpoints;
-import kontiki.kvstore.server.peer.CommitNotifier;
+import kontiki.kvstore.server.peer.FollowerCommitNotifier;
 import kontiki.kvstore.server.raft.proposal.Proposer;
 import kontiki.kvstore.server.raft.read.AppliedIndexTracker;
 import kontiki.kvstore.server.raft.storage.RaftLogVerifier;
@@ -55,7 +55,7 @@ final class StoreStateMachine extends BaseStateMachine {
   private final ApplyListener listener;
   private final Proposer proposer;
   private final AppliedIndexTracker applied;
-  private final CommitNotifier commits;
+  private final FollowerCommitNotifier commits;
   private final BiFunction<Long, StoreDirectory, CompletableFuture<TermIndex>> fetch;
   private volatile @Nullable MvccStore store;
   private volatile @Nullable Path log;
@@ -77,7 +77,7 @@ final class StoreStateMachine extends BaseStateMachine {
       StoreDirectory files,
       Proposer proposer,
       AppliedIndexTracker applied,
-      CommitNotifier commits,
+      FollowerCommitNotifier commits,
       ApplyListener listener,
       BiFunction<Long, StoreDirectory, CompletableFuture<TermIndex>> fetch) {
     this.files = files;
@@ -266,7 +266,7 @@ final class StoreStateMachine extends BaseStateMachine {
 
   private void onStopped() {
     if (serving) {
-      StartException damage = RaftLogVerifier.findCorruption(Objects.requireNonNull(log));
+      EtcdMemberStartException damage = RaftLogVerifier.findCorruption(Objects.requireNonNull(log));
       fault(
           damage == null
               ? new IllegalStateException(
@@ -276,7 +276,7 @@ final class StoreStateMachine extends BaseStateMachine {
   }
 
   private void checkLogForCorruption() {
-    StartException damage = RaftLogVerifier.findCorruption(Objects.requireNonNull(log));
+    EtcdMemberStartException damage = RaftLogVerifier.findCorruption(Objects.requireNonNull(log));
     if (damage != null) {
       listener.fault(damage);
     }

@@ -21,7 +21,7 @@ import kontiki.kvstore.mvcc.HistoryRecord;
 import kontiki.kvstore.mvcc.LeaseTable;
 import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 
 /**
  * Builds the database of a new member from a snapshot taken by this store or by etcd. All members
@@ -65,7 +65,7 @@ public final class SnapshotRestorer {
    * Restores a snapshot into {@code engineDirectory}, which must not exist.
    *
    * @param revision the revision to restore, or {@link Long#MAX_VALUE} for the latest
-   * @throws StartException if the file cannot be restored; the message says why
+   * @throws EtcdMemberStartException if the file cannot be restored; the message says why
    */
   public static Summary run(Path snapshot, long revision, Path engineDirectory, Options options)
       throws IOException {
@@ -118,9 +118,9 @@ public final class SnapshotRestorer {
         return importSnapshot(
             reader, progress, revision, changes, new HistoryImport(engine), options);
       } catch (IllegalArgumentException e) {
-        throw new StartException(snapshot + " is damaged: " + e.getMessage());
+        throw new EtcdMemberStartException(snapshot + " is damaged: " + e.getMessage());
       } catch (BackupException e) {
-        throw new StartException(String.valueOf(e.getMessage()));
+        throw new EtcdMemberStartException(String.valueOf(e.getMessage()));
       }
     }
   }
@@ -138,11 +138,12 @@ public final class SnapshotRestorer {
     try {
       BoltReader reader = new BoltReader(file);
       if (!reader.buckets().contains("key")) {
-        throw new StartException(snapshot + " is not an etcd database: it has no key bucket");
+        throw new EtcdMemberStartException(
+            snapshot + " is not an etcd database: it has no key bucket");
       }
       return reader;
     } catch (IOException e) {
-      throw new StartException(snapshot + ": " + e.getMessage());
+      throw new EtcdMemberStartException(snapshot + ": " + e.getMessage());
     }
   }
 
@@ -157,7 +158,7 @@ public final class SnapshotRestorer {
     long compactRevision =
         Math.max(meta(reader, "scheduledCompactRev"), meta(reader, "finishedCompactRev"));
     if (target < compactRevision) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "revision %d is not in the snapshot: the store was compacted at revision %d"
               .formatted(target, compactRevision));
     }
@@ -177,7 +178,7 @@ public final class SnapshotRestorer {
         users.getEnabled(), users.getRevision(), users.getUsersList(), users.getRolesList());
     long reached = Math.max(history.revision(), compactRevision);
     if (target != Long.MAX_VALUE && reached < target) {
-      throw new StartException(
+      throw new EtcdMemberStartException(
           "revision " + target + " is a future revision: the latest is " + reached);
     }
     long revision = reached + options.bump();
@@ -230,12 +231,12 @@ public final class SnapshotRestorer {
     switch (SnapshotDigest.check(file)) {
       case SOUND -> {}
       case MISSING ->
-          throw new StartException(
+          throw new EtcdMemberStartException(
               snapshot
                   + " does not end with a checksum: it is truncated or a copied database; restore a"
                   + " copied database with --skip-hash-check");
       case WRONG ->
-          throw new StartException(
+          throw new EtcdMemberStartException(
               snapshot
                   + " is damaged: its content does not match its checksum; use another snapshot");
     }

@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import kontiki.kvstore.api.wal.WalDirectory;
 import kontiki.kvstore.mvcc.HeaderIds;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.kvstore.server.auth.PasswordHasher;
 import kontiki.kvstore.server.membership.MemberBootstrap;
-import kontiki.kvstore.server.raft.storage.StateDirectories;
+import kontiki.kvstore.server.raft.storage.MemberDbDirectories;
 import kontiki.kvstore.server.snapshot.SnapshotRestorer;
 import kontiki.pki.ca.internal.files.DurableFiles;
 import org.slf4j.Logger;
@@ -51,14 +51,15 @@ public final class EtcdDataMigration {
   /**
    * Returns whether the directory has etcd data that has not been migrated.
    *
-   * @throws StartException if it has data from both etcd and this store, and either may be current
+   * @throws EtcdMemberStartException if it has data from both etcd and this store, and either may
+   *     be current
    */
   public static boolean isNeeded(Path root) throws IOException {
     Path member = root.resolve("member");
     if (!Files.isDirectory(member.resolve("wal")) && !Files.isDirectory(member.resolve("snap"))) {
       return false;
     }
-    if (!StateDirectories.exist(member)) {
+    if (!MemberDbDirectories.exist(member)) {
       return true;
     }
     if (!MigrationMarker.exists(member) || MigrationMarker.isStale(member)) {
@@ -68,7 +69,8 @@ public final class EtcdDataMigration {
   }
 
   /**
-   * @throws StartException if the directory cannot be migrated; the message says why and what to do
+   * @throws EtcdMemberStartException if the directory cannot be migrated; the message says why and
+   *     what to do
    */
   public void run() throws IOException {
     long startNanos = System.nanoTime();
@@ -82,7 +84,7 @@ public final class EtcdDataMigration {
             .run(staging, new HeaderIds(etcdMember.clusterId(), etcdMember.id()));
     MemberBootstrap.takeOver(member, etcdMember.clusterId(), etcdMember.id(), etcdMember.members());
     MigrationMarker.of(etcdMember.logFiles().getLast(), etcdMember.log().end()).write(member);
-    StateDirectories.add(staging, member);
+    MemberDbDirectories.add(staging, member);
     LOG.info(
         "migrated etcd data versions={} revision={} seconds={}",
         restored.versions(),
@@ -104,7 +106,7 @@ public final class EtcdDataMigration {
     try {
       return SnapshotRestorer.run(
           etcdMember.database().file(), staging, new SnapshotRestorer.Options(0, false));
-    } catch (StartException | IOException e) {
+    } catch (EtcdMemberStartException | IOException e) {
       DurableFiles.deleteTree(staging);
       throw MigrationErrors.damaged(root, etcdMember.database().file() + ": " + e.getMessage());
     }

@@ -1,7 +1,7 @@
 package kontiki.kvstore.server.takeover;
 
 import java.nio.file.Path;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 
 /**
  * Errors that explain why an etcd data directory cannot be migrated and what to do instead. The
@@ -10,15 +10,15 @@ import kontiki.kvstore.server.StartException;
 final class MigrationErrors {
   private MigrationErrors() {}
 
-  private static StartException of(Path root, String reason, String advice) {
-    return new StartException(
+  private static EtcdMemberStartException of(Path root, String reason, String advice) {
+    return new EtcdMemberStartException(
         "the etcd data directory " + root + " was not migrated: " + reason + ". " + advice);
   }
 
   /**
    * @param reason the reason, including the file name
    */
-  static StartException damaged(Path root, String reason) {
+  static EtcdMemberStartException damaged(Path root, String reason) {
     return of(
         root,
         reason,
@@ -29,11 +29,11 @@ final class MigrationErrors {
             + " --skip-hash-check");
   }
 
-  static StartException etcdRunning(Path root, Path file) {
+  static EtcdMemberStartException etcdRunning(Path root, Path file) {
     return of(root, "another process has locked " + file, "Stop etcd first");
   }
 
-  static StartException missingLog(Path root, Path missing) {
+  static EtcdMemberStartException missingLog(Path root, Path missing) {
     return of(
         root,
         "it has no log in " + missing,
@@ -43,7 +43,7 @@ final class MigrationErrors {
             + " --skip-hash-check");
   }
 
-  static StartException schemaTooNew(Path root, EtcdBackendInfo database) {
+  static EtcdMemberStartException schemaTooNew(Path root, EtcdBackendInfo database) {
     return of(
         root,
         database.file()
@@ -53,7 +53,7 @@ final class MigrationErrors {
         "Convert it first: etcdutl migrate --data-dir " + root + " --target-version 3.6");
   }
 
-  static StartException hasV2Keys(Path root, String key) {
+  static EtcdMemberStartException hasV2Keys(Path root, String key) {
     return of(
         root,
         "it has etcd v2 keys, such as " + key + ", which this store does not support",
@@ -63,7 +63,7 @@ final class MigrationErrors {
             + " --skip-hash-check");
   }
 
-  static StartException memberRemoved(Path root) {
+  static EtcdMemberStartException memberRemoved(Path root) {
     return of(
         root,
         "this member was removed from its cluster, or never joined it",
@@ -73,7 +73,7 @@ final class MigrationErrors {
   /**
    * @param members the cluster size
    */
-  static StartException multipleMembers(Path root, int members) {
+  static EtcdMemberStartException multipleMembers(Path root, int members) {
     return of(
         root,
         "its cluster has "
@@ -86,8 +86,8 @@ final class MigrationErrors {
   /**
    * @param migratedBefore whether the directory was migrated before
    */
-  static StartException conflictingData(Path root, boolean migratedBefore) {
-    return new StartException(
+  static EtcdMemberStartException conflictingData(Path root, boolean migratedBefore) {
+    return new EtcdMemberStartException(
         "the data directory "
             + root
             + " has data from both this store and etcd, "

@@ -12,7 +12,7 @@ import kontiki.kvstore.api.wal.RaftEntry;
 import kontiki.kvstore.api.wal.RaftPosition;
 import kontiki.kvstore.api.wal.SnapshotFile;
 import kontiki.kvstore.api.wal.WalDirectory;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 
 /**
  * A stopped etcd member, as read from its data directory. It is validated before anything is
@@ -33,7 +33,7 @@ record StoppedEtcdMember(
 
   /**
    * @param root the data directory
-   * @throws StartException if it cannot be migrated; the message says why and what to do
+   * @throws EtcdMemberStartException if it cannot be migrated; the message says why and what to do
    */
   static StoppedEtcdMember read(Path root) throws IOException {
     Path member = root.resolve("member");
@@ -91,17 +91,17 @@ record StoppedEtcdMember(
         .orElse(new RaftPosition(0, 0));
   }
 
-  private static EtcdMembershipTracker members(Path directory, RaftPosition snapshot)
+  private static WalMembershipReplayer members(Path directory, RaftPosition snapshot)
       throws IOException {
     if (snapshot.index() == 0) {
-      return new EtcdMembershipTracker();
+      return new WalMembershipReplayer();
     }
     Path file = directory.resolve(SnapshotFile.name(snapshot));
     if (Files.size(file) > MAX_SNAPSHOT_BYTES) {
       throw new IOException(file + " is too large: it probably holds many etcd v2 keys");
     }
     try {
-      return new EtcdMembershipTracker(EtcdV2Store.parse(SnapshotFile.read(file)));
+      return new WalMembershipReplayer(EtcdV2Store.parse(SnapshotFile.read(file)));
     } catch (JsonParseException e) {
       throw new IOException(file + " has no valid member list", e);
     }
@@ -113,7 +113,7 @@ record StoppedEtcdMember(
       EtcdLog log,
       List<Path> files,
       EtcdBackendInfo database,
-      EtcdMembershipTracker members,
+      WalMembershipReplayer members,
       long snapshot)
       throws IOException {
     long committed = Math.max(log.committed(), Math.max(snapshot, database.appliedIndex()));

@@ -16,7 +16,7 @@ import java.util.List;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.mvcc.AuthState;
 import kontiki.kvstore.mvcc.Identity;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -183,7 +183,7 @@ class JwtTokenProviderTest {
           {"sign-method=ES256,sign-method=ES256,priv-key=x", "twice"},
         }) {
       assertThatThrownBy(() -> tokens(bad[0]))
-          .isInstanceOf(StartException.class)
+          .isInstanceOf(EtcdMemberStartException.class)
           .hasMessageStartingWith("--auth-token: ")
           .hasMessageContaining(bad[1]);
     }

@@ -30,7 +30,7 @@ class CallTrackingInterceptorTest {
     meters.add(health);
     CallTrackingInterceptor calls =
         new CallTrackingInterceptor(
-            meters, new RequestLog(Duration.ofDays(1)), System::nanoTime, 2);
+            meters, new EtcdRequestLogger(Duration.ofDays(1)), System::nanoTime, 2);
     String name = InProcessServerBuilder.generateName();
     Server server =
         InProcessServerBuilder.forName(name)

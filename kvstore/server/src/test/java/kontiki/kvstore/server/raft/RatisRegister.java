@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import kontiki.kvstore.server.NetworkPartition;
 import kontiki.kvstore.server.ReplicatedRegister;
-import kontiki.kvstore.server.peer.CommitNotifier;
+import kontiki.kvstore.server.peer.FollowerCommitNotifier;
 import kontiki.kvstore.server.peer.PeerConnectionPool;
 import kontiki.kvstore.server.peer.PeerRpc;
 import kontiki.kvstore.server.peer.PeerTransportContext;
@@ -113,7 +113,7 @@ public final class RatisRegister implements ReplicatedRegister {
             0,
             Long.parseLong(name, 16),
             links,
-            new CommitNotifier(),
+            new FollowerCommitNotifier(),
             (_, _) -> CompletableFuture.failedFuture(new IOException("unexpected request")),
             () -> {},
             () -> true,

@@ -18,7 +18,7 @@ import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.mvcc.rocks.EngineException;
 import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
-import kontiki.kvstore.server.peer.CommitNotifier;
+import kontiki.kvstore.server.peer.FollowerCommitNotifier;
 import kontiki.kvstore.server.raft.proposal.EntrySubmitter;
 import kontiki.kvstore.server.raft.proposal.ProposalResult;
 import kontiki.kvstore.server.raft.proposal.Proposer;
@@ -92,7 +92,7 @@ class StoreStateMachineTest implements ApplyListener {
             files,
             new Proposer(new NoOpSubmitter(), ProposerLimits.DEFAULT, InstantSource.system()),
             new AppliedIndexTracker(),
-            new CommitNotifier(),
+            new FollowerCommitNotifier(),
             this,
             (_, into) -> offer(into));
     machine.initialize(NAMED, RaftGroupId.randomId(), storage);

@@ -70,7 +70,7 @@ class EtcdEntryParserTest {
 
   @Test
   void parsesMembershipChanges() throws IOException {
-    EtcdMembershipTracker members = new EtcdMembershipTracker();
+    WalMembershipReplayer members = new WalMembershipReplayer();
     members.apply(change(0, 9, MEMBER));
     assertThat(members.all()).containsExactly(PUBLISHED);
     assertThat(members.isSoleMember(9)).isTrue();

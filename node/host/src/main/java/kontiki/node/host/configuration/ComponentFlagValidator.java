@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import kontiki.kvstore.server.EtcdCommand;
 import kontiki.kvstore.server.EtcdFlagCheck;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.kubelet.settings.KubeletConfigFlags;
@@ -87,7 +87,7 @@ public final class ComponentFlagValidator {
           "there is no flag %s: '%s %s --help' lists them"
               .formatted(name, ProgramName.NAME, component.commandName()),
           unknown);
-    } catch (ParameterException | StartException | IOException invalid) {
+    } catch (ParameterException | EtcdMemberStartException | IOException invalid) {
       throw new IllegalArgumentException(invalid.getMessage(), invalid);
     }
   }

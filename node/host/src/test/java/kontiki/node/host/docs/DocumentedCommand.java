@@ -6,7 +6,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import kontiki.kvstore.server.EtcdCommand;
 import kontiki.kvstore.server.EtcdFlagCheck;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.node.host.CommandModel;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -60,7 +60,7 @@ record DocumentedCommand(List<String> arguments) {
         var _ = EtcdFlagCheck.check(etcd);
       }
       return List.of();
-    } catch (StartException e) {
+    } catch (EtcdMemberStartException e) {
       return List.of(e.getMessage());
     } catch (ParameterException e) {
       boolean atPlaceholder = e.getValue() != null && PLACEHOLDER.matcher(e.getValue()).matches();

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.Outcome;
-import kontiki.kvstore.server.telemetry.RequestTrace;
+import kontiki.kvstore.server.telemetry.EtcdRequestTrace;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,16 +21,16 @@ record Proposal(
     int size,
     long onlyTerm,
     long deadlineNanos,
-    @Nullable RequestTrace trace,
+    @Nullable EtcdRequestTrace trace,
     CompletableFuture<Outcome> future) {
   static Proposal of(Command command, long onlyTerm, long deadlineNanos) {
-    RequestTrace.enter(RequestTrace.Step.QUEUE);
+    EtcdRequestTrace.enter(EtcdRequestTrace.Step.QUEUE);
     return new Proposal(
         command,
         Entry.sizeOf(command),
         onlyTerm,
         deadlineNanos,
-        RequestTrace.current(),
+        EtcdRequestTrace.current(),
         new CompletableFuture<>());
   }
 }

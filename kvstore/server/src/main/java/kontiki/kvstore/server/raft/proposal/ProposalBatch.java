@@ -6,7 +6,7 @@ import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.server.raft.RaftStatus;
-import kontiki.kvstore.server.telemetry.RequestTrace;
+import kontiki.kvstore.server.telemetry.EtcdRequestTrace;
 
 /**
  * The proposals that share one log entry.
@@ -26,7 +26,7 @@ record ProposalBatch(RaftStatus role, Entry entry, List<Proposal> proposals) {
   }
 
   /** Records that all proposals have reached the given trace step. */
-  void enter(RequestTrace.Step step) {
+  void enter(EtcdRequestTrace.Step step) {
     long now = System.nanoTime();
     for (Proposal proposal : proposals) {
       if (proposal.trace() != null) {

@@ -16,7 +16,7 @@ import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.server.raft.RaftStatus;
-import kontiki.kvstore.server.telemetry.RequestTrace;
+import kontiki.kvstore.server.telemetry.EtcdRequestTrace;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,7 +112,7 @@ public final class Proposer implements AutoCloseable {
       if (batch == null || !batch.entry().origin().equals(origin)) {
         return null;
       }
-      batch.enter(RequestTrace.Step.APPLY);
+      batch.enter(EtcdRequestTrace.Step.APPLY);
       return batch.entry();
     } finally {
       lock.unlock();
@@ -140,7 +140,7 @@ public final class Proposer implements AutoCloseable {
       lock.unlock();
     }
     if (done != null) {
-      done.enter(RequestTrace.Step.ANSWER);
+      done.enter(EtcdRequestTrace.Step.ANSWER);
       done.complete(outcomes);
     }
   }
@@ -334,7 +334,7 @@ public final class Proposer implements AutoCloseable {
   private ProposalBatch startBatch(RaftStatus role, List<Proposal> chosen) {
     ProposalBatch batch = ProposalBatch.of(role, ++sequence, clock.millis(), chosen);
     inFlight.put(batch.sequence(), batch);
-    batch.enter(RequestTrace.Step.COMMIT);
+    batch.enter(EtcdRequestTrace.Step.COMMIT);
     return batch;
   }
 

@@ -2,7 +2,7 @@ package kontiki.kvstore.server.raft.storage;
 
 import java.nio.file.Path;
 import kontiki.kvstore.mvcc.rocks.EngineException;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the errors that report corrupt member files and explain how to recover. */
@@ -17,13 +17,13 @@ public final class CorruptionErrors {
   /**
    * Returns the startup or corruption error in the failure's cause chain, or null if there is none.
    */
-  public static @Nullable StartException find(@Nullable Throwable failure) {
+  public static @Nullable EtcdMemberStartException find(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof StartException known) {
+      if (cause instanceof EtcdMemberStartException known) {
         return known;
       }
       if (cause instanceof EngineException engine && engine.isDamage()) {
-        return new StartException(engine.getMessage() + ". " + ADVICE, engine);
+        return new EtcdMemberStartException(engine.getMessage() + ". " + ADVICE, engine);
       }
     }
     return null;
@@ -32,12 +32,12 @@ public final class CorruptionErrors {
   /**
    * @param problem the problem, as a sentence without a final period
    */
-  public static StartException of(String problem) {
-    return new StartException(problem + ". " + ADVICE);
+  public static EtcdMemberStartException of(String problem) {
+    return new EtcdMemberStartException(problem + ". " + ADVICE);
   }
 
-  public static StartException missingLog(Path directory) {
-    return new StartException(
+  public static EtcdMemberStartException missingLog(Path directory) {
+    return new EtcdMemberStartException(
         "the raft log is missing in " + directory + ", so this member's votes are lost. " + ADVICE);
   }
 }

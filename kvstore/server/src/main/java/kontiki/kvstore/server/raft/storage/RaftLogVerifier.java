@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,8 +43,8 @@ public final class RaftLogVerifier {
    * Repairs the log so that Ratis loads all of it: truncates a torn tail, which was never
    * acknowledged, and deletes the segments left by an interrupted purge.
    *
-   * @throws StartException if data is corrupt or missing; the message names the file and says what
-   *     to do
+   * @throws EtcdMemberStartException if data is corrupt or missing; the message names the file and
+   *     says what to do
    */
   void run() throws IOException {
     List<RaftLogSegment> files = deletePurgedSegments();
@@ -72,7 +72,7 @@ public final class RaftLogVerifier {
    *
    * @return an error for the first corrupt segment, or null if there is none
    */
-  public static @Nullable StartException findCorruption(Path directory) {
+  public static @Nullable EtcdMemberStartException findCorruption(Path directory) {
     try {
       for (RaftLogSegment file : files(directory)) {
         RaftLogSegment.ScanResult content = file.isOpen() ? null : file.read();
@@ -169,13 +169,13 @@ public final class RaftLogVerifier {
     }
   }
 
-  private static StartException damaged(RaftLogSegment file, String reason) {
-    return new StartException(
+  private static EtcdMemberStartException damaged(RaftLogSegment file, String reason) {
+    return new EtcdMemberStartException(
         "the log file " + file.path() + " is damaged: " + reason + ". " + CorruptionErrors.ADVICE);
   }
 
-  private StartException missing(long from, long to) {
-    return new StartException(
+  private EtcdMemberStartException missing(long from, long to) {
+    return new EtcdMemberStartException(
         "entries "
             + from
             + " to "

@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens the member's store and installs snapshots from other members. Each state has its own
- * directory ({@link StateDirectories}), and {@code db.incoming} holds a download in progress. The
- * old state is kept until its last reader is done. A crash at any point leaves a complete state.
+ * directory ({@link MemberDbDirectories}), and {@code db.incoming} holds a download in progress.
+ * The old state is kept until its last reader is done. A crash at any point leaves a complete
+ * state.
  */
 public final class StoreDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
@@ -54,14 +55,14 @@ public final class StoreDirectory {
   /** Deletes what a crash left behind. Must be called before anything is opened. */
   public void clean() throws IOException {
     DurableFiles.deleteTree(incoming);
-    for (Path old : StateDirectories.obsolete(directory)) {
+    for (Path old : MemberDbDirectories.obsolete(directory)) {
       DurableFiles.deleteTree(old);
     }
   }
 
   /** Opens the current state. */
   public MvccStore open() throws IOException {
-    Path stateDirectory = StateDirectories.newest(directory);
+    Path stateDirectory = MemberDbDirectories.newest(directory);
     RocksEngine engine = RocksEngine.open(stateDirectory, settings, onCorruption::accept);
     // The last reader may be a thread that must not block.
     var _ =
@@ -73,7 +74,7 @@ public final class StoreDirectory {
 
   private void deleteIfObsolete(Path stateDirectory) {
     try {
-      if (StateDirectories.obsolete(directory).contains(stateDirectory)) {
+      if (MemberDbDirectories.obsolete(directory).contains(stateDirectory)) {
         Failpoints.hit(Failpoint.SNAP_DURING_SWAP);
         DurableFiles.deleteTree(stateDirectory);
       }
@@ -113,7 +114,7 @@ public final class StoreDirectory {
   /** Makes the downloaded checkpoint the current state, which {@link #open} then opens. */
   public void installIncoming() throws IOException {
     Failpoints.hit(Failpoint.RAFT_BEFORE_SAVE_SNAP);
-    StateDirectories.add(incoming, directory);
+    MemberDbDirectories.add(incoming, directory);
     Failpoints.hit(Failpoint.RAFT_AFTER_SAVE_SNAP);
   }
 }

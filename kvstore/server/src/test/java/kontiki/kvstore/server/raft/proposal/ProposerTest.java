@@ -20,7 +20,7 @@ import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.server.raft.RaftStatus;
-import kontiki.kvstore.server.telemetry.RequestTrace;
+import kontiki.kvstore.server.telemetry.EtcdRequestTrace;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -123,7 +123,7 @@ class ProposerTest {
 
   @Test
   void tracesRequestSteps() throws Exception {
-    var trace = new RequestTrace(System.nanoTime());
+    var trace = new EtcdRequestTrace(System.nanoTime());
     List<CompletableFuture<Outcome>> write = new ArrayList<>();
     trace.run(() -> write.add(proposer.propose(put("a"))));
     Entry entry = log.take();

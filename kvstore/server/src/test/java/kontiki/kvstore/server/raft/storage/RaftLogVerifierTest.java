@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
-import kontiki.kvstore.server.StartException;
+import kontiki.kvstore.server.EtcdMemberStartException;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
@@ -69,7 +69,7 @@ class RaftLogVerifierTest {
       Files.write(file, damaged);
       assertThatThrownBy(() -> check(ENTRIES - 1))
           .as("byte %d", position)
-          .isInstanceOf(StartException.class)
+          .isInstanceOf(EtcdMemberStartException.class)
           .hasMessageContaining(file.toString());
     }
   }
@@ -107,7 +107,7 @@ class RaftLogVerifierTest {
     assertThat(old).doesNotExist();
     assertThat(newest).exists();
     assertThatThrownBy(() -> new RaftLogVerifier(directory, 30, 39).run())
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(EtcdMemberStartException.class)
         .hasMessageContaining("entries 31 to 39 ");
   }
 

@@ -1,0 +1,16 @@
+package kontiki.kvstore.server;
+
+/**
+ * Thrown when a member cannot start as configured. The one-line message says why and what to do.
+ */
+public final class EtcdMemberStartException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  public EtcdMemberStartException(String message) {
+    super(message);
+  }
+
+  public EtcdMemberStartException(String message, Throwable cause) {
+    super(message, cause);
+  }
+}

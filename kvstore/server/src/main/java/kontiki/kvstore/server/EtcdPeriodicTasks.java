@@ -1,0 +1,201 @@
+package kontiki.kvstore.server;
+
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import kontiki.kvstore.api.EtcdError;
+import kontiki.kvstore.mvcc.Command;
+import kontiki.kvstore.mvcc.Outcome;
+import kontiki.kvstore.mvcc.StoreClosedException;
+import kontiki.kvstore.server.corruption.CorruptionCheck;
+import kontiki.kvstore.server.failpoint.Failpoint;
+import kontiki.kvstore.server.failpoint.Failpoints;
+import kontiki.kvstore.server.front.LeaderMonitor;
+import kontiki.kvstore.server.front.SpaceQuota;
+import kontiki.kvstore.server.membership.LearnerPromoter;
+import kontiki.kvstore.server.membership.MembershipReconciler;
+import kontiki.kvstore.server.raft.RaftNode;
+import kontiki.kvstore.server.raft.RaftStatus;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a member's periodic tasks on one thread: flushing the storage engine so that the raft log
+ * can be truncated, measuring disk usage, releasing memory, auto-compaction, and leader and
+ * membership checks.
+ */
+final class EtcdPeriodicTasks implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdPeriodicTasks.class);
+  private static final long TICK_MILLIS = 200;
+  private static final CompletableFuture<Outcome> NO_COMPACTION =
+      CompletableFuture.completedFuture(Outcome.Unanswered.UNANSWERED);
+  private static final long FLUSH_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final EtcdConfig config;
+  private final RaftNode node;
+  private final SpaceQuota quota;
+  private final MembershipReconciler membership;
+  private final LearnerPromoter promotion;
+  private final LeaderMonitor leaderMonitor;
+  private final CorruptionCheck corruption;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition closeSignal = lock.newCondition();
+  private final IdleGcTrigger idleGc =
+      new IdleGcTrigger(Runtime.getRuntime()::totalMemory, System::gc);
+  private final Thread thread;
+  private boolean closed;
+  private CompletableFuture<Void> flushing = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Outcome> compacting = NO_COMPACTION;
+  private long firstLogIndex;
+  private volatile long flushedIndex;
+  private volatile long nextFlushNanos;
+
+  EtcdPeriodicTasks(
+      EtcdConfig config,
+      RaftNode node,
+      SpaceQuota quota,
+      MembershipReconciler membership,
+      LeaderMonitor leaderMonitor,
+      CorruptionCheck corruption) {
+    this.corruption = corruption;
+    this.membership = membership;
+    this.promotion = new LearnerPromoter(node, membership, System::nanoTime);
+    this.config = config;
+    this.node = node;
+    this.quota = quota;
+    this.leaderMonitor = leaderMonitor;
+    this.thread = Thread.ofPlatform().name("housekeeping").daemon().unstarted(this::run);
+  }
+
+  void start() {
+    nextFlushNanos = System.nanoTime();
+    flushedIndex = node.store().state().appliedIndex();
+    firstLogIndex = node.firstLogIndex();
+    thread.start();
+  }
+
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      closed = true;
+      closeSignal.signal();
+    } finally {
+      lock.unlock();
+    }
+    try {
+      thread.join(TimeUnit.SECONDS.toMillis(1));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void run() {
+    AutoCompactionScheduler compaction =
+        new AutoCompactionScheduler(
+            config.limits().retention(), System.nanoTime(), node.store().state().revision());
+    while (awaitNextTick()) {
+      try {
+        leaderMonitor.tick();
+        membership.tick();
+        if (config.promoteLearners()) {
+          promotion.tick();
+        }
+        flush();
+        detectLogPurge();
+        node.updateWatermark();
+        var _ = node.writtenBytes();
+        quota.measure();
+        idleGc.tick(node.store().state().appliedIndex());
+        compact(compaction);
+        corruption.tick();
+      } catch (StoreClosedException e) {
+        LOG.info("skipping housekeeping while a snapshot from another member is installed");
+      } catch (RuntimeException e) {
+        LOG.warn("housekeeping failed, will retry", e);
+      }
+    }
+    try {
+      node.updateWatermark();
+    } catch (IllegalStateException e) {
+      LOG.info("raft is closed, not recording the last log index");
+    }
+  }
+
+  /** Returns false once the member is closing. */
+  private boolean awaitNextTick() {
+    lock.lock();
+    try {
+      if (!closed) {
+        closeSignal.await(TICK_MILLIS, TimeUnit.MILLISECONDS);
+      }
+      return !closed;
+    } catch (InterruptedException e) {
+      return false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void compact(AutoCompactionScheduler compaction) {
+    if (!compacting.isDone()) {
+      return;
+    }
+    RaftStatus role = node.role();
+    long revision = node.store().state().revision();
+    OptionalLong due = compaction.poll(System.nanoTime(), revision, role.isLeader());
+    if (due.isPresent()) {
+      long compactRevision = due.getAsLong();
+      LOG.info("starting auto compaction revision={}", compactRevision);
+      compacting =
+          node.proposer()
+              .proposeAsLeader(new Command.Compact(compactRevision), role.term())
+              .whenComplete((outcome, _) -> onCompacted(compaction, compactRevision, outcome));
+    }
+  }
+
+  /** Runs on the apply thread, before the next poll. */
+  private static void onCompacted(
+      AutoCompactionScheduler compaction, long revision, @Nullable Outcome outcome) {
+    if (outcome instanceof Outcome.Refused refused && refused.error() != EtcdError.COMPACTED) {
+      LOG.warn(
+          "auto compaction failed, will retry revision={} reason={}",
+          revision,
+          refused.error().message());
+    } else {
+      compaction.markCompacted(System.nanoTime(), revision);
+    }
+  }
+
+  private void detectLogPurge() {
+    long first = node.firstLogIndex();
+    if (first > firstLogIndex) {
+      firstLogIndex = first;
+      Failpoints.hit(Failpoint.RAFT_AFTER_PURGE);
+    }
+  }
+
+  private void flush() {
+    long applied = node.store().state().appliedIndex();
+    if (node.needsLog()
+        || applied - flushedIndex < config.raft().flushEntries()
+        || System.nanoTime() - nextFlushNanos < 0
+        || !flushing.isDone()) {
+      return;
+    }
+    flushing =
+        node.flush()
+            .thenAccept(truncated -> {
+              if (truncated) {
+                flushedIndex = applied;
+              } else {
+                // For example, Ratis was busy with another snapshot.
+                LOG.info("failed to truncate the raft log, will retry applied={}", applied);
+                nextFlushNanos = System.nanoTime() + FLUSH_RETRY_NANOS;
+              }
+            });
+  }
+}

@@ -1,0 +1,128 @@
+package kontiki.kvstore.server.raft;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.ProtoUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements the port probes and elections that {@link LeaderFailureDetector} needs, using sockets
+ * and Ratis. Thread-safe.
+ */
+final class RatisLeaderFailureActions implements LeaderFailureDetector.Cluster {
+  private static final Logger LOG = LoggerFactory.getLogger(RatisLeaderFailureActions.class);
+
+  private static final int PROBE_TIMEOUT_MILLIS = 100;
+
+  private final Supplier<RaftStatus> role;
+  private final Supplier<List<RaftMember>> members;
+  private final long self;
+  private final RaftGroupId group;
+  private final RaftServer server;
+  private final PeerClient link;
+
+  /**
+   * @param members supplies the current voting members
+   */
+  RatisLeaderFailureActions(
+      Supplier<RaftStatus> role,
+      Supplier<List<RaftMember>> members,
+      long self,
+      RaftGroupId group,
+      RaftServer server,
+      PeerClient link) {
+    this.role = role;
+    this.members = members;
+    this.self = self;
+    this.group = group;
+    this.server = server;
+    this.link = link;
+  }
+
+  @Override
+  public RaftStatus role() {
+    return role.get();
+  }
+
+  @Override
+  public Collection<Long> others() {
+    return members.get().stream().map(RaftMember::id).filter(id -> id != self).toList();
+  }
+
+  /**
+   * A member whose address was updated does not listen there until it restarts, so an open
+   * connection also counts as proof that it is alive.
+   */
+  @Override
+  public boolean refusesConnections(long member) {
+    return members.get().stream()
+            .filter(candidate -> candidate.id() == member)
+            .anyMatch(candidate -> refused(candidate.address()))
+        && !link.isOpen(member);
+  }
+
+  /**
+   * A live listener waits for the client to send first, so an immediate close counts as a refusal.
+   */
+  private static boolean refused(String address) {
+    URI uri = URI.create("tcp://" + address);
+    try (Socket socket = new Socket()) {
+      socket.setSoTimeout(PROBE_TIMEOUT_MILLIS);
+      socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), PROBE_TIMEOUT_MILLIS);
+      return socket.getInputStream().read() < 0;
+    } catch (SocketTimeoutException timeout) {
+      return false;
+    } catch (IOException refused) {
+      return !(refused instanceof UnknownHostException
+          || refused instanceof NoRouteToHostException);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Boolean> refusesConnectionsFrom(long other, long member) {
+    return link.request(other, new PeerMessage.ProbeMember(member))
+        .thenApply(response -> response.get() == 1);
+  }
+
+  /**
+   * Ratis starts an immediate election only at the leader's request, so the request is made in the
+   * name of the failed leader.
+   */
+  @Override
+  public void campaign(long leader, long term) {
+    if (members.get().stream().noneMatch(member -> member.id() == self)) {
+      // This member is a learner or has been removed.
+      return;
+    }
+    StartLeaderElectionRequestProto request =
+        StartLeaderElectionRequestProto.newBuilder()
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(RaftMember.peerId(leader).toByteString())
+                    .setReplyId(RaftMember.peerId(self).toByteString())
+                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group)))
+            .setLeaderLastEntry(TermIndexProto.newBuilder().setTerm(term))
+            .build();
+    try {
+      boolean started = server.startLeaderElection(request).getServerReply().getSuccess();
+      LOG.info("event=election term={} started={}", term, started);
+    } catch (IOException e) {
+      LOG.info("event=election term={} reason={}", term, e.toString());
+    }
+  }
+}
