@@ -17,7 +17,7 @@ import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.images.RuntimeConfigSync;
 import kontiki.node.host.join.CsrCertificateRenewer;
 import kontiki.node.host.outbound.HostNetworkSync;
-import kontiki.node.host.plane.ApiServerMonitor;
+import kontiki.node.host.plane.KubeconfigApiServerUpdater;
 import kontiki.node.host.supervise.CertificateRenewer;
 import kontiki.node.host.supervise.ClusterSpecWatcher;
 import kontiki.node.host.supervise.LocalCertificateRenewer;
@@ -92,7 +92,8 @@ public final class SuperviseCommand implements Callable<Integer> {
       Thread.ofVirtual().name("host-network").start(network::run);
       Thread.ofVirtual().name("settings").start(new ClusterSpecWatcher(spec, onSpecChange)::run);
       if (networkSpec.isHostNode()) {
-        ApiServerMonitor watch = new ApiServerMonitor(spec, pki, clock, onSpecChange);
+        KubeconfigApiServerUpdater watch =
+            new KubeconfigApiServerUpdater(spec, pki, clock, onSpecChange);
         Thread.ofVirtual().name("servers").start(watch::run);
         CaSyncLoop caWatch = new CaSyncLoop(spec, pki, renewal, clock);
         Thread.ofVirtual().name("ca-sync").start(caWatch::run);

@@ -27,7 +27,7 @@ import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.join.CsrCertificateRenewer;
 import kontiki.node.host.join.DiscoveredCluster;
-import kontiki.node.host.join.NodeCertificateRequester;
+import kontiki.node.host.join.JoinCertificateRequester;
 import kontiki.node.host.join.TokenDiscovery;
 import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
@@ -105,7 +105,7 @@ class NodeJoinTest {
         new ClusterSpec(
             "i", "m", directory, 0, 1, ProcessMode.SHARED, Optional.empty(), site(server));
     PkiDirectory own = PkiDirectory.empty(spec.layout().pki());
-    NodeCertificateRequester order = new NodeCertificateRequester(own, "n1", _ -> {});
+    JoinCertificateRequester order = new JoinCertificateRequester(own, "n1", _ -> {});
     own.trust(CertificateSet.API_SERVER, target.caPem());
     try (ApiClient newcomer = ApiClient.connect(target.bootstrapKubeconfig(token, server))) {
       KubeadmConfigMap settings = KubeadmConfigMap.read(newcomer);

@@ -69,7 +69,7 @@ final class ReadinessWaiter {
   }
 
   /** Returns when every component is healthy and every node is ready. */
-  void await(ClusterBootstrapper.BlockingSupplier<List<Path>> images)
+  void await(ClusterUpSequence.BlockingSupplier<List<Path>> images)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     CompletableFuture<Void> imports = new CompletableFuture<>();
@@ -92,7 +92,7 @@ final class ReadinessWaiter {
         }
         if (System.nanoTime() > deadline) {
           throw isWaitingForOtherHosts()
-              ? new ApiServerTimeoutException(
+              ? new ControlPlaneWaitException(
                   "no API server has responded within %d s; the components keep trying, and '%s doctor' looks for the cause"
                       .formatted(TIMEOUT.toSeconds(), ProgramName.NAME))
               : new IOException(timeoutMessage(reports));
@@ -208,7 +208,7 @@ final class ReadinessWaiter {
 
   /** Waits in the background for the supervisor to import the built-in images. */
   private void awaitImport(
-      ClusterBootstrapper.BlockingSupplier<List<Path>> images, CompletableFuture<Void> imports) {
+      ClusterUpSequence.BlockingSupplier<List<Path>> images, CompletableFuture<Void> imports) {
     Thread.ofVirtual()
         .start(() -> {
           try {

@@ -83,7 +83,7 @@ public final class CsrCertificateRenewer implements CertificateRenewer {
 
   private void renew() {
     try {
-      if (isDue(NodeCertificateRequester.clientCertificateName(node))
+      if (isDue(JoinCertificateRequester.clientCertificateName(node))
           || isDue(node)
           || isNodeToNodeDue()) {
         requestDueCertificates();
@@ -104,10 +104,10 @@ public final class CsrCertificateRenewer implements CertificateRenewer {
 
   private void requestDueCertificates() throws IOException, InterruptedException {
     try (ApiClient api = ApiClient.connect(KubeConfig.load(kubeconfig), "kubelet")) {
-      NodeCertificateRequester requester = new NodeCertificateRequester(pki, node, LOG::warn);
-      if (isDue(NodeCertificateRequester.clientCertificateName(node))) {
+      JoinCertificateRequester requester = new JoinCertificateRequester(pki, node, LOG::warn);
+      if (isDue(JoinCertificateRequester.clientCertificateName(node))) {
         requester.requestClientCertificate(api);
-        LOG.info("renewed: certificate={}", NodeCertificateRequester.clientCertificateName(node));
+        LOG.info("renewed: certificate={}", JoinCertificateRequester.clientCertificateName(node));
       }
       if (isDue(node)) {
         requester.requestServingCertificate(api, addresses);
@@ -140,7 +140,7 @@ public final class CsrCertificateRenewer implements CertificateRenewer {
     return Files.exists(pki.certificate(CertificateSet.NODE, node));
   }
 
-  private void renewNodeToNode(NodeCertificateRequester requester, ApiClient api)
+  private void renewNodeToNode(JoinCertificateRequester requester, ApiClient api)
       throws IOException, InterruptedException {
     if (!hasNodeToNodeCertificate()) {
       String nodeCa = KubeadmConfigMap.read(api).nodeCa();

@@ -154,11 +154,11 @@ public final class ClusterTeardown {
   /** Stops the pods of all nodes in parallel, and returns the IDs of all their sandboxes. */
   private TreeSet<String> stopPods(long graceLimitSeconds)
       throws IOException, InterruptedException {
-    List<SandboxStopper> stoppers = new ArrayList<>();
+    List<TeardownPodStopper> stoppers = new ArrayList<>();
     List<Thread> threads = new ArrayList<>();
     for (LocalNode place : spec.localNodes()) {
-      SandboxStopper stopper =
-          new SandboxStopper(
+      TeardownPodStopper stopper =
+          new TeardownPodStopper(
               layout.runtimeSocket(place.name()),
               graceLimitSeconds,
               step -> progress.accept(place.name() + ": " + step));

@@ -29,8 +29,8 @@ class RenewedKubeconfigTest {
     ClusterSpec spec =
         new ClusterSpec(
             "id", "m", directory.resolve("data"), 1, 1, ProcessMode.SHARED, Optional.of(file));
-    ClusterBootstrapper bringup =
-        new ClusterBootstrapper(spec, new StepPrinter(new PrintWriter(Writer.nullWriter())));
+    ClusterUpSequence bringup =
+        new ClusterUpSequence(spec, new StepPrinter(new PrintWriter(Writer.nullWriter())));
     PkiDirectory pki = bringup.prepareCredentials();
     KubeconfigGenerator kubeconfigs = new KubeconfigGenerator(pki, spec.network());
     new UserKubeconfig(file).merge(kubeconfigs.admin());

@@ -3,8 +3,8 @@ package kontiki.node.host.command;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
-import kontiki.node.host.bringup.ClusterBootstrapper;
 import kontiki.node.host.bringup.ClusterReconfigurer;
+import kontiki.node.host.bringup.ClusterUpSequence;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.LocalNode;
@@ -70,7 +70,7 @@ public final class ClusterStarter {
     if (enablesService && cluster.network().isHostNode()) {
       enableService(cluster);
     }
-    new ClusterBootstrapper(cluster, printer).run();
+    new ClusterUpSequence(cluster, printer).run();
   }
 
   /**
@@ -100,7 +100,7 @@ public final class ClusterStarter {
               "The cluster in " + existing.dataDirectory() + " is running with the new settings.");
       return true;
     }
-    boolean isRenewed = new ClusterBootstrapper(existing, printer).renewCertificates();
+    boolean isRenewed = new ClusterUpSequence(existing, printer).renewCertificates();
     out()
         .println(
             "The cluster in "

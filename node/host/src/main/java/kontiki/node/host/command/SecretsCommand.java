@@ -14,8 +14,8 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
-import kontiki.node.host.plane.ApiServerMonitor;
 import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.plane.KubeconfigApiServerUpdater;
 import kontiki.node.host.secrets.EncryptionKeyRotation;
 import kontiki.node.host.secrets.SecretEncryptionScanner;
 import kontiki.node.host.supervise.ClusterLocator;
@@ -153,7 +153,7 @@ public final class SecretsCommand extends GroupCommand {
         return List.of("https://127.0.0.1:" + cluster.network().serverPort());
       }
       try (ApiClient api = ApiClient.connect(adminConfig)) {
-        return ApiServerMonitor.liveServers(api).stream()
+        return KubeconfigApiServerUpdater.liveServers(api).stream()
             .map(server -> "https://" + server)
             .toList();
       }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import kontiki.node.host.Main;
-import kontiki.node.host.bringup.ApiServerTimeoutException;
-import kontiki.node.host.bringup.ClusterBootstrapper;
+import kontiki.node.host.bringup.ClusterUpSequence;
+import kontiki.node.host.bringup.ControlPlaneWaitException;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -206,8 +206,8 @@ public final class UpCommand implements Callable<Integer> {
             + ClusterCgroups.version().name().toLowerCase(Locale.ROOT)
             + ")");
     try {
-      new ClusterBootstrapper(cluster, printer).run(failure -> tolerateInService(failure, starter));
-    } catch (ApiServerTimeoutException timeout) {
+      new ClusterUpSequence(cluster, printer).run(failure -> tolerateInService(failure, starter));
+    } catch (ControlPlaneWaitException timeout) {
       starter.warn(String.valueOf(timeout.getMessage()));
       return 0;
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import kontiki.node.host.Main;
-import kontiki.node.host.bringup.ClusterBootstrapper;
+import kontiki.node.host.bringup.ClusterUpSequence;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -188,7 +188,7 @@ public final class UpgradeCommand extends GroupCommand {
                 "The API will be unavailable for a few seconds; pods keep running. Continue?")) {
           throw new IOException("nothing was changed: confirm the prompt, or use --yes");
         }
-        PkiDirectory pki = new ClusterBootstrapper(cluster, printer).prepareCredentials();
+        PkiDirectory pki = new ClusterUpSequence(cluster, printer).prepareCredentials();
         UpgradePlan selectedPlan =
             plan.limitedTo(
                 selected.contains(CommandPhase.CONTROL_PLANE),

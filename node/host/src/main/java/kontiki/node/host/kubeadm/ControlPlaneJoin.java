@@ -26,10 +26,10 @@ import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.command.ClusterStarter;
 import kontiki.node.host.machine.DirectoryTrees;
-import kontiki.node.host.plane.ApiServerMonitor;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
 import kontiki.node.host.plane.ControlPlaneRemover;
 import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.plane.KubeconfigApiServerUpdater;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -86,7 +86,7 @@ final class ControlPlaneJoin {
             .withServers(List.of("https://" + server));
     try (ApiClient api = ApiClient.connect(admin)) {
       checkNodeName(api, node.network());
-      List<String> servers = ApiServerMonitor.liveServers(api);
+      List<String> servers = KubeconfigApiServerUpdater.liveServers(api);
       ApiServerList.write(layout, servers);
       List<String> etcdEndpoints =
           servers.stream().map(ApiServerList::host).map(EtcdMembership::clientUrl).toList();

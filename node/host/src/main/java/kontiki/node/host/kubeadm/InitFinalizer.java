@@ -16,8 +16,8 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeletConfigMap;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.join.ControlPlaneFlagStore;
 import kontiki.node.host.join.DiscoveredCluster;
-import kontiki.node.host.join.SharedControlPlaneFlags;
 import kontiki.node.host.phase.InitPhase;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkModeWatcher;
@@ -119,7 +119,7 @@ final class InitFinalizer {
     if (phases.contains(InitPhase.UPLOAD_CONFIG)) {
       new BootstrapResourceWriter(api)
           .write(network, cluster.ingress(), PkiDirectory.open(cluster.layout().pki()));
-      SharedControlPlaneFlags.write(api, cluster.arguments());
+      ControlPlaneFlagStore.write(api, cluster.arguments());
       options.network().ifPresent(mode -> PodNetworkModeWatcher.write(api, mode));
       if (!options.kubeletConfig().isEmpty()) {
         KubeletConfigMap.publishCommonConfig(api, options.kubeletConfig());

@@ -29,9 +29,9 @@ import kontiki.node.host.command.ComponentFlags;
 import kontiki.node.host.command.ProxyModeFlag;
 import kontiki.node.host.command.RegistryFlags;
 import kontiki.node.host.configuration.KubeadmFile;
+import kontiki.node.host.join.ControlPlaneFlagStore;
 import kontiki.node.host.join.DiscoveredCluster;
-import kontiki.node.host.join.NodeCertificateRequester;
-import kontiki.node.host.join.SharedControlPlaneFlags;
+import kontiki.node.host.join.JoinCertificateRequester;
 import kontiki.node.host.join.TokenDiscovery;
 import kontiki.node.host.machine.NodeAddressDetector;
 import kontiki.node.host.machine.PreflightChecks;
@@ -264,7 +264,7 @@ public final class JoinCommand implements Callable<Integer> {
       ClusterSpec machine =
           proxyMode
               .applyTo(worker(directory, network))
-              .withArguments(SharedControlPlaneFlags.read(api, controlPlane));
+              .withArguments(ControlPlaneFlagStore.read(api, controlPlane));
       ClusterSpec planned =
           components.applyTo(controlPlane ? ControlPlaneJoin.planned(machine, settings) : machine);
       ClusterSpec cluster = machine.withArguments(planned.arguments());
@@ -380,8 +380,8 @@ public final class JoinCommand implements Callable<Integer> {
     PkiDirectory pki = PkiDirectory.empty(cluster.layout().pki());
     pki.trust(CertificateSet.API_SERVER, target.caPem());
     pki.trust(CertificateSet.API_SERVER_NODE, settings.kubeletClientCa());
-    NodeCertificateRequester order =
-        new NodeCertificateRequester(pki, network.node(), printer::step);
+    JoinCertificateRequester order =
+        new JoinCertificateRequester(pki, network.node(), printer::step);
     order.requestClientCertificate(bootstrapClient);
     new KubeconfigGenerator(pki, network).write(cluster);
     Path own = cluster.layout().kubeconfig(network.node() + "-kubelet");

@@ -18,7 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import kontiki.node.host.Main;
-import kontiki.node.host.bringup.ClusterBootstrapper;
+import kontiki.node.host.bringup.ClusterUpSequence;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.DataDirLayout;
@@ -117,7 +117,7 @@ public final class AotTrainCommand implements Callable<Integer> {
     Files.createDirectories(layout.cniConfiguration(node));
     spec.write(layout.spec());
     StepPrinter silentTimeline = new StepPrinter(new PrintWriter(Writer.nullWriter()));
-    PkiDirectory pki = new ClusterBootstrapper(spec, silentTimeline).prepareCredentials();
+    PkiDirectory pki = new ClusterUpSequence(spec, silentTimeline).prepareCredentials();
     ProcessTopology topology = new ProcessTopology(spec, pki);
     List<ProcessSpec> processes =
         topology.processes().stream()

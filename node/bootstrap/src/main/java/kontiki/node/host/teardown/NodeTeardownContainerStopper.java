@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * stop last within each pod. The restart policy starts the containers again when the node comes
  * back.
  */
-final class PodShutdown {
-  private static final Logger LOG = LoggerFactory.getLogger(PodShutdown.class);
+final class NodeTeardownContainerStopper {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeTeardownContainerStopper.class);
 
   /** The Kubernetes default. */
   private static final long DEFAULT_GRACE_SECONDS = 30;
@@ -48,7 +48,7 @@ final class PodShutdown {
    *
    * @param limitSeconds the longest grace period that any pod gets
    */
-  PodShutdown(CriRuntime runtime, long limitSeconds) {
+  NodeTeardownContainerStopper(CriRuntime runtime, long limitSeconds) {
     this.runtime = runtime;
     this.limitSeconds = limitSeconds;
   }
@@ -90,7 +90,7 @@ final class PodShutdown {
         container -> stop(container, secondsLeft));
     pod.stream()
         .filter(container -> sidecarIndex(container) >= 0)
-        .sorted(Comparator.comparingInt(PodShutdown::sidecarIndex).reversed())
+        .sorted(Comparator.comparingInt(NodeTeardownContainerStopper::sidecarIndex).reversed())
         .forEachOrdered(sidecar -> stop(sidecar, secondsLeft));
   }
 

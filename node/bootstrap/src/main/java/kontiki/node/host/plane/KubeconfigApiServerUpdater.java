@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * local API server is down, and switches that API server to the local etcd member once the member
  * is a voter. All work runs on the thread that calls {@link #run}.
  */
-public final class ApiServerMonitor {
-  private static final Logger LOG = LoggerFactory.getLogger(ApiServerMonitor.class);
+public final class KubeconfigApiServerUpdater {
+  private static final Logger LOG = LoggerFactory.getLogger(KubeconfigApiServerUpdater.class);
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -73,7 +73,7 @@ public final class ApiServerMonitor {
    *
    * @param onSpecChange called when local components need to restart with different flags
    */
-  public ApiServerMonitor(
+  public KubeconfigApiServerUpdater(
       ClusterSpec spec, PkiDirectory pki, InstantSource clock, Consumer<ClusterSpec> onSpecChange) {
     this.spec = spec;
     this.layout = spec.layout();

@@ -43,13 +43,13 @@ import kontiki.pki.ca.PkiDirectory;
  * Creates a cluster or restarts a stopped one. Prepares certificates, network and images in
  * parallel, starts the supervisor, and waits until every node is Ready.
  */
-public final class ClusterBootstrapper {
+public final class ClusterUpSequence {
 
   private final ClusterSpec spec;
   private final DataDirLayout layout;
   private final StepPrinter printer;
 
-  public ClusterBootstrapper(ClusterSpec spec, StepPrinter printer) {
+  public ClusterUpSequence(ClusterSpec spec, StepPrinter printer) {
     this.spec = spec;
     this.layout = spec.layout();
     this.printer = printer;

@@ -15,12 +15,12 @@ import kontiki.orchestrator.client.Resource;
  * kubeadm-config}. Control planes that join start with these flags, so that all API servers use the
  * same audit and authentication settings.
  */
-public final class SharedControlPlaneFlags {
+public final class ControlPlaneFlagStore {
   private static final String KEY = "componentArguments";
   private static final List<String> COMPONENTS =
       List.of("etcd", "apiserver", "controllers", "scheduler");
 
-  private SharedControlPlaneFlags() {}
+  private ControlPlaneFlagStore() {}
 
   public static void write(ApiClient api, ComponentArguments arguments) {
     ComponentArguments shared = ComponentArguments.NONE;

@@ -24,7 +24,7 @@ import kontiki.pki.ca.PkiDirectory;
  * Private keys are generated locally and never leave the host. The cluster garbage-collects an
  * abandoned CSR, and the next attempt uses a new key.
  */
-public final class NodeCertificateRequester {
+public final class JoinCertificateRequester {
   private static final String GROUP = "system:nodes";
   private static final String USER_PREFIX = "system:node:";
 
@@ -47,7 +47,7 @@ public final class NodeCertificateRequester {
    * @param pki the directory in which the certificates are installed
    * @param progress receives a message when an administrator has to act
    */
-  public NodeCertificateRequester(PkiDirectory pki, String node, Consumer<String> progress) {
+  public JoinCertificateRequester(PkiDirectory pki, String node, Consumer<String> progress) {
     this.pki = pki;
     this.node = node;
     this.progress = progress;

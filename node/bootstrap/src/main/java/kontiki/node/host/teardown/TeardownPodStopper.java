@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
  * Stops every pod of one container runtime, gracefully first. Failures are left to the forced
  * cleanup that follows, so an unhealthy runtime never aborts a teardown.
  */
-final class SandboxStopper implements Runnable {
+final class TeardownPodStopper implements Runnable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(SandboxStopper.class);
+  private static final Logger LOG = LoggerFactory.getLogger(TeardownPodStopper.class);
 
   private final Path socket;
   private final Set<String> sandboxes = new ConcurrentSkipListSet<>();
@@ -27,7 +27,7 @@ final class SandboxStopper implements Runnable {
   private final long graceLimitSeconds;
   private final Consumer<String> progress;
 
-  SandboxStopper(Path socket, long graceLimitSeconds, Consumer<String> progress) {
+  TeardownPodStopper(Path socket, long graceLimitSeconds, Consumer<String> progress) {
     this.socket = socket;
     this.graceLimitSeconds = graceLimitSeconds;
     this.progress = progress;
@@ -36,7 +36,7 @@ final class SandboxStopper implements Runnable {
   @Override
   public void run() {
     try (CriClient runtime = CriClient.open(socket)) {
-      new PodShutdown(runtime, graceLimitSeconds).run(progress);
+      new NodeTeardownContainerStopper(runtime, graceLimitSeconds).run(progress);
       List<PodSandbox> pods = runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance());
       List<Thread> threads =
           pods.stream()

@@ -6,10 +6,10 @@ import java.io.IOException;
  * Thrown when this host has started but is still waiting for an API server or an etcd quorum on
  * other hosts.
  */
-public final class ApiServerTimeoutException extends IOException {
+public final class ControlPlaneWaitException extends IOException {
   private static final long serialVersionUID = 1;
 
-  ApiServerTimeoutException(String message) {
+  ControlPlaneWaitException(String message) {
     super(message);
   }
 }

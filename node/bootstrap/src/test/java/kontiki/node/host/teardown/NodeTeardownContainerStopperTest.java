@@ -17,7 +17,7 @@ import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.kubelet.runtime.CriLabels;
 import org.junit.jupiter.api.Test;
 
-class PodShutdownTest {
+class NodeTeardownContainerStopperTest {
   @Test
   void runsHttpGetHookBeforeStoppingContainer() throws IOException {
     FakeRuntime runtime = new FakeRuntime(InstantSource.system());
@@ -36,7 +36,7 @@ class PodShutdownTest {
         });
     pod.start();
     try {
-      new PodShutdown(runtime, 30).run(_ -> {});
+      new NodeTeardownContainerStopper(runtime, 30).run(_ -> {});
     } finally {
       pod.stop(0);
     }
