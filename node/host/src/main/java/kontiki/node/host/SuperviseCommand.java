@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.images.RuntimeConfigSync;
 import kontiki.node.host.join.CsrCertificateRenewer;
@@ -44,7 +44,7 @@ public final class SuperviseCommand implements Callable<Integer> {
       required = true,
       paramLabel = "DIR",
       description = "The data directory.")
-  private Path dataDirectory = DataDirLayout.DEFAULT_ROOT;
+  private Path dataDirectory = ClusterDataDirLayout.DEFAULT_ROOT;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -52,7 +52,8 @@ public final class SuperviseCommand implements Callable<Integer> {
       throw new IOException(
           "no start signal on standard input: start the cluster with 'kontiki up'");
     }
-    DataDirLayout layout = new DataDirLayout(dataDirectory.toAbsolutePath().normalize());
+    ClusterDataDirLayout layout =
+        new ClusterDataDirLayout(dataDirectory.toAbsolutePath().normalize());
     ClusterSpec spec =
         ClusterSpec.read(layout.spec())
             .orElseThrow(() ->

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import kontiki.node.host.Main;
-import kontiki.node.host.cluster.BootstrapResourceWriter;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.IngressConfig;
+import kontiki.node.host.cluster.ExternalTrafficSettings;
 import kontiki.node.host.cluster.KubeadmConfigMap;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.KubeletConfigMap;
 import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.NodeJoinResourceWriter;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.join.CsrCertificateRenewer;
 import kontiki.node.host.join.DiscoveredCluster;
@@ -78,9 +78,11 @@ class NodeJoinTest {
     String admin = cluster.adminKubeconfig().toString();
     String server = KubeConfig.load(cluster.adminKubeconfig()).connection().server().getAuthority();
     try (ApiClient api = cluster.admin()) {
-      new BootstrapResourceWriter(api).write(site(server), IngressConfig.NONE, cluster.pki());
+      new NodeJoinResourceWriter(api)
+          .write(site(server), ExternalTrafficSettings.NONE, cluster.pki());
       KubeletConfigMap.publishCommonConfig(api, "for all");
-      new BootstrapResourceWriter(api).write(site(server), IngressConfig.NONE, cluster.pki());
+      new NodeJoinResourceWriter(api)
+          .write(site(server), ExternalTrafficSettings.NONE, cluster.pki());
     }
     String[] words =
         run("token", "create", "--print-join-command", "--kubeconfig", admin).split(" ");
@@ -89,7 +91,7 @@ class NodeJoinTest {
     List<String> pins = List.of(words[6]);
     assertThat(run("token", "list", "--kubeconfig", admin))
         .containsPattern(token.text() + "   23h   \\S+Z   authentication,signing   <none> ")
-        .endsWith(BootstrapResourceWriter.BOOTSTRAP_GROUP);
+        .endsWith(NodeJoinResourceWriter.BOOTSTRAP_GROUP);
 
     BootstrapToken mistyped = BootstrapToken.parse(token.id() + ".aaaaaaaaaaaaaaaa");
     assertThatThrownBy(() -> new TokenDiscovery(server, mistyped, pins).discover())
@@ -146,7 +148,8 @@ class NodeJoinTest {
     String[] words;
     Secret owner;
     try (ApiClient api = cluster.admin()) {
-      new BootstrapResourceWriter(api).write(site(server), IngressConfig.NONE, cluster.pki());
+      new NodeJoinResourceWriter(api)
+          .write(site(server), ExternalTrafficSettings.NONE, cluster.pki());
       owner =
           api.resource(Secret.class)
               .inNamespace("kube-system")
@@ -159,7 +162,7 @@ class NodeJoinTest {
                           List.of(),
                           Optional.of(Instant.now().plus(Duration.ofHours(2))))
                       .toSecret());
-      new BootstrapResourceWriter(api)
+      new NodeJoinResourceWriter(api)
           .uploadCertificates(
               ControlPlaneCertBundle.encrypt(ControlPlaneCertBundle.read(cluster.pki()), key),
               owner);
@@ -180,7 +183,7 @@ class NodeJoinTest {
     try (ApiClient newcomer = ApiClient.connect(target.bootstrapKubeconfig(token, server));
         ApiClient admin = cluster.admin()) {
       Resource<Secret> secrets = newcomer.resource(Secret.class).inNamespace("kube-system");
-      Secret shared = secrets.get(BootstrapResourceWriter.CERTS_SECRET);
+      Secret shared = secrets.get(NodeJoinResourceWriter.CERTS_SECRET);
       assertThat(ControlPlaneCertBundle.decrypt(shared.getData(), key))
           .containsAllEntriesOf(ControlPlaneCertBundle.read(cluster.pki()));
       assertThatThrownBy(() -> secrets.get(owner.getMetadata().getName()))
@@ -193,7 +196,7 @@ class NodeJoinTest {
       assertThat(
               ConditionPoller.until(
                   Duration.ofMinutes(2),
-                  () -> secrets.find(BootstrapResourceWriter.CERTS_SECRET).isEmpty()))
+                  () -> secrets.find(NodeJoinResourceWriter.CERTS_SECRET).isEmpty()))
           .isTrue();
     }
   }

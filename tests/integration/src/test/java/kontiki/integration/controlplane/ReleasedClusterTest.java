@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import kontiki.node.host.Main;
 import kontiki.node.host.backup.ClusterBackup;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.EtcdProcess;
@@ -138,7 +138,7 @@ class ReleasedClusterTest {
         new ProcessBuilder("tar", "xzf", archive.toString(), "-C", data.toString()).start();
     assertThat(tar.errorReader().lines()).isEmpty();
     assertThat(tar.waitFor()).isZero();
-    return relocate(ClusterSpec.read(new DataDirLayout(data).spec()).orElseThrow());
+    return relocate(ClusterSpec.read(new ClusterDataDirLayout(data).spec()).orElseThrow());
   }
 
   private ClusterSpec relocate(ClusterSpec spec) {
@@ -157,10 +157,10 @@ class ReleasedClusterTest {
 
   /** Runs the check against a datastore member and an API server on the cluster's data. */
   private void serve(ClusterSpec spec, ThrowingConsumer<TestClient> check) throws Throwable {
-    DataDirLayout layout = spec.layout();
+    ClusterDataDirLayout layout = spec.layout();
     Files.createDirectories(layout.pki());
     SecretEncryptionKeys.ensure(spec);
-    String peerUrl = "https://127.0.0.1:" + NetworkDefaults.peerPort(1);
+    String peerUrl = "https://127.0.0.1:" + ClusterNetworkDefaults.peerPort(1);
     List<String> flags =
         new ArrayList<>(
             SingleMemberFlags.flags(layout.store(SingleMemberFlags.NAME), pki, peerUrl));

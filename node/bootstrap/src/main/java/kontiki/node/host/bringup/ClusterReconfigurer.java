@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.Release;
 import kontiki.node.host.firewall.FirewallAdvice;
@@ -77,10 +77,10 @@ public final class ClusterReconfigurer {
   }
 
   private void apply(ClusterSpec from, ClusterSpec to) throws IOException, InterruptedException {
-    DataDirLayout layout = to.layout();
+    ClusterDataDirLayout layout = to.layout();
     List<ComponentReport> before = SupervisorStateFile.read(layout.state());
     to.write(layout.spec());
-    to.write(DataDirLayout.ACTIVE_SPEC);
+    to.write(ClusterDataDirLayout.ACTIVE_SPEC);
     if (from.outbound() != to.outbound()) {
       OutboundAccess.apply(to);
       IptablesFirewall.allow(to);
@@ -108,7 +108,8 @@ public final class ClusterReconfigurer {
     return reports.stream().filter(report -> report.processName().equals(plan.name()));
   }
 
-  private static void awaitHealthy(DataDirLayout layout, ProcessSpec plan, int restartsBefore)
+  private static void awaitHealthy(
+      ClusterDataDirLayout layout, ProcessSpec plan, int restartsBefore)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {

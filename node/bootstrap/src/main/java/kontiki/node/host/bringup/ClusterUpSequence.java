@@ -15,12 +15,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.CertificatePlanner;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
 import kontiki.node.host.cluster.LocalNode;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
@@ -46,7 +46,7 @@ import kontiki.pki.ca.PkiDirectory;
 public final class ClusterUpSequence {
 
   private final ClusterSpec spec;
-  private final DataDirLayout layout;
+  private final ClusterDataDirLayout layout;
   private final StepPrinter printer;
 
   public ClusterUpSequence(ClusterSpec spec, StepPrinter printer) {
@@ -74,10 +74,10 @@ public final class ClusterUpSequence {
   public void run(NotReadyHandler notReady) throws IOException, InterruptedException {
     Files.createDirectories(layout.temporary());
     Files.createDirectories(layout.logs());
-    Files.createDirectories(Objects.requireNonNull(DataDirLayout.ACTIVE_SPEC.getParent()));
+    Files.createDirectories(Objects.requireNonNull(ClusterDataDirLayout.ACTIVE_SPEC.getParent()));
     boolean isNew = !Files.exists(layout.spec());
     spec.write(layout.spec());
-    spec.write(DataDirLayout.ACTIVE_SPEC);
+    spec.write(ClusterDataDirLayout.ACTIVE_SPEC);
     if (!isNew && !NodeBridgeNetwork.isComplete(spec)) {
       cleanUpLeftovers();
     }
@@ -213,7 +213,7 @@ public final class ClusterUpSequence {
                 + ", services "
                 + networkSpec.serviceCidr()
             : "network is built: bridge "
-                + NetworkDefaults.BRIDGE
+                + ClusterNetworkDefaults.BRIDGE
                 + ", nodes "
                 + String.join(", ", spec.localNodes().stream().map(LocalNode::name).toList())
                 + (spec.outbound() ? ", with outbound access" : ", isolated"));
@@ -246,7 +246,7 @@ public final class ClusterUpSequence {
     Path file = UserKubeconfig.locate();
     ClusterSpec withFile = spec.withKubeconfig(file);
     withFile.write(layout.spec());
-    withFile.write(DataDirLayout.ACTIVE_SPEC);
+    withFile.write(ClusterDataDirLayout.ACTIVE_SPEC);
     new UserKubeconfig(file).merge(new KubeconfigGenerator(pki, spec.network()).admin());
     printer.step("context " + KubeconfigGenerator.CONTEXT + " is in " + file);
   }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
-import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.machine.DirectoryTrees;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostLock implements AutoCloseable {
 
-  private static final Path FILE = DataDirLayout.HOST_LOCK;
+  private static final Path FILE = ClusterDataDirLayout.HOST_LOCK;
   private static final Path DIRECTORY = Objects.requireNonNull(FILE.getParent());
 
   private final FileChannel channel;
@@ -58,7 +58,7 @@ public final class HostLock implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    if (!Files.exists(DataDirLayout.ACTIVE_SPEC)) {
+    if (!Files.exists(ClusterDataDirLayout.ACTIVE_SPEC)) {
       Files.deleteIfExists(FILE);
       if (Files.isDirectory(DIRECTORY) && DirectoryTrees.isEmpty(DIRECTORY)) {
         Files.delete(DIRECTORY);

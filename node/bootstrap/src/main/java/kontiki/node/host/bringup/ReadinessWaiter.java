@@ -14,12 +14,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import kontiki.node.host.cluster.ApiServerList;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.cluster.SavedApiServerAddresses;
 import kontiki.node.host.images.BuiltInImageImporter;
 import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.machine.ContainerdSetup;
@@ -50,7 +50,7 @@ final class ReadinessWaiter {
   private static final int SUPERVISOR_MISSED_LIMIT = 3;
 
   private final ClusterSpec spec;
-  private final DataDirLayout layout;
+  private final ClusterDataDirLayout layout;
   private final PkiDirectory pki;
   private final StepPrinter printer;
   private final Set<String> healthyComponents = new HashSet<>();
@@ -108,7 +108,7 @@ final class ReadinessWaiter {
   private boolean isWaitingForOtherHosts() throws IOException {
     return !apiServerResponded
         && spec.network().isHostNode()
-        && (!spec.hasControlPlane() || ApiServerList.read(spec).size() > 1);
+        && (!spec.hasControlPlane() || SavedApiServerAddresses.read(spec).size() > 1);
   }
 
   /** Returns the kubeconfig for reading Nodes: the admin's, or the kubelet's on a worker. */

@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import kontiki.kvstore.api.pb.Member;
-import kontiki.node.host.cluster.ApiServerList;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.cluster.SavedApiServerAddresses;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.KubeConfig;
@@ -38,15 +38,15 @@ public final class ControlPlaneRemover {
 
   /** Returns the etcd client URLs of all known control planes, with the local one last. */
   private List<String> etcdEndpoints() throws IOException {
-    return ApiServerList.read(spec).reversed().stream()
-        .map(ApiServerList::host)
+    return SavedApiServerAddresses.read(spec).reversed().stream()
+        .map(SavedApiServerAddresses::host)
         .map(EtcdMembership::clientUrl)
         .toList();
   }
 
   /** Returns whether this host knows of other control planes. Reads only local files. */
   public boolean hasOthers() throws IOException {
-    return spec.joined().isPresent() || ApiServerList.read(spec).size() > 1;
+    return spec.joined().isPresent() || SavedApiServerAddresses.read(spec).size() > 1;
   }
 
   /**
@@ -66,7 +66,7 @@ public final class ControlPlaneRemover {
    */
   public KubeConfig kubeconfigForOthers() throws IOException {
     List<String> others =
-        ApiServerList.read(spec).stream()
+        SavedApiServerAddresses.read(spec).stream()
             .filter(server -> !server.equals(spec.network().server()))
             .map(server -> "https://" + server)
             .toList();

@@ -24,9 +24,9 @@ import kontiki.kvstore.api.pb.MemberListRequest;
 import kontiki.kvstore.api.pb.MemberPromoteRequest;
 import kontiki.kvstore.api.pb.MemberRemoveRequest;
 import kontiki.kvstore.api.pb.MemberUpdateRequest;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.EtcdJoinState;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.pki.ca.CertificateSet;
@@ -74,12 +74,12 @@ public final class EtcdMembership implements AutoCloseable {
 
   /** Returns the client URL of the member on a host. */
   public static String clientUrl(String address) {
-    return "https://" + IpAddresses.withPort(address, NetworkDefaults.clientPort(1));
+    return "https://" + IpAddresses.withPort(address, ClusterNetworkDefaults.clientPort(1));
   }
 
   /** Returns the peer URL of the member on a host. */
   public static String peerUrl(String address) {
-    return "https://" + IpAddresses.withPort(address, NetworkDefaults.peerPort(1));
+    return "https://" + IpAddresses.withPort(address, ClusterNetworkDefaults.peerPort(1));
   }
 
   /**
@@ -90,7 +90,7 @@ public final class EtcdMembership implements AutoCloseable {
     return spec.joined()
         .flatMap(EtcdJoinState::voterEndpoint)
         .map(List::of)
-        .orElseGet(() -> NetworkDefaults.etcdEndpoints(spec.members()));
+        .orElseGet(() -> ClusterNetworkDefaults.etcdEndpoints(spec.members()));
   }
 
   private static KvClient open(List<String> urls, PkiDirectory pki) {

@@ -9,12 +9,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import kontiki.node.host.cluster.ApiServerList;
 import kontiki.node.host.cluster.CertificatePlanner;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.EtcdJoinState;
 import kontiki.node.host.cluster.KubeconfigGenerator;
+import kontiki.node.host.cluster.SavedApiServerAddresses;
 import kontiki.node.host.machine.ApiServerRedirect;
 import kontiki.node.host.supervise.PlannedRestartMarker;
 import kontiki.orchestrator.api.tree.Json;
@@ -57,7 +57,7 @@ public final class KubeconfigApiServerUpdater {
       "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
           + "?labelSelector=kubernetes.io%2Fservice-name%3Dkubernetes";
 
-  private final DataDirLayout layout;
+  private final ClusterDataDirLayout layout;
   private final PkiDirectory pki;
   private final InstantSource clock;
   private final Consumer<ClusterSpec> onSpecChange;
@@ -131,7 +131,7 @@ public final class KubeconfigApiServerUpdater {
    * is not ready.
    */
   private void updateRedirect(ApiClient api, ApiClient local) throws IOException {
-    if (ApiServerList.read(spec).size() < 2) {
+    if (SavedApiServerAddresses.read(spec).size() < 2) {
       redirect.redirectTo(Optional.empty());
       return;
     }
@@ -160,20 +160,20 @@ public final class KubeconfigApiServerUpdater {
     if (!responded) {
       return;
     }
-    String host = ApiServerList.host(URI.create(api.server()).getAuthority());
+    String host = SavedApiServerAddresses.host(URI.create(api.server()).getAuthority());
     redirect.redirectTo(host.startsWith("127.") ? Optional.empty() : Optional.of(host));
   }
 
   /** Returns the host of another API server that is ready. */
   private Optional<String> findOtherReadyServer() throws IOException {
     KubeConfig admin = new KubeconfigGenerator(pki, spec.network()).admin();
-    for (String server : ApiServerList.read(spec)) {
+    for (String server : SavedApiServerAddresses.read(spec)) {
       if (server.equals(spec.network().server())) {
         continue;
       }
       try (ApiClient item = ApiClient.connect(admin.withServers(List.of("https://" + server)))) {
         if (isReady(item)) {
-          return Optional.of(ApiServerList.host(server));
+          return Optional.of(SavedApiServerAddresses.host(server));
         }
       }
     }
@@ -215,7 +215,7 @@ public final class KubeconfigApiServerUpdater {
               .orElse(spec)
               .withJoined(new EtcdJoinState(store.get().initialCluster(), Optional.empty()));
       spec.write(layout.spec());
-      spec.write(DataDirLayout.ACTIVE_SPEC);
+      spec.write(ClusterDataDirLayout.ACTIVE_SPEC);
       onSpecChange.accept(spec);
     }
   }
@@ -241,7 +241,7 @@ public final class KubeconfigApiServerUpdater {
       LOG.info("adopted Secret encryption keys changed by another control plane");
     }
     List<String> servers = liveServers(api);
-    if (!servers.isEmpty() && ApiServerList.write(layout, servers)) {
+    if (!servers.isEmpty() && SavedApiServerAddresses.write(layout, servers)) {
       LOG.info("API servers: {}", String.join(", ", servers));
       if (spec.hasControlPlane()) {
         PkiDirectory.create(layout.pki(), CertificatePlanner.plan(spec), clock);

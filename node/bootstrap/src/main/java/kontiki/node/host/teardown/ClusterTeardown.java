@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.ProgramName;
@@ -41,7 +41,7 @@ public final class ClusterTeardown {
   private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
 
   private final ClusterSpec spec;
-  private final DataDirLayout layout;
+  private final ClusterDataDirLayout layout;
   private final ClusterProcessFinder processes;
   private final Consumer<String> progress;
 
@@ -216,7 +216,7 @@ public final class ClusterTeardown {
       removeDataDirectory();
     }
     Files.deleteIfExists(SystemdServiceControl.PID_FILE);
-    Files.deleteIfExists(DataDirLayout.ACTIVE_SPEC);
+    Files.deleteIfExists(ClusterDataDirLayout.ACTIVE_SPEC);
     progress.accept(
         keepData
             ? "objects, volumes and images kept in " + layout.root()

@@ -13,8 +13,8 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.DirectoryTrees;
 
@@ -30,7 +30,7 @@ final class RuntimeLeftoverCleanup {
   private RuntimeLeftoverCleanup() {}
 
   /** Returns the IDs of the sandboxes for which a runtime has files. */
-  static List<String> sandboxes(DataDirLayout layout, String node) throws IOException {
+  static List<String> sandboxes(ClusterDataDirLayout layout, String node) throws IOException {
     Path directory =
         layout.runtimeDirectory(node).resolve("root/io.containerd.grpc.v1.cri/sandboxes");
     List<String> sandboxes = new ArrayList<>();

@@ -19,15 +19,17 @@ public final class CertificatePlanner {
     List<String> sans = new ArrayList<>(network.addresses());
     sans.addAll(network.extraSans());
     if (!network.endpoint().isEmpty()) {
-      sans.add(ApiServerList.host(network.endpoint()));
+      sans.add(SavedApiServerAddresses.host(network.endpoint()));
     }
     if (network.isHostNode()) {
-      ApiServerList.read(spec).forEach(server -> sans.add(ApiServerList.host(server)));
+      SavedApiServerAddresses.read(spec)
+          .forEach(server -> sans.add(SavedApiServerAddresses.host(server)));
     }
     List<String> memberSans = network.isHostNode() ? List.of(network.address()) : List.of();
     return new ClusterPlan(
         spec.memberNumbers()
-            .map(number -> new ClusterPlan.Member(NetworkDefaults.memberName(number), memberSans))
+            .map(number ->
+                new ClusterPlan.Member(ClusterNetworkDefaults.memberName(number), memberSans))
             .toList(),
         spec.localNodes().stream()
             .map(node -> new ClusterPlan.NodePlan(node.name(), spec.addresses(node)))

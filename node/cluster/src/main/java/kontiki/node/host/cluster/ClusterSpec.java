@@ -39,7 +39,7 @@ public record ClusterSpec(
     ProcessMode processes,
     Optional<Path> kubeconfig,
     NetworkSpec network,
-    IngressConfig ingress,
+    ExternalTrafficSettings ingress,
     Optional<EtcdJoinState> joined,
     ProxyMode proxyMode,
     boolean outbound,
@@ -64,7 +64,7 @@ public record ClusterSpec(
       ProcessMode processes,
       Optional<Path> kubeconfig,
       NetworkSpec network,
-      IngressConfig ingress,
+      ExternalTrafficSettings ingress,
       Optional<EtcdJoinState> joined,
       ProxyMode proxyMode) {
     this(
@@ -93,7 +93,7 @@ public record ClusterSpec(
       ProcessMode processes,
       Optional<Path> kubeconfig,
       NetworkSpec network,
-      IngressConfig ingress,
+      ExternalTrafficSettings ingress,
       Optional<EtcdJoinState> joined) {
     this(
         id,
@@ -127,7 +127,7 @@ public record ClusterSpec(
         processes,
         kubeconfig,
         NetworkSpec.DEVELOPMENT,
-        IngressConfig.DEVELOPMENT,
+        ExternalTrafficSettings.DEVELOPMENT,
         Optional.empty());
   }
 
@@ -153,7 +153,7 @@ public record ClusterSpec(
         processes,
         kubeconfig,
         network,
-        IngressConfig.NONE,
+        ExternalTrafficSettings.NONE,
         Optional.empty());
   }
 
@@ -164,9 +164,9 @@ public record ClusterSpec(
         : IntStream.rangeClosed(1, nodes)
             .mapToObj(one ->
                 new LocalNode(
-                    NetworkDefaults.nodeName(one),
-                    NetworkDefaults.inFamily(
-                        network.families().getFirst(), NetworkDefaults.nodeAddress(one))))
+                    ClusterNetworkDefaults.nodeName(one),
+                    ClusterNetworkDefaults.inFamily(
+                        network.families().getFirst(), ClusterNetworkDefaults.nodeAddress(one))))
             .toList();
   }
 
@@ -175,7 +175,7 @@ public record ClusterSpec(
     return network.isHostNode()
         ? network.addresses()
         : network.families().stream()
-            .map(family -> NetworkDefaults.inFamily(family, node.address()))
+            .map(family -> ClusterNetworkDefaults.inFamily(family, node.address()))
             .toList();
   }
 
@@ -187,18 +187,21 @@ public record ClusterSpec(
   /** Returns all ports that the cluster needs on the host's addresses. */
   public List<Integer> ports() {
     if (!network.isHostNode()) {
-      return NetworkDefaults.hostPorts(members);
+      return ClusterNetworkDefaults.hostPorts(members);
     }
     List<Integer> ports =
-        new ArrayList<>(List.of(NetworkDefaults.KUBELET_PORT, NetworkDefaults.PROXY_PORT));
+        new ArrayList<>(
+            List.of(ClusterNetworkDefaults.KUBELET_PORT, ClusterNetworkDefaults.PROXY_PORT));
     if (ingress.gateway()) {
       ports.addAll(
           List.of(
-              NetworkDefaults.HTTP_PORT, NetworkDefaults.HTTPS_PORT, NetworkDefaults.GATEWAY_PORT));
+              ClusterNetworkDefaults.HTTP_PORT,
+              ClusterNetworkDefaults.HTTPS_PORT,
+              ClusterNetworkDefaults.GATEWAY_PORT));
     }
     if (hasControlPlane()) {
-      ports.addAll(NetworkDefaults.hostPorts(members));
-      ports.remove((Integer) NetworkDefaults.API_PORT);
+      ports.addAll(ClusterNetworkDefaults.hostPorts(members));
+      ports.remove((Integer) ClusterNetworkDefaults.API_PORT);
       ports.add(network.serverPort());
     }
     return ports;
@@ -213,8 +216,8 @@ public record ClusterSpec(
     return IntStream.rangeClosed(1, members).boxed();
   }
 
-  public DataDirLayout layout() {
-    return new DataDirLayout(dataDirectory);
+  public ClusterDataDirLayout layout() {
+    return new ClusterDataDirLayout(dataDirectory);
   }
 
   public ClusterSpec withKubeconfig(Path file) {
@@ -278,7 +281,7 @@ public record ClusterSpec(
 
   private ClusterSpec with(
       ProcessMode processMode,
-      IngressConfig newIngress,
+      ExternalTrafficSettings newIngress,
       Optional<EtcdJoinState> store,
       ProxyMode mode) {
     return new ClusterSpec(
@@ -334,11 +337,13 @@ public record ClusterSpec(
               network == null
                   ? IpFamilyMode.of(json.string(IP_FAMILY, "")).network()
                   : NetworkSpec.of(network),
-              new IngressConfig(
+              new ExternalTrafficSettings(
                   json.bool("gateway"),
                   json.string(
                       "loadBalancerPool",
-                      network == null ? IngressConfig.DEVELOPMENT.loadBalancerPool() : "")),
+                      network == null
+                          ? ExternalTrafficSettings.DEVELOPMENT.loadBalancerPool()
+                          : "")),
               Optional.ofNullable(json.object("joined")).map(EtcdJoinState::of),
               ProxyMode.of(json.string(PROXY_MODE, ProxyMode.NFTABLES.flagValue())),
               json.bool("outbound"),

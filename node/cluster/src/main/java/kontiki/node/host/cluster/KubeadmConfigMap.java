@@ -45,7 +45,7 @@ public record KubeadmConfigMap(
   private static final String NODE_CA_KEY = "node-ca.crt";
 
   static KubeadmConfigMap of(
-      NetworkSpec network, IngressConfig ingress, String kubeletClientCa, String nodeCa) {
+      NetworkSpec network, ExternalTrafficSettings ingress, String kubeletClientCa, String nodeCa) {
     return new KubeadmConfigMap(
         network.podCidr(),
         network.serviceCidr(),

@@ -36,8 +36,9 @@ public final class KubeconfigGenerator {
 
   /** Writes the kubeconfigs of all components and of the administrator. */
   public void write(ClusterSpec spec) throws IOException {
-    DataDirLayout layout = spec.layout();
-    List<String> servers = network.isHostNode() ? urls(ApiServerList.read(spec)) : List.of();
+    ClusterDataDirLayout layout = spec.layout();
+    List<String> servers =
+        network.isHostNode() ? urls(SavedApiServerAddresses.read(spec)) : List.of();
     for (LocalNode place : spec.localNodes()) {
       String node = place.name();
       writeFile(layout.kubeconfig(node + "-kubelet"), kubelet(node), servers);

@@ -59,15 +59,15 @@ public record NetworkSpec(
 
   /** Returns the spec that {@code up} uses for these IP families. */
   static NetworkSpec development(List<IpFamily> families) {
-    List<String> hostAddresses = families.stream().map(NetworkDefaults::hostIp).toList();
+    List<String> hostAddresses = families.stream().map(ClusterNetworkDefaults::hostIp).toList();
     return new NetworkSpec(
         "",
         hostAddresses.getFirst(),
-        IpAddresses.withPort(hostAddresses.getFirst(), NetworkDefaults.API_PORT),
+        IpAddresses.withPort(hostAddresses.getFirst(), ClusterNetworkDefaults.API_PORT),
         List.of(),
-        families.stream().map(NetworkDefaults::podCidr).collect(Collectors.joining(",")),
-        families.stream().map(NetworkDefaults::serviceCidr).collect(Collectors.joining(",")),
-        NetworkDefaults.DOMAIN,
+        families.stream().map(ClusterNetworkDefaults::podCidr).collect(Collectors.joining(",")),
+        families.stream().map(ClusterNetworkDefaults::serviceCidr).collect(Collectors.joining(",")),
+        ClusterNetworkDefaults.DOMAIN,
         "",
         secondaryAddress(hostAddresses));
   }
@@ -130,7 +130,7 @@ public record NetworkSpec(
       return List.of(
           "'" + node + "' is not a valid node name: choose another one with --node-name");
     }
-    return CidrValidator.problem(this).stream().toList();
+    return ClusterCidrConflictCheck.problem(this).stream().toList();
   }
 
   JsonObject toJson() {

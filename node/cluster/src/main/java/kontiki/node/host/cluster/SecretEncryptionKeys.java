@@ -92,7 +92,7 @@ public record SecretEncryptionKeys(List<Key> keys, boolean isUnencrypted) {
     if (!Files.exists(file)) {
       boolean isNew =
           spec.joined().isEmpty()
-              && !Files.exists(spec.layout().store(NetworkDefaults.memberName(1)));
+              && !Files.exists(spec.layout().store(ClusterNetworkDefaults.memberName(1)));
       (isNew ? NONE.withNewKey().withNewestFirst() : NONE).write(file);
     }
   }

@@ -59,7 +59,7 @@ class NetworkSpecTest {
   @Test
   void apiServerAndDnsUseFirstAndTenthAddress() {
     assertThat(NetworkSpec.DEVELOPMENT.kubernetesAddress()).isEqualTo("10.96.0.1");
-    assertThat(NetworkSpec.DEVELOPMENT.dnsAddress()).isEqualTo(NetworkDefaults.DNS);
+    assertThat(NetworkSpec.DEVELOPMENT.dnsAddress()).isEqualTo(ClusterNetworkDefaults.DNS);
     assertThat(site("n1", "10.1.0.0/16", "250.0.0.0/16").dnsAddress()).isEqualTo("250.0.0.10");
     assertThat(site("n1", "fd00:1::/56", "fd00:2::/112").dnsAddress()).isEqualTo("fd00:2::a");
   }
@@ -80,7 +80,7 @@ class NetworkSpecTest {
             ProcessMode.SHARED,
             Optional.empty(),
             network,
-            IngressConfig.development(network.families()),
+            ExternalTrafficSettings.development(network.families()),
             Optional.empty());
     assertRoundTrips(spec);
     assertThat(spec.addresses(spec.localNodes().getLast()))

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.machine.ContainerdSetup;
@@ -52,7 +52,7 @@ final class ClusterChecks {
   }
 
   CheckResult components() throws IOException {
-    DataDirLayout layout = spec.layout();
+    ClusterDataDirLayout layout = spec.layout();
     if (SupervisorStateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive).isEmpty()) {
       return CheckResult.fail("the supervisor is not running", ProgramName.NAME + " up");
     }

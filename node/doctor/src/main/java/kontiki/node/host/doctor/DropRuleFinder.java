@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.proxy.network.PodNetwork;
@@ -65,7 +65,7 @@ final class DropRuleFinder {
       suspects.add(new CheckResult(Status.FAIL, advice.problem(), advice.commands()));
     }
     List<String> names = new ArrayList<>(HostContext.cidrs(spec).keySet());
-    names.add(spec.network().isHostNode() ? PodNetwork.BRIDGE : NetworkDefaults.HOST_LINK);
+    names.add(spec.network().isHostNode() ? PodNetwork.BRIDGE : ClusterNetworkDefaults.HOST_LINK);
     for (String line : CommandRunner.run("nft", "list", "tables").lines().toList()) {
       String table = line.replaceFirst("^table ", "");
       if (table.matches("\\w+ [\\w.-]+") && !SKIPPED_TABLE.matcher(table).matches()) {

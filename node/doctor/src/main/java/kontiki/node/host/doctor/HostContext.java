@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.ProgramName;
@@ -52,7 +52,9 @@ record HostContext(ClusterSpec spec, boolean exists, boolean isRunning, boolean 
     List.of(network.podCidr().split(",")).forEach(cidr -> cidrs.put(cidr, "pod"));
     List.of(network.serviceCidr().split(",")).forEach(cidr -> cidrs.put(cidr, "Service"));
     if (!network.isHostNode()) {
-      network.families().forEach(family -> cidrs.put(NetworkDefaults.nodeCidr(family), "node"));
+      network
+          .families()
+          .forEach(family -> cidrs.put(ClusterNetworkDefaults.nodeCidr(family), "node"));
     }
     return cidrs;
   }

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.LocalNode;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.firewall.FirewallAdvice;
@@ -34,7 +34,7 @@ final class HostNetworkChecks {
   private static final int SHORTEST_PREFIX = 8;
 
   private static final Pattern OWN_LINK =
-      Pattern.compile(NetworkDefaults.HOST_LINK + "|" + PodNetwork.BRIDGE + "|kontiki.*");
+      Pattern.compile(ClusterNetworkDefaults.HOST_LINK + "|" + PodNetwork.BRIDGE + "|kontiki.*");
 
   private static final String SUPERVISOR_LOG =
       "the supervisor repairs this within 5 s; if it does not, read ";

@@ -17,9 +17,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.proxy.peers.NodeConnectivityProber;
 import kontiki.node.proxy.peers.PeerNode;
 import kontiki.node.proxy.peers.PeerReachability;
@@ -147,7 +147,7 @@ public final class ConnectivityCollector {
       throws IOException {
     InetSocketAddress address =
         new InetSocketAddress(
-            InetAddress.ofLiteral(node.peer.address()), NetworkDefaults.PROXY_PORT);
+            InetAddress.ofLiteral(node.peer.address()), ClusterNetworkDefaults.PROXY_PORT);
     try {
       Reach.Answer response =
           Reach.ask(

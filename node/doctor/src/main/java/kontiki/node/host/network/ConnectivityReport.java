@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.proxy.peers.PeerNode;
 import kontiki.node.proxy.peers.PeerReachability;
@@ -140,7 +140,7 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
         + " at "
         + failure.to().address()
         + ":"
-        + NetworkDefaults.PROXY_PORT
+        + ClusterNetworkDefaults.PROXY_PORT
         + " since "
         + first.since().truncatedTo(ChronoUnit.SECONDS)
         + ": "

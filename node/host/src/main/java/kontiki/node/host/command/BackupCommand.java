@@ -16,8 +16,8 @@ import kontiki.node.host.Main;
 import kontiki.node.host.backup.ClusterBackup;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.DirectoryTrees;
@@ -217,7 +217,7 @@ public final class BackupCommand extends GroupCommand {
       char[] passphrase = readPassphrase(phrase, false);
       Files.createDirectories(directory);
       Path stagingDirectory = Files.createTempDirectory(directory, "restore");
-      DataDirLayout newLayout = new DataDirLayout(directory);
+      ClusterDataDirLayout newLayout = new ClusterDataDirLayout(directory);
       boolean isComplete = false;
       try {
         ClusterBackup.Content content = ClusterBackup.read(file, passphrase, stagingDirectory);
@@ -228,7 +228,7 @@ public final class BackupCommand extends GroupCommand {
             || !starter.runPreflight(cluster, false)) {
           return Main.FAILED;
         }
-        DataDirLayout layout = cluster.layout();
+        ClusterDataDirLayout layout = cluster.layout();
         ClusterBackup.unpack(content, cluster, this::restoreStore);
         DirectoryTrees.delete(stagingDirectory);
         cluster.write(layout.spec());

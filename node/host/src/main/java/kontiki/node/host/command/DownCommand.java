@@ -12,10 +12,10 @@ import kontiki.node.host.ErrorFormatter;
 import kontiki.node.host.Main;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.KubeconfigGenerator;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.UserKubeconfig;
@@ -172,11 +172,11 @@ public final class DownCommand implements Callable<Integer> {
               ClusterSpec.localMachineId(),
               directory,
               1,
-              NetworkDefaults.MAX_NODES,
+              ClusterNetworkDefaults.MAX_NODES,
               ProcessMode.UNSPECIFIED,
               Optional.empty());
       new ClusterTeardown(placeholder, printer::step).run();
-    } else if (Files.exists(DataDirLayout.ACTIVE_SPEC)) {
+    } else if (Files.exists(ClusterDataDirLayout.ACTIVE_SPEC)) {
       // An earlier run was interrupted after it had removed the nodes' network.
       ClusterTeardown.restoreHost(printer::step);
       printer.step("the host's network settings are restored");
@@ -185,6 +185,6 @@ public final class DownCommand implements Callable<Integer> {
           .getOut()
           .println("There is no cluster in " + directory + "; nothing to do.");
     }
-    Files.deleteIfExists(DataDirLayout.ACTIVE_SPEC);
+    Files.deleteIfExists(ClusterDataDirLayout.ACTIVE_SPEC);
   }
 }

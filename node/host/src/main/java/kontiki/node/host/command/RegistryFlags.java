@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.registry.HttpProxyVariables;
 import kontiki.node.host.registry.RegistryAddresses;
 import kontiki.node.host.registry.RegistryFlagParser;
@@ -165,9 +165,9 @@ public final class RegistryFlags {
         RegistryAddresses.hostOf(url)
             + " is this host's loopback address, which the nodes cannot reach from their network"
             + " namespaces. Make the server listen on "
-            + NetworkDefaults.HOST_IP
+            + ClusterNetworkDefaults.HOST_IP
             + " or on all addresses, and use "
-            + NetworkDefaults.HOST_IP
+            + ClusterNetworkDefaults.HOST_IP
             + " in its place");
   }
 

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import kontiki.node.host.Main;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
 import kontiki.node.host.machine.DiskSpaceCheck;
@@ -154,7 +154,7 @@ public final class StatusCommand implements Callable<Integer> {
     try {
       out.println(
           EtcdMembership.quorumStatus(
-                  NetworkDefaults.etcdEndpoints(cluster.members()),
+                  ClusterNetworkDefaults.etcdEndpoints(cluster.members()),
                   PkiDirectory.open(cluster.layout().pki()))
               .text());
       if (SecretEncryptionKeys.isEncryptionOff(cluster.layout().pki())) {
@@ -173,7 +173,7 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static List<Row> rows(ClusterSpec cluster) throws IOException {
-    DataDirLayout layout = cluster.layout();
+    ClusterDataDirLayout layout = cluster.layout();
     List<Row> rows = new ArrayList<>();
     Optional<ProcessIdentity> supervisor =
         SupervisorStateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive);

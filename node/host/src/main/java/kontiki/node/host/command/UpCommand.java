@@ -12,10 +12,10 @@ import kontiki.node.host.bringup.ClusterUpSequence;
 import kontiki.node.host.bringup.ControlPlaneWaitException;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.IngressConfig;
+import kontiki.node.host.cluster.ExternalTrafficSettings;
 import kontiki.node.host.cluster.KubeconfigGenerator;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.UserKubeconfig;
@@ -146,8 +146,8 @@ public final class UpCommand implements Callable<Integer> {
     proxyMode.check();
     registries.check();
     var _ = ipFamily.networkSpec();
-    if (nodes != null && (nodes < 1 || nodes > NetworkDefaults.MAX_NODES)) {
-      throw usageError("--nodes " + nodes + ": use 1 to " + NetworkDefaults.MAX_NODES);
+    if (nodes != null && (nodes < 1 || nodes > ClusterNetworkDefaults.MAX_NODES)) {
+      throw usageError("--nodes " + nodes + ": use 1 to " + ClusterNetworkDefaults.MAX_NODES);
     }
     if (members != null && members != 1 && members != 3) {
       throw usageError("--members " + members + ": use 1 or 3");
@@ -260,7 +260,7 @@ public final class UpCommand implements Callable<Integer> {
             processes == null ? ProcessMode.SHARED : ProcessMode.of(processes),
             Optional.empty(),
             ipFamily.networkSpec(),
-            IngressConfig.development(ipFamily.networkSpec().families()),
+            ExternalTrafficSettings.development(ipFamily.networkSpec().families()),
             Optional.empty());
     return (gateway ? created.withGateway() : created).withOutbound(true);
   }

@@ -3,7 +3,7 @@ package kontiki.node.host.configuration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.orchestrator.api.value.IpAddresses;
 
@@ -55,9 +55,9 @@ public final class ConfigValueValidator {
         value(translation, "--apiserver-advertise-address", "127.0.0.1"),
         "",
         List.of(),
-        value(translation, "--pod-network-cidr", NetworkDefaults.POD_CIDR),
-        value(translation, "--service-cidr", NetworkDefaults.SERVICE_CIDR),
-        NetworkDefaults.DOMAIN);
+        value(translation, "--pod-network-cidr", ClusterNetworkDefaults.POD_CIDR),
+        value(translation, "--service-cidr", ClusterNetworkDefaults.SERVICE_CIDR),
+        ClusterNetworkDefaults.DOMAIN);
   }
 
   private static String value(TranslatedConfig translation, String name, String defaultValue) {

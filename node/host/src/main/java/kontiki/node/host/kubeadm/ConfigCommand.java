@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import kontiki.node.host.CommandTable;
 import kontiki.node.host.Main;
-import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.configuration.ConfigValueValidator;
 import kontiki.node.host.configuration.KubeadmFile;
@@ -101,11 +101,11 @@ public final class ConfigCommand extends GroupCommand {
         serviceSubnet: %s
       """
           .formatted(
-              NetworkDefaults.API_PORT,
+              ClusterNetworkDefaults.API_PORT,
               NodeAddressDetector.hostName(),
-              NetworkDefaults.DOMAIN,
-              NetworkDefaults.POD_CIDR,
-              NetworkDefaults.SERVICE_CIDR);
+              ClusterNetworkDefaults.DOMAIN,
+              ClusterNetworkDefaults.POD_CIDR,
+              ClusterNetworkDefaults.SERVICE_CIDR);
     }
 
     private static String joinDefaults() throws IOException {
@@ -122,7 +122,8 @@ public final class ConfigCommand extends GroupCommand {
         name: %s
       # controlPlane: {certificateKey: ...}   # printed by 'init phase upload-certs'
       """
-          .formatted(NetworkDefaults.API_PORT, "0".repeat(64), NodeAddressDetector.hostName());
+          .formatted(
+              ClusterNetworkDefaults.API_PORT, "0".repeat(64), NodeAddressDetector.hostName());
     }
   }
 

@@ -13,17 +13,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import kontiki.node.host.bringup.StepPrinter;
-import kontiki.node.host.cluster.ApiServerList;
-import kontiki.node.host.cluster.BootstrapResourceWriter;
 import kontiki.node.host.cluster.CertificatePlanner;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.EtcdJoinState;
-import kontiki.node.host.cluster.IngressConfig;
+import kontiki.node.host.cluster.ExternalTrafficSettings;
 import kontiki.node.host.cluster.KubeadmConfigMap;
 import kontiki.node.host.cluster.KubeconfigGenerator;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.NodeJoinResourceWriter;
+import kontiki.node.host.cluster.SavedApiServerAddresses;
 import kontiki.node.host.command.ClusterStarter;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
@@ -72,13 +72,13 @@ final class ControlPlaneJoin {
         || !starter.runPreflight(planned, false)) {
       throw new IOException("this host cannot be a control plane yet; nothing was changed");
     }
-    DataDirLayout layout = node.layout();
+    ClusterDataDirLayout layout = node.layout();
     Files.createDirectories(layout.root());
     node.write(layout.spec());
     Path stagingPki = layout.pki().resolveSibling("pki.new");
     DirectoryTrees.delete(stagingPki);
     ControlPlaneCertBundle.write(files, PkiDirectory.empty(stagingPki));
-    ApiServerList.write(layout, List.of(server));
+    SavedApiServerAddresses.write(layout, List.of(server));
     PkiDirectory pki = createCertificates(planned, stagingPki);
     KubeConfig admin =
         new KubeconfigGenerator(pki, planned.network())
@@ -87,9 +87,12 @@ final class ControlPlaneJoin {
     try (ApiClient api = ApiClient.connect(admin)) {
       checkNodeName(api, node.network());
       List<String> servers = KubeconfigApiServerUpdater.liveServers(api);
-      ApiServerList.write(layout, servers);
+      SavedApiServerAddresses.write(layout, servers);
       List<String> etcdEndpoints =
-          servers.stream().map(ApiServerList::host).map(EtcdMembership::clientUrl).toList();
+          servers.stream()
+              .map(SavedApiServerAddresses::host)
+              .map(EtcdMembership::clientUrl)
+              .toList();
       // All API servers use the same port, because the kubernetes Service has one target port.
       ClusterSpec joining = planned(node, settings, portOf(servers.getFirst()));
       try (EtcdMembership members = EtcdMembership.connect(etcdEndpoints, pki)) {
@@ -104,7 +107,7 @@ final class ControlPlaneJoin {
    */
   private static PkiDirectory createCertificates(ClusterSpec planned, Path stagingPki)
       throws IOException {
-    DataDirLayout layout = planned.layout();
+    ClusterDataDirLayout layout = planned.layout();
     if (Files.isDirectory(layout.pki())) {
       ControlPlaneCertBundle.addImported(
           PkiDirectory.open(layout.pki()), PkiDirectory.open(stagingPki));
@@ -132,7 +135,7 @@ final class ControlPlaneJoin {
     String port =
         settings.endpoint().isEmpty()
             ? portOf(node.network().server())
-            : String.valueOf(NetworkDefaults.API_PORT);
+            : String.valueOf(ClusterNetworkDefaults.API_PORT);
     return planned(node, settings, port);
   }
 
@@ -156,7 +159,7 @@ final class ControlPlaneJoin {
             network.domain(),
             settings.endpoint(),
             network.secondaryAddress()),
-        new IngressConfig(false, settings.balancerPool()),
+        new ExternalTrafficSettings(false, settings.balancerPool()),
         Optional.empty(),
         node.proxyMode(),
         false,
@@ -169,7 +172,7 @@ final class ControlPlaneJoin {
       return bootstrapClient
           .resource(Secret.class)
           .inNamespace("kube-system")
-          .get(BootstrapResourceWriter.CERTS_SECRET)
+          .get(NodeJoinResourceWriter.CERTS_SECRET)
           .getData();
     } catch (ApiException failure) {
       if (failure.isNotFound() || failure.isForbidden()) {
@@ -205,7 +208,7 @@ final class ControlPlaneJoin {
   private ClusterSpec joinEtcd(
       ClusterSpec planned, EtcdMembership members, Path stagingPki, ApiClient api)
       throws IOException, InterruptedException {
-    DataDirLayout layout = planned.layout();
+    ClusterDataDirLayout layout = planned.layout();
     NetworkSpec network = planned.network();
     String peer = EtcdMembership.peerUrl(network.address());
     String initialCluster = members.addLearner(network.node(), peer);

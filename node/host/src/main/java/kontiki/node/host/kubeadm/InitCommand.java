@@ -13,14 +13,14 @@ import java.util.concurrent.Callable;
 import kontiki.node.host.Main;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
-import kontiki.node.host.cluster.ApiServerList;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.IngressConfig;
+import kontiki.node.host.cluster.ExternalTrafficSettings;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.cluster.SavedApiServerAddresses;
 import kontiki.node.host.command.ClusterStarter;
 import kontiki.node.host.command.ComponentFlags;
 import kontiki.node.host.command.PodNetworkFlag;
@@ -122,7 +122,9 @@ public final class InitCommand implements Callable<Integer> {
       names = "--pod-network-cidr",
       paramLabel = "CIDR",
       description = {
-        "The pod CIDR (default: " + NetworkDefaults.POD_CIDR + "). For dual-stack, add a comma",
+        "The pod CIDR (default: "
+            + ClusterNetworkDefaults.POD_CIDR
+            + "). For dual-stack, add a comma",
         "and an IPv6 CIDR."
       })
   private @Nullable String podCidr;
@@ -138,14 +140,14 @@ public final class InitCommand implements Callable<Integer> {
       paramLabel = "CIDR",
       description =
           "The Service CIDR, in the same IP families (default: "
-              + NetworkDefaults.SERVICE_CIDR
+              + ClusterNetworkDefaults.SERVICE_CIDR
               + ").")
   private @Nullable String serviceCidr;
 
   @Option(
       names = "--service-dns-domain",
       paramLabel = "NAME",
-      description = "The DNS domain of Services (default: " + NetworkDefaults.DOMAIN + ").")
+      description = "The DNS domain of Services (default: " + ClusterNetworkDefaults.DOMAIN + ").")
   private @Nullable String domain;
 
   @Option(
@@ -253,7 +255,8 @@ public final class InitCommand implements Callable<Integer> {
     var _ = podNetwork.mode();
     proxyMode.check();
     UploadCertsCommand.check(spec, certificateKey);
-    if (endpoint != null && !endpoint.matches(ApiServerList.HOST_PATTERN + "(:[0-9]{1,5})?")) {
+    if (endpoint != null
+        && !endpoint.matches(SavedApiServerAddresses.HOST_PATTERN + "(:[0-9]{1,5})?")) {
       throw new ParameterException(
           spec.commandLine(),
           "--control-plane-endpoint "
@@ -332,18 +335,18 @@ public final class InitCommand implements Callable<Integer> {
               + "' first");
     }
     if (previous == null) {
-      String services = serviceCidr == null ? NetworkDefaults.SERVICE_CIDR : serviceCidr;
+      String services = serviceCidr == null ? ClusterNetworkDefaults.SERVICE_CIDR : serviceCidr;
       List<String> addresses =
           NodeAddressDetector.nodeAddresses(IpFamily.ofAll(services), nodeIp.addresses(address));
       return new NetworkSpec(
           node == null ? NodeAddressDetector.hostName() : node,
           addresses.getFirst(),
           IpAddresses.withPort(
-              addresses.getFirst(), port == null ? NetworkDefaults.API_PORT : port),
+              addresses.getFirst(), port == null ? ClusterNetworkDefaults.API_PORT : port),
           extraSans == null ? List.of() : extraSans,
-          podCidr == null ? NetworkDefaults.POD_CIDR : podCidr,
+          podCidr == null ? ClusterNetworkDefaults.POD_CIDR : podCidr,
           services,
-          domain == null ? NetworkDefaults.DOMAIN : domain,
+          domain == null ? ClusterNetworkDefaults.DOMAIN : domain,
           endpoint(""),
           NetworkSpec.secondaryAddress(addresses));
     }
@@ -371,7 +374,7 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private void checkIngressConfig(ClusterSpec existing) throws IOException {
-    IngressConfig ingress = existing.ingress();
+    ExternalTrafficSettings ingress = existing.ingress();
     if (gateway && !ingress.gateway()
         || loadBalancerPool != null && !loadBalancerPool.equals(ingress.loadBalancerPool())) {
       throw new IOException(
@@ -386,7 +389,9 @@ public final class InitCommand implements Callable<Integer> {
     if (endpoint == null) {
       return previous;
     }
-    return endpoint.matches(".+:[0-9]+") ? endpoint : endpoint + ":" + NetworkDefaults.API_PORT;
+    return endpoint.matches(".+:[0-9]+")
+        ? endpoint
+        : endpoint + ":" + ClusterNetworkDefaults.API_PORT;
   }
 
   private ClusterSpec newCluster(Path directory, NetworkSpec network) throws IOException {
@@ -399,7 +404,7 @@ public final class InitCommand implements Callable<Integer> {
         ProcessMode.SHARED,
         Optional.empty(),
         network,
-        new IngressConfig(gateway, loadBalancerPool == null ? "" : loadBalancerPool),
+        new ExternalTrafficSettings(gateway, loadBalancerPool == null ? "" : loadBalancerPool),
         Optional.empty());
   }
 

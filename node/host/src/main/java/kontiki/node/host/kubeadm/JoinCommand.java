@@ -15,7 +15,6 @@ import java.util.concurrent.Callable;
 import kontiki.node.host.Main;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
-import kontiki.node.host.cluster.ApiServerList;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeadmConfigMap;
 import kontiki.node.host.cluster.KubeconfigGenerator;
@@ -24,6 +23,7 @@ import kontiki.node.host.cluster.KubeletConfigMap;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.cluster.SavedApiServerAddresses;
 import kontiki.node.host.command.ClusterStarter;
 import kontiki.node.host.command.ComponentFlags;
 import kontiki.node.host.command.ProxyModeFlag;
@@ -250,7 +250,7 @@ public final class JoinCommand implements Callable<Integer> {
     List<String> named = new ArrayList<>(nodeIp.addresses(address));
     named.add(
         NodeAddressDetector.sourceAddressFor(
-            IpAddresses.text(InetAddress.getByName(ApiServerList.host(server)))));
+            IpAddresses.text(InetAddress.getByName(SavedApiServerAddresses.host(server)))));
     String name = node == null ? NodeAddressDetector.hostName() : node;
     DiscoveredCluster target = new TokenDiscovery(server, secret, caCertHashes).discover();
     printer.step("found the cluster at " + server + "; verified the token and the CA");
@@ -343,7 +343,8 @@ public final class JoinCommand implements Callable<Integer> {
 
   /** Validates the format of the arguments that are present. */
   void checkValues() {
-    if (endpoint != null && !endpoint.matches(ApiServerList.HOST_PATTERN + ":[0-9]{1,5}")) {
+    if (endpoint != null
+        && !endpoint.matches(SavedApiServerAddresses.HOST_PATTERN + ":[0-9]{1,5}")) {
       throw usageError(
           "'" + endpoint + "' is not HOST:PORT, such as 10.0.0.5:6443 or [fd00::5]:6443");
     }

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import kontiki.node.host.cluster.BootstrapResourceWriter;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.NodeJoinResourceWriter;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.join.DiscoveredCluster;
 import kontiki.node.host.supervise.ClusterLocator;
@@ -159,9 +159,9 @@ public final class TokenCommand extends GroupCommand {
         paramLabel = "GROUP",
         description =
             "Extra groups that the token authenticates as (default: "
-                + BootstrapResourceWriter.BOOTSTRAP_GROUP
+                + NodeJoinResourceWriter.BOOTSTRAP_GROUP
                 + ").")
-    private List<String> groups = List.of(BootstrapResourceWriter.BOOTSTRAP_GROUP);
+    private List<String> groups = List.of(NodeJoinResourceWriter.BOOTSTRAP_GROUP);
 
     @Option(
         names = "--description",

@@ -9,10 +9,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import kontiki.node.host.cluster.BootstrapResourceWriter;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.NodeJoinResourceWriter;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
 import kontiki.node.host.plane.EtcdMembership;
@@ -83,7 +83,7 @@ final class UploadCertsCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     try (ApiClient api =
         ApiClient.connect(KubeConfig.load(KubeconfigGenerator.hostKubeconfig(cluster)))) {
-      new BootstrapResourceWriter(api)
+      new NodeJoinResourceWriter(api)
           .write(cluster.network(), cluster.ingress(), PkiDirectory.open(cluster.layout().pki()));
       String certificateKey = uploadCertificates(cluster, api, key);
       out.println(
@@ -130,7 +130,7 @@ final class UploadCertsCommand implements Callable<Integer> {
             List.of(),
             Optional.of(Instant.now().plus(TTL)));
     Secret owner = TokenCommand.create(api, ttlToken);
-    new BootstrapResourceWriter(api)
+    new NodeJoinResourceWriter(api)
         .uploadCertificates(
             ControlPlaneCertBundle.encrypt(ControlPlaneCertBundle.read(pki), key), owner);
     return key;

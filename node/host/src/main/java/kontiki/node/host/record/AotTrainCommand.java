@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
 import kontiki.node.host.Main;
 import kontiki.node.host.bringup.ClusterUpSequence;
 import kontiki.node.host.bringup.StepPrinter;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ConditionPoller;
@@ -87,7 +87,8 @@ public final class AotTrainCommand implements Callable<Integer> {
               + " .ci/record");
     }
     CommandRunner.run("ip", "link", "set", "lo", "up");
-    for (String address : List.of(NetworkDefaults.HOST_IP, NetworkDefaults.nodeAddress(1))) {
+    for (String address :
+        List.of(ClusterNetworkDefaults.HOST_IP, ClusterNetworkDefaults.nodeAddress(1))) {
       CommandRunner.run("ip", "addr", "add", address + "/24", "dev", "lo");
     }
     Path directory = Files.createTempDirectory("kontiki-train");
@@ -111,8 +112,8 @@ public final class AotTrainCommand implements Callable<Integer> {
             1,
             ProcessMode.SHARED,
             Optional.empty());
-    DataDirLayout layout = spec.layout();
-    String node = NetworkDefaults.nodeName(1);
+    ClusterDataDirLayout layout = spec.layout();
+    String node = ClusterNetworkDefaults.nodeName(1);
     Files.createDirectories(layout.temporary());
     Files.createDirectories(layout.cniConfiguration(node));
     spec.write(layout.spec());
@@ -180,7 +181,7 @@ public final class AotTrainCommand implements Callable<Integer> {
 
   /** Runs the commands that a new user typically runs first, some of them several times. */
   private void runWorkload(Path directory) throws IOException, InterruptedException {
-    String admin = "--kubeconfig=" + new DataDirLayout(directory).adminKubeconfig();
+    String admin = "--kubeconfig=" + new ClusterDataDirLayout(directory).adminKubeconfig();
     run("status", "--data-dir=" + directory);
     Path manifest = Files.writeString(directory.resolve("train.yaml"), MANIFEST);
     run("ctl", "apply", "-f", manifest.toString(), admin);
@@ -243,7 +244,7 @@ public final class AotTrainCommand implements Callable<Integer> {
    * nothing to the recordings. A host that only runs etcd may lack the node packages; node
    * processes are then recorded only partially.
    */
-  private static void awaitHealth(DataDirLayout layout, List<ProcessSpec> processes)
+  private static void awaitHealth(ClusterDataDirLayout layout, List<ProcessSpec> processes)
       throws IOException {
     List<String> components =
         processes.stream()
@@ -268,14 +269,14 @@ public final class AotTrainCommand implements Callable<Integer> {
     }
   }
 
-  private static Set<String> healthy(DataDirLayout layout) {
+  private static Set<String> healthy(ClusterDataDirLayout layout) {
     return reports(layout).stream()
         .filter(item -> item.phase() == ComponentPhase.RUNNING)
         .map(ComponentReport::name)
         .collect(Collectors.toSet());
   }
 
-  private static List<ComponentReport> reports(DataDirLayout layout) {
+  private static List<ComponentReport> reports(ClusterDataDirLayout layout) {
     try {
       return SupervisorStateFile.read(layout.state());
     } catch (IOException e) {

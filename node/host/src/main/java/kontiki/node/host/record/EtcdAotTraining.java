@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import kontiki.node.host.Main;
-import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.supervise.ComponentLauncher;
 import kontiki.pki.ca.CertificateSet;
@@ -69,16 +69,17 @@ final class EtcdAotTraining {
   }
 
   private Process start(int number) throws IOException {
-    String name = NetworkDefaults.memberName(number);
-    String peer = "https://127.0.0.1:" + NetworkDefaults.peerPort(number);
+    String name = ClusterNetworkDefaults.memberName(number);
+    String peer = "https://127.0.0.1:" + ClusterNetworkDefaults.peerPort(number);
     String all =
         IntStream.rangeClosed(1, MEMBERS)
             .mapToObj(index ->
-                NetworkDefaults.memberName(index)
+                ClusterNetworkDefaults.memberName(index)
                     + "=https://127.0.0.1:"
-                    + NetworkDefaults.peerPort(index))
+                    + ClusterNetworkDefaults.peerPort(index))
             .collect(Collectors.joining(","));
-    String member = NetworkDefaults.memberName(1); // its certificate is valid for all members
+    String member =
+        ClusterNetworkDefaults.memberName(1); // its certificate is valid for all members
     ProcessBuilder command =
         new ProcessBuilder(
             System.getenv(ComponentLauncher.SCRIPT_VARIABLE),
@@ -89,7 +90,7 @@ final class EtcdAotTraining {
             "--listen-client-urls="
                 + plaintextUrl(number)
                 + ",https://127.0.0.1:"
-                + NetworkDefaults.clientPort(number),
+                + ClusterNetworkDefaults.clientPort(number),
             "--advertise-client-urls=" + plaintextUrl(number),
             "--listen-peer-urls=" + peer,
             "--initial-advertise-peer-urls=" + peer,
@@ -111,7 +112,7 @@ final class EtcdAotTraining {
   }
 
   private static String plaintextUrl(int number) {
-    return "http://127.0.0.1:" + PLAINTEXT_PORT_PREFIX + NetworkDefaults.clientPort(number);
+    return "http://127.0.0.1:" + PLAINTEXT_PORT_PREFIX + ClusterNetworkDefaults.clientPort(number);
   }
 
   private void runWorkload() throws IOException, InterruptedException {
@@ -146,9 +147,11 @@ final class EtcdAotTraining {
         "kv",
         "bench",
         kind,
-        "--endpoints=https://127.0.0.1:" + NetworkDefaults.clientPort(1),
+        "--endpoints=https://127.0.0.1:" + ClusterNetworkDefaults.clientPort(1),
         "--cacert="
-            + directory.resolve(NetworkDefaults.memberName(1)).resolve("fixtures/client/cert.pem"),
+            + directory
+                .resolve(ClusterNetworkDefaults.memberName(1))
+                .resolve("fixtures/client/cert.pem"),
         "--cert=" + pki.certificate(CertificateSet.STORE_CLIENT, "kv"),
         "--key=" + pki.key(CertificateSet.STORE_CLIENT, "kv"),
         "--clients=" + clients,

@@ -2,8 +2,8 @@ package kontiki.node.host.firewall;
 
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.orchestrator.api.value.IpFamily;
 
@@ -31,7 +31,7 @@ final class FirewallRequirements {
    * Returns the interface through which the nodes of {@code up}, or a node's pods, reach the host.
    */
   static String link(ClusterSpec spec) {
-    return spec.network().isHostNode() ? PodNetwork.BRIDGE : NetworkDefaults.HOST_LINK;
+    return spec.network().isHostNode() ? PodNetwork.BRIDGE : ClusterNetworkDefaults.HOST_LINK;
   }
 
   static String podCidr(ClusterSpec spec, IpFamily family) {
@@ -43,14 +43,14 @@ final class FirewallRequirements {
     boolean isHostNode = spec.network().isHostNode();
     List<Port> ports = new ArrayList<>(List.of(new Port("udp", DNS), new Port("tcp", DNS)));
     if (!isHostNode) {
-      ports.add(new Port("udp", NetworkDefaults.DNS_FORWARDER_PORT));
-      ports.add(new Port("tcp", NetworkDefaults.DNS_FORWARDER_PORT));
+      ports.add(new Port("udp", ClusterNetworkDefaults.DNS_FORWARDER_PORT));
+      ports.add(new Port("tcp", ClusterNetworkDefaults.DNS_FORWARDER_PORT));
     }
     if (spec.hasControlPlane()) {
       ports.add(new Port("tcp", spec.network().serverPort()));
     }
     if (isHostNode) {
-      ports.add(new Port("tcp", NetworkDefaults.KUBELET_PORT));
+      ports.add(new Port("tcp", ClusterNetworkDefaults.KUBELET_PORT));
     }
     return ports;
   }
@@ -60,11 +60,11 @@ final class FirewallRequirements {
     List<Port> ports = new ArrayList<>();
     if (spec.hasControlPlane()) {
       ports.add(new Port("tcp", spec.network().serverPort()));
-      ports.add(new Port("tcp", NetworkDefaults.clientPort(1)));
-      ports.add(new Port("tcp", NetworkDefaults.peerPort(1)));
+      ports.add(new Port("tcp", ClusterNetworkDefaults.clientPort(1)));
+      ports.add(new Port("tcp", ClusterNetworkDefaults.peerPort(1)));
     }
-    ports.add(new Port("tcp", NetworkDefaults.KUBELET_PORT));
-    ports.add(new Port("tcp", NetworkDefaults.PROXY_PORT));
+    ports.add(new Port("tcp", ClusterNetworkDefaults.KUBELET_PORT));
+    ports.add(new Port("tcp", ClusterNetworkDefaults.PROXY_PORT));
     ports.add(new Port("udp", VXLAN));
     ports.add(new Port("udp", WIREGUARD));
     return ports;

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import kontiki.node.cri.CriException;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.SystemPackages;
@@ -31,7 +31,7 @@ public final class BuiltInImageImporter {
   private static final int STARTUP_ROUNDS = 300;
 
   private final ClusterSpec spec;
-  private final DataDirLayout layout;
+  private final ClusterDataDirLayout layout;
 
   BuiltInImageImporter(ClusterSpec spec) {
     this.spec = spec;

@@ -1,7 +1,7 @@
 package kontiki.node.host.images;
 
 import java.nio.file.Path;
-import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -27,7 +27,7 @@ public final class ContainerdConfiguration {
    * @param credentials the {@code registry.configs} table
    */
   public static JsonObject of(
-      DataDirLayout layout, String node, HostFeatures host, JsonObject credentials) {
+      ClusterDataDirLayout layout, String node, HostFeatures host, JsonObject credentials) {
     Path runtimeDirectory = layout.runtimeDirectory(node);
     JsonObject registry =
         JsonObject.of("config_path", layout.node(node).resolve("certs.d").toString());
@@ -60,7 +60,7 @@ public final class ContainerdConfiguration {
   }
 
   /** Exec and port-forward are streamed on the node's loopback, to the kubelet, over TLS. */
-  private static JsonObject cri(DataDirLayout layout, String node, HostFeatures host) {
+  private static JsonObject cri(ClusterDataDirLayout layout, String node, HostFeatures host) {
     JsonObject options =
         JsonObject.of(
             "SystemdCgroup",

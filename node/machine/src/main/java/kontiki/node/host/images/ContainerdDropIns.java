@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.registry.PrivateFiles;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -48,11 +48,11 @@ public final class ContainerdDropIns {
           List.of("plugins", CRI, "cni", "conf_dir"),
           List.of("plugins", CRI, "registry", "config_path"));
 
-  private final DataDirLayout layout;
+  private final ClusterDataDirLayout layout;
   private final String node;
   private final Path stateFile;
 
-  public ContainerdDropIns(DataDirLayout layout, String node) {
+  public ContainerdDropIns(ClusterDataDirLayout layout, String node) {
     this.layout = layout;
     this.node = node;
     this.stateFile = layout.node(node).resolve("containerd-drop-ins.json");

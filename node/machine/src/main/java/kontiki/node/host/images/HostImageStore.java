@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.pb.Image;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
@@ -36,7 +36,7 @@ public final class HostImageStore implements AutoCloseable {
    */
   public record ImageRow(String name, String id, long bytes, String source, List<String> nodes) {}
 
-  private final DataDirLayout layout;
+  private final ClusterDataDirLayout layout;
   private final List<NodeImageStore> nodes;
 
   private HostImageStore(ClusterSpec spec) {
@@ -104,7 +104,7 @@ public final class HostImageStore implements AutoCloseable {
   /**
    * Opens the file that is locked during a load. Staged images are leftovers if it is not locked.
    */
-  static FileChannel lockFile(DataDirLayout layout) throws IOException {
+  static FileChannel lockFile(ClusterDataDirLayout layout) throws IOException {
     return FileChannel.open(
         Files.createDirectories(layout.run()).resolve("images.lock"),
         StandardOpenOption.CREATE,

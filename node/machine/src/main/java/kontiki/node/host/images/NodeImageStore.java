@@ -17,7 +17,7 @@ import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.ContainerState;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
-import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.machine.ConditionPoller;
 
 /**
@@ -33,11 +33,11 @@ final class NodeImageStore implements AutoCloseable {
 
   private static final Duration CRI_TIMEOUT = Duration.ofSeconds(60);
 
-  private final DataDirLayout layout;
+  private final ClusterDataDirLayout layout;
   private final String node;
   private final CriClient cri;
 
-  NodeImageStore(DataDirLayout layout, String node) {
+  NodeImageStore(ClusterDataDirLayout layout, String node) {
     this.layout = layout;
     this.node = node;
     this.cri = CriClient.open(layout.runtimeSocket(node));

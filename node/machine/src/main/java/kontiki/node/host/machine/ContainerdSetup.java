@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.images.ContainerdConfiguration;
@@ -53,7 +53,7 @@ public final class ContainerdSetup {
    * is long-lived and never renewed, because containerd reads it only at startup and a restart
    * would break open streams.
    */
-  public static void ensureStreamingCertificate(DataDirLayout layout, String node)
+  public static void ensureStreamingCertificate(ClusterDataDirLayout layout, String node)
       throws IOException {
     SelfSignedCertificates.ensureLongLived(
         CertificateSet.API_SERVER_NODE,
@@ -67,12 +67,12 @@ public final class ContainerdSetup {
    * Returns the CNI binary directory. containerd accepts only one, so it holds links to the plugins
    * of several directories.
    */
-  public static Path cniBinDirectory(DataDirLayout layout, String node) {
+  public static Path cniBinDirectory(ClusterDataDirLayout layout, String node) {
     return layout.node(node).resolve("cni-bin");
   }
 
   /** Prepares the directories of a node's containerd, and writes its configuration. */
-  public static void configure(DataDirLayout layout, String node) throws IOException {
+  public static void configure(ClusterDataDirLayout layout, String node) throws IOException {
     Path runtimeDirectory = layout.runtimeDirectory(node);
     for (String directory : List.of("root", "state", "opt", "runc")) {
       Files.createDirectories(runtimeDirectory.resolve(directory));
@@ -91,7 +91,7 @@ public final class ContainerdSetup {
     refresh(spec.layout(), spec.network(), node);
   }
 
-  private static void refresh(DataDirLayout layout, NetworkSpec network, String node)
+  private static void refresh(ClusterDataDirLayout layout, NetworkSpec network, String node)
       throws IOException {
     RegistrySettingsStore registries = new RegistrySettingsStore(layout);
     registries.withLock(() -> {
@@ -121,7 +121,7 @@ public final class ContainerdSetup {
    * may contain a password, and {@link #CONFIGURATION_HASH}. They change exactly when containerd
    * needs a restart. Reads one small file.
    */
-  public static SortedMap<String, String> environment(DataDirLayout layout, String node) {
+  public static SortedMap<String, String> environment(ClusterDataDirLayout layout, String node) {
     SortedMap<String, String> variables = new TreeMap<>();
     try {
       PrivateFiles.readText(environmentFile(layout, node))
@@ -137,7 +137,7 @@ public final class ContainerdSetup {
 
   /** Returns a warning for each setting of this host's nodes that has no effect. */
   public static List<String> warnings(ClusterSpec spec) throws IOException {
-    DataDirLayout layout = spec.layout();
+    ClusterDataDirLayout layout = spec.layout();
     RegistrySettings settings = new RegistrySettingsStore(layout).effective();
     List<String> warnings = new ArrayList<>();
     for (LocalNode place : spec.localNodes()) {
@@ -151,16 +151,16 @@ public final class ContainerdSetup {
     return warnings.stream().distinct().toList();
   }
 
-  private static Path hostsDirectory(DataDirLayout layout, String node) {
+  private static Path hostsDirectory(ClusterDataDirLayout layout, String node) {
     return layout.node(node).resolve("certs.d");
   }
 
-  private static Path environmentFile(DataDirLayout layout, String node) {
+  private static Path environmentFile(ClusterDataDirLayout layout, String node) {
     return layout.node(node).resolve("containerd.env");
   }
 
   /** Builds the archives of Kontiki's built-in images and returns their paths. */
-  public static List<Path> buildImages(DataDirLayout layout) throws IOException {
+  public static List<Path> buildImages(ClusterDataDirLayout layout) throws IOException {
     Files.createDirectories(layout.images());
     Path pause = layout.images().resolve("pause.tar");
     Path kubia = layout.images().resolve("kubia.tar");
@@ -170,7 +170,7 @@ public final class ContainerdSetup {
   }
 
   /** Imports image archives into a node's containerd. */
-  public static void importImages(DataDirLayout layout, String node, List<Path> archives)
+  public static void importImages(ClusterDataDirLayout layout, String node, List<Path> archives)
       throws IOException {
     for (Path archive : archives) {
       CommandRunner.run(

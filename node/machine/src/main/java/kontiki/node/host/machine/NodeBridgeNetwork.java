@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.LocalNode;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 
@@ -35,7 +35,7 @@ public final class NodeBridgeNetwork {
       return HostNetworkSetup.isPrepared();
     }
     return namespaceNames(spec).stream().allMatch(name -> Files.exists(namespace(name)))
-        && Files.exists(LINKS.resolve(NetworkDefaults.HOST_LINK));
+        && Files.exists(LINKS.resolve(ClusterNetworkDefaults.HOST_LINK));
   }
 
   /** Returns whether any part of the cluster's network exists. */
@@ -51,23 +51,23 @@ public final class NodeBridgeNetwork {
    */
   public static List<String> existingParts(int nodes) {
     List<String> present = new ArrayList<>();
-    List<String> names = new ArrayList<>(List.of(NetworkDefaults.BRIDGE_NAMESPACE));
+    List<String> names = new ArrayList<>(List.of(ClusterNetworkDefaults.BRIDGE_NAMESPACE));
     for (int node = 1; node <= nodes; node++) {
-      names.add(NetworkDefaults.nodeName(node));
+      names.add(ClusterNetworkDefaults.nodeName(node));
     }
     for (String name : names) {
       if (Files.exists(namespace(name))) {
         present.add("network namespace " + name);
       }
     }
-    if (Files.exists(LINKS.resolve(NetworkDefaults.HOST_LINK))) {
-      present.add("link " + NetworkDefaults.HOST_LINK);
+    if (Files.exists(LINKS.resolve(ClusterNetworkDefaults.HOST_LINK))) {
+      present.add("link " + ClusterNetworkDefaults.HOST_LINK);
     }
     return present;
   }
 
   private static List<String> namespaceNames(ClusterSpec spec) {
-    List<String> names = new ArrayList<>(List.of(NetworkDefaults.BRIDGE_NAMESPACE));
+    List<String> names = new ArrayList<>(List.of(ClusterNetworkDefaults.BRIDGE_NAMESPACE));
     spec.localNodes().forEach(place -> names.add(place.name()));
     return names;
   }
@@ -90,13 +90,13 @@ public final class NodeBridgeNetwork {
     List<String> namespaces = new ArrayList<>();
     namespaceNames(spec).forEach(name -> namespaces.add("netns add " + name));
     runIpBatch(List.of(), namespaces);
-    String bridgeNamespace = NetworkDefaults.BRIDGE_NAMESPACE;
+    String bridgeNamespace = ClusterNetworkDefaults.BRIDGE_NAMESPACE;
     runIpBatch(
         List.of("-n", bridgeNamespace),
         List.of(
             "link set lo up",
-            "link add " + NetworkDefaults.BRIDGE + " type bridge",
-            "link set " + NetworkDefaults.BRIDGE + " up"));
+            "link add " + ClusterNetworkDefaults.BRIDGE + " type bridge",
+            "link set " + ClusterNetworkDefaults.BRIDGE + " up"));
     List<String> links = new ArrayList<>();
     for (LocalNode place : spec.localNodes()) {
       String node = place.name();
@@ -106,18 +106,20 @@ public final class NodeBridgeNetwork {
     }
     links.add(
         "link add %s type veth peer name khost-f netns %s"
-            .formatted(NetworkDefaults.HOST_LINK, bridgeNamespace));
+            .formatted(ClusterNetworkDefaults.HOST_LINK, bridgeNamespace));
     for (String address : spec.network().addresses()) {
       links.add(
-          "addr add %s dev %s".formatted(withPrefixLength(address), NetworkDefaults.HOST_LINK));
+          "addr add %s dev %s"
+              .formatted(withPrefixLength(address), ClusterNetworkDefaults.HOST_LINK));
     }
-    links.add("link set " + NetworkDefaults.HOST_LINK + " up");
+    links.add("link set " + ClusterNetworkDefaults.HOST_LINK + " up");
     links.addAll(routes(spec));
     runIpBatch(List.of(), links);
     List<String> ports =
-        new ArrayList<>(List.of("link set khost-f master " + NetworkDefaults.BRIDGE + " up"));
+        new ArrayList<>(
+            List.of("link set khost-f master " + ClusterNetworkDefaults.BRIDGE + " up"));
     for (LocalNode place : spec.localNodes()) {
-      ports.add("link set " + place.name() + "-f master " + NetworkDefaults.BRIDGE + " up");
+      ports.add("link set " + place.name() + "-f master " + ClusterNetworkDefaults.BRIDGE + " up");
     }
     runIpBatch(List.of("-n", bridgeNamespace), ports);
     for (LocalNode place : spec.localNodes()) {
@@ -146,8 +148,8 @@ public final class NodeBridgeNetwork {
             "route add %s via %s dev %s metric 4096"
                 .formatted(
                     cidr,
-                    NetworkDefaults.inFamily(IpFamily.of(cidr), node),
-                    NetworkDefaults.HOST_LINK));
+                    ClusterNetworkDefaults.inFamily(IpFamily.of(cidr), node),
+                    ClusterNetworkDefaults.HOST_LINK));
       }
     }
     return routes;
@@ -159,7 +161,7 @@ public final class NodeBridgeNetwork {
     List<String> routes = new ArrayList<>(List.of("link set eth0 up"));
     for (String cidr : spec.network().serviceCidr().split(",")) {
       IpFamily family = IpFamily.of(cidr);
-      String address = NetworkDefaults.inFamily(family, place.address());
+      String address = ClusterNetworkDefaults.inFamily(family, place.address());
       if (family == IpFamily.IPV6) {
         // New namespaces can inherit the host's settings, which may disable IPv6.
         settings.addAll(
@@ -197,16 +199,16 @@ public final class NodeBridgeNetwork {
    * software.
    */
   public static boolean isOwnedByKontiki() throws IOException {
-    return Files.exists(namespace(NetworkDefaults.BRIDGE_NAMESPACE))
+    return Files.exists(namespace(ClusterNetworkDefaults.BRIDGE_NAMESPACE))
         && CommandRunner.tryRun(
                 "",
                 List.of(
                     "ip",
                     "-n",
-                    NetworkDefaults.BRIDGE_NAMESPACE,
+                    ClusterNetworkDefaults.BRIDGE_NAMESPACE,
                     "link",
                     "show",
-                    NetworkDefaults.BRIDGE))
+                    ClusterNetworkDefaults.BRIDGE))
             .isSuccess();
   }
 
@@ -219,9 +221,9 @@ public final class NodeBridgeNetwork {
       HostNetworkSetup.remove(spec);
       return;
     }
-    if (Files.exists(LINKS.resolve(NetworkDefaults.HOST_LINK))) {
+    if (Files.exists(LINKS.resolve(ClusterNetworkDefaults.HOST_LINK))) {
       ConnectionHold.remove();
-      CommandRunner.run("ip", "link", "del", NetworkDefaults.HOST_LINK);
+      CommandRunner.run("ip", "link", "del", ClusterNetworkDefaults.HOST_LINK);
     }
     for (String name : namespaceNames(spec).reversed()) {
       removeNamespace(name);

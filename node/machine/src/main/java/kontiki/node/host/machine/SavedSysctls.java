@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -23,7 +23,7 @@ import kontiki.orchestrator.api.value.IpFamily;
 public record SavedSysctls(Path file) {
   /** The sysctls saved for the cluster on this host. */
   public static final SavedSysctls HOST =
-      new SavedSysctls(DataDirLayout.ACTIVE_SPEC.resolveSibling("sysctl.before"));
+      new SavedSysctls(ClusterDataDirLayout.ACTIVE_SPEC.resolveSibling("sysctl.before"));
 
   private static final Path SETTINGS = Path.of("/proc/sys");
   private static final Path LINKS = Path.of("/sys/class/net");

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.proxy.program.CommandRunner;
 
 /**
@@ -36,7 +36,7 @@ public record SystemdUnit(Path root) {
   /**
    * Returns whether {@code init} or {@code join} has configured the unit for this data directory.
    */
-  public boolean isBoundTo(DataDirLayout layout) throws IOException {
+  public boolean isBoundTo(ClusterDataDirLayout layout) throws IOException {
     return Files.exists(dropIn())
         && Files.readAllLines(dropIn()).contains("ConditionPathExists=" + layout.spec());
   }
@@ -45,8 +45,8 @@ public record SystemdUnit(Path root) {
    * Returns whether the user has enabled the unit without a drop-in, and this is the default data
    * directory that it starts.
    */
-  public boolean isEnabledFor(DataDirLayout layout) {
-    return layout.root().equals(DataDirLayout.DEFAULT_ROOT)
+  public boolean isEnabledFor(ClusterDataDirLayout layout) {
+    return layout.root().equals(ClusterDataDirLayout.DEFAULT_ROOT)
         && !Files.exists(dropIn())
         && Files.isSymbolicLink(
             root.resolve("etc/systemd/system/multi-user.target.wants").resolve(UNIT));
@@ -56,7 +56,7 @@ public record SystemdUnit(Path root) {
    * Enables the unit the first time only, so it stays disabled if the user disables it later.
    * Returns whether this call enabled it.
    */
-  public boolean enable(DataDirLayout layout) throws IOException {
+  public boolean enable(ClusterDataDirLayout layout) throws IOException {
     String text =
 """
 # Of 'kontiki init' or 'kontiki join'; 'kontiki reset' takes it away.

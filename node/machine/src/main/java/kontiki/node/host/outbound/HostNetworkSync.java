@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.firewall.IptablesFirewall;
 import kontiki.node.host.machine.SavedSysctls;
 import kontiki.node.proxy.dns.ResolvConfForwarder;
@@ -106,7 +106,7 @@ public final class HostNetworkSync {
       InetAddress host = InetAddress.ofLiteral(spec.network().address());
       forwarder =
           ResolvConfForwarder.start(
-              new InetSocketAddress(host, NetworkDefaults.DNS_FORWARDER_PORT),
+              new InetSocketAddress(host, ClusterNetworkDefaults.DNS_FORWARDER_PORT),
               NodeResolvConf.HOST_FILE);
     }
   }

@@ -2,7 +2,7 @@ package kontiki.node.host.outbound;
 
 import java.util.List;
 import java.util.stream.Collectors;
-import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -72,14 +72,14 @@ final class NatRules {
             .formatted(
                 NftFamily.of(family).keyword(),
                 TABLE,
-                NetworkDefaults.HOST_LINK,
-                NetworkDefaults.inFamily(family, NetworkDefaults.HOST_IP),
-                NetworkDefaults.nodeCidr(family),
-                NetworkDefaults.DNS_FORWARDER_PORT,
+                ClusterNetworkDefaults.HOST_LINK,
+                ClusterNetworkDefaults.inFamily(family, ClusterNetworkDefaults.HOST_IP),
+                ClusterNetworkDefaults.nodeCidr(family),
+                ClusterNetworkDefaults.DNS_FORWARDER_PORT,
                 separation,
                 IpAddresses.withPort(
-                    NetworkDefaults.inFamily(family, NetworkDefaults.HOST_IP),
-                    NetworkDefaults.DNS_FORWARDER_PORT));
+                    ClusterNetworkDefaults.inFamily(family, ClusterNetworkDefaults.HOST_IP),
+                    ClusterNetworkDefaults.DNS_FORWARDER_PORT));
   }
 
   /**
@@ -102,6 +102,6 @@ final class NatRules {
           }
         }
         """
-            .formatted(TABLE, NetworkDefaults.HOST_IP);
+            .formatted(TABLE, ClusterNetworkDefaults.HOST_IP);
   }
 }

@@ -5,9 +5,9 @@ import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.LocalNode;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.SavedSysctls;
 import kontiki.node.proxy.program.CommandRunner;
@@ -64,7 +64,7 @@ public final class OutboundAccess {
     for (NetworkInterface link : Collections.list(NetworkInterface.getNetworkInterfaces())) {
       if (!link.isLoopback()
           && link.inetAddresses().anyMatch(address -> !address.isLinkLocalAddress())
-          && !link.getName().equals(NetworkDefaults.HOST_LINK)
+          && !link.getName().equals(ClusterNetworkDefaults.HOST_LINK)
           && !newLinks.contains(link.getName())) {
         indexes.add(link.getIndex());
       }
@@ -76,7 +76,7 @@ public final class OutboundAccess {
       throws IOException {
     String version = family == IpFamily.IPV4 ? "-4" : "-6";
     if (outbound) {
-      String host = NetworkDefaults.inFamily(family, NetworkDefaults.HOST_IP);
+      String host = ClusterNetworkDefaults.inFamily(family, ClusterNetworkDefaults.HOST_IP);
       CommandRunner.run("ip", "-n", node, version, "route", "replace", "default", "via", host);
     } else if (CommandRunner.run("ip", "-n", node, version, "route", "show", "default").isBlank()) {
       return;

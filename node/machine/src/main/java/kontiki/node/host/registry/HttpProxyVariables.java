@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import kontiki.node.host.cluster.NetworkDefaults;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.registry.RegistrySettings.Kind;
 import kontiki.orchestrator.api.value.IpAddresses;
@@ -93,7 +93,7 @@ public final class HttpProxyVariables {
 
   private static String bridgeCidr(IpFamily family) {
     return cidr(
-        NetworkDefaults.inFamily(family, NetworkDefaults.HOST_IP),
+        ClusterNetworkDefaults.inFamily(family, ClusterNetworkDefaults.HOST_IP),
         family == IpFamily.IPV4 ? 24 : 64);
   }
 

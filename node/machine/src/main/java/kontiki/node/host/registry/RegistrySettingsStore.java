@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.locks.ReentrantLock;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 
 /**
  * Stores the registry settings on a host: the cluster's settings, changes that are not in the
@@ -28,7 +28,7 @@ public final class RegistrySettingsStore {
     void run() throws IOException;
   }
 
-  public RegistrySettingsStore(DataDirLayout layout) {
+  public RegistrySettingsStore(ClusterDataDirLayout layout) {
     directory = layout.nodeSettings();
     cluster = directory.resolve("registries.json");
     pending = directory.resolve("registries.pending.json");

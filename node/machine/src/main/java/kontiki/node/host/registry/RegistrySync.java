@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
-import kontiki.node.host.cluster.BootstrapResourceWriter;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
+import kontiki.node.host.cluster.NodeJoinResourceWriter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
@@ -77,7 +77,7 @@ public final class RegistrySync {
   /** Synchronizes once. */
   public void syncOnce(ApiClient api) throws IOException {
     if (spec.hasControlPlane() && !nodesMayRead) {
-      new BootstrapResourceWriter(api).allowNodesToReadSecret(SECRET);
+      new NodeJoinResourceWriter(api).allowNodesToReadSecret(SECRET);
       nodesMayRead = true;
     }
     Resource<Secret> secrets = api.resource(Secret.class).inNamespace(NAMESPACE);

@@ -6,8 +6,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.machine.SystemdUnit;
@@ -26,10 +26,11 @@ public final class SystemdServiceControl {
   public static final String VARIABLE = "KONTIKI_SERVICE";
 
   /** The unit's {@code PIDFile}: the supervisor is its main process. */
-  public static final Path PID_FILE = DataDirLayout.ACTIVE_SPEC.resolveSibling("supervisor.pid");
+  public static final Path PID_FILE =
+      ClusterDataDirLayout.ACTIVE_SPEC.resolveSibling("supervisor.pid");
 
   private static final String UNIT = "kontiki.service";
-  private static final Path HANDOVER = DataDirLayout.ACTIVE_SPEC.resolveSibling("handover");
+  private static final Path HANDOVER = ClusterDataDirLayout.ACTIVE_SPEC.resolveSibling("handover");
 
   /** Why systemd has stopped the unit's main process. */
   public enum StopReason {
@@ -65,7 +66,7 @@ public final class SystemdServiceControl {
   /**
    * Returns whether a command outside the unit must let the unit start this cluster's supervisor.
    */
-  public static boolean isManagedByUnit(DataDirLayout layout) throws IOException {
+  public static boolean isManagedByUnit(ClusterDataDirLayout layout) throws IOException {
     return !isInsideUnit()
         && ProgramName.isInstalled()
         && SystemdUnit.LOCAL.isAvailable()

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +27,7 @@ class ContainerdConfigurationTest {
 
   private JsonObject configuration() throws IOException {
     return ContainerdConfiguration.of(
-        new DataDirLayout(root), "kn1", HostFeatures.of(root), JsonObject.of());
+        new ClusterDataDirLayout(root), "kn1", HostFeatures.of(root), JsonObject.of());
   }
 
   @Test
@@ -74,7 +74,7 @@ class ContainerdConfigurationTest {
   void reportsAndIgnoresRejectedDropIn(String line, String reason) throws IOException {
     String name = "node-settings/containerd.conf.d/mine.toml";
     put(name, "\uFEFF# saved on Windows\r\n" + line);
-    ContainerdDropIns dropIns = new ContainerdDropIns(new DataDirLayout(root), "kn1");
+    ContainerdDropIns dropIns = new ContainerdDropIns(new ClusterDataDirLayout(root), "kn1");
     assertThat(dropIns.applyTo(configuration())).isEqualTo(configuration());
     assertThat(dropIns.error().orElseThrow()).contains(name + ": " + reason);
 

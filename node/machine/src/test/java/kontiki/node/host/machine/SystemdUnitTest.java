@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import kontiki.node.host.cluster.DataDirLayout;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +21,7 @@ class SystemdUnitTest {
   void unitStaysEnabledUntilReset() throws IOException {
     Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemctl")), "no systemctl here");
     SystemdUnit service = new SystemdUnit(root);
-    DataDirLayout layout = new DataDirLayout(Path.of("/srv/cluster"));
+    ClusterDataDirLayout layout = new ClusterDataDirLayout(Path.of("/srv/cluster"));
     Path units = Files.createDirectories(root.resolve("usr/lib/systemd/system"));
     Files.createDirectories(root.resolve("run/systemd/system"));
     assertThat(service.isAvailable()).isFalse();

@@ -22,9 +22,9 @@ import java.util.zip.ZipOutputStream;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.backup.OwnerOnly;
 import kontiki.kvstore.cli.snapshot.SnapshotDownloader;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
@@ -72,7 +72,7 @@ public final class ClusterBackup {
   public static void write(
       ClusterSpec spec, List<String> etcdEndpoints, Path file, char[] passphrase)
       throws IOException, InterruptedException {
-    DataDirLayout layout = spec.layout();
+    ClusterDataDirLayout layout = spec.layout();
     PkiDirectory pki = PkiDirectory.open(layout.pki());
     Files.createDirectories(layout.temporary());
     Path directory = Files.createTempDirectory(layout.temporary(), "backup");
@@ -153,7 +153,7 @@ public final class ClusterBackup {
   }
 
   private static void pack(
-      DataDirLayout layout,
+      ClusterDataDirLayout layout,
       Map<String, byte[]> caFiles,
       Path snapshot,
       Path partialFile,
@@ -252,7 +252,7 @@ public final class ClusterBackup {
    */
   public static void unpack(Content content, ClusterSpec target, SnapshotRestorer restore)
       throws IOException {
-    DataDirLayout layout = target.layout();
+    ClusterDataDirLayout layout = target.layout();
     ControlPlaneCertBundle.write(content.caFiles(), PkiDirectory.empty(layout.pki()));
     if (content.resolvConf().length > 0) {
       Files.write(layout.userResolvConf(), content.resolvConf());
@@ -260,10 +260,10 @@ public final class ClusterBackup {
     String initialCluster =
         target
             .memberNumbers()
-            .map(one -> NetworkDefaults.memberName(one) + "=" + peerUrl(target, one))
+            .map(one -> ClusterNetworkDefaults.memberName(one) + "=" + peerUrl(target, one))
             .collect(Collectors.joining(","));
     for (int number = 1; number <= target.members(); number++) {
-      String name = NetworkDefaults.memberName(number);
+      String name = ClusterNetworkDefaults.memberName(number);
       int code =
           restore.run(
               List.of(
@@ -282,7 +282,7 @@ public final class ClusterBackup {
   private static String peerUrl(ClusterSpec target, int number) {
     return target.network().isHostNode()
         ? EtcdMembership.peerUrl(target.network().address())
-        : "https://127.0.0.1:" + NetworkDefaults.peerPort(number);
+        : "https://127.0.0.1:" + ClusterNetworkDefaults.peerPort(number);
   }
 
   private static byte[] readSmallEntry(ZipInputStream zip) throws IOException {

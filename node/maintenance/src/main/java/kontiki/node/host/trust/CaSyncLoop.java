@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import kontiki.node.host.cluster.BootstrapResourceWriter;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
+import kontiki.node.host.cluster.NodeJoinResourceWriter;
 import kontiki.node.host.supervise.CertificateRenewer;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -128,7 +128,7 @@ public final class CaSyncLoop {
             .inNamespace(ControlPlaneCaExchange.NAMESPACE)
             .find(ControlPlaneCaExchange.NAME);
     if (present.filter(map -> desired.equals(map.getData())).isEmpty()) {
-      BootstrapResourceWriter writer = new BootstrapResourceWriter(api);
+      NodeJoinResourceWriter writer = new NodeJoinResourceWriter(api);
       // Nodes that join later must trust the same CAs.
       writer.write(spec.network(), spec.ingress(), pki);
       writer.publishToNodes(ControlPlaneCaExchange.NAME, desired);

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.supervise.ClusterLocator;
@@ -121,7 +121,7 @@ public final class ClusterCaConsumers implements Followers {
     Path parent = root.getParent();
     return parent == null
         ? Optional.empty()
-        : ClusterSpec.read(new DataDirLayout(parent).spec())
+        : ClusterSpec.read(new ClusterDataDirLayout(parent).spec())
             .filter(spec -> spec.layout().pki().equals(root));
   }
 

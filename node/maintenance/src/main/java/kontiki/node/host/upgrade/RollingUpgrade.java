@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import kontiki.node.host.cluster.ApiServerList;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.Release;
+import kontiki.node.host.cluster.SavedApiServerAddresses;
 import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.machine.ConnectionHold;
 import kontiki.node.host.machine.ProcessIdentity;
@@ -44,7 +44,7 @@ public final class RollingUpgrade {
   private static final int MAX_RESTARTS = 3;
 
   private final ClusterSpec spec;
-  private final DataDirLayout layout;
+  private final ClusterDataDirLayout layout;
   private final PkiDirectory pki;
   private final Consumer<String> progress;
 
@@ -63,7 +63,7 @@ public final class RollingUpgrade {
   /** Returns the URLs of the API servers on other hosts, from the locally stored list. */
   public static List<String> otherApiServers(ClusterSpec spec) throws IOException {
     return spec.hasControlPlane() && spec.network().isHostNode()
-        ? ApiServerList.read(spec).stream()
+        ? SavedApiServerAddresses.read(spec).stream()
             .filter(server -> !server.equals(spec.network().server()))
             .map(server -> "https://" + server)
             .toList()
@@ -144,7 +144,7 @@ public final class RollingUpgrade {
 
   /** Waits until enough etcd members are healthy to keep quorum while one restarts. */
   private void awaitQuorumMargin() throws IOException, InterruptedException {
-    List<String> urls = NetworkDefaults.etcdEndpoints(spec.members());
+    List<String> urls = ClusterNetworkDefaults.etcdEndpoints(spec.members());
     EtcdQuorumWaiter.await(() -> EtcdMembership.quorumStatus(urls, pki), QUORUM_TIMEOUT);
   }
 

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.DirectoryTrees;
@@ -26,12 +26,12 @@ public final class ClusterLocator {
     if (given != null) {
       return given.toAbsolutePath().normalize();
     }
-    return running().map(ClusterSpec::dataDirectory).orElse(DataDirLayout.DEFAULT_ROOT);
+    return running().map(ClusterSpec::dataDirectory).orElse(ClusterDataDirLayout.DEFAULT_ROOT);
   }
 
   /** Returns the cluster that currently has processes or a network on this host. */
   public static Optional<ClusterSpec> running() throws IOException {
-    return ClusterSpec.read(DataDirLayout.ACTIVE_SPEC).filter(ClusterLocator::isPresent);
+    return ClusterSpec.read(ClusterDataDirLayout.ACTIVE_SPEC).filter(ClusterLocator::isPresent);
   }
 
   /** Throws if a cluster with a different data directory is running on this host. */
@@ -67,7 +67,7 @@ public final class ClusterLocator {
    * deleted.
    */
   public static Optional<ClusterSpec> find(Path directory) throws IOException {
-    Optional<ClusterSpec> saved = ClusterSpec.read(new DataDirLayout(directory).spec());
+    Optional<ClusterSpec> saved = ClusterSpec.read(new ClusterDataDirLayout(directory).spec());
     if (saved.isPresent()) {
       return saved;
     }
@@ -82,7 +82,7 @@ public final class ClusterLocator {
     if (!Files.isDirectory(directory)) {
       throw new IOException(directory + " is not a directory: choose another one with --data-dir");
     }
-    Optional<ClusterSpec> spec = ClusterSpec.read(new DataDirLayout(directory).spec());
+    Optional<ClusterSpec> spec = ClusterSpec.read(new ClusterDataDirLayout(directory).spec());
     if (spec.isEmpty() && hasForeignFiles(directory)) {
       throw new IOException(
           directory
@@ -104,7 +104,7 @@ public final class ClusterLocator {
 
   /** Ignores imported CAs and node settings, which may exist before the cluster does. */
   private static boolean hasForeignFiles(Path directory) throws IOException {
-    Path pki = new DataDirLayout(directory).pki();
+    Path pki = new ClusterDataDirLayout(directory).pki();
     boolean isOurs =
         Arrays.stream(CertificateSet.values())
             .anyMatch(set -> Files.isDirectory(pki.resolve(set.directory())));
@@ -112,7 +112,7 @@ public final class ClusterLocator {
       for (Path each : content) {
         boolean isUserProvided =
             (isOurs && each.equals(pki))
-                || each.equals(new DataDirLayout(directory).nodeSettings());
+                || each.equals(new ClusterDataDirLayout(directory).nodeSettings());
         if (!isUserProvided && DirectoryTrees.containsFile(each)) {
           return true;
         }

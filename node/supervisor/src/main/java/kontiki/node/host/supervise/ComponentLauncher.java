@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.Release;
 
 /**
@@ -32,7 +32,8 @@ public final class ComponentLauncher {
   private ComponentLauncher() {}
 
   /** Returns the command line that runs this executable with {@code arguments}. */
-  static List<String> command(JvmOptions options, DataDirLayout layout, List<String> arguments) {
+  static List<String> command(
+      JvmOptions options, ClusterDataDirLayout layout, List<String> arguments) {
     List<String> command = new ArrayList<>();
     String script = System.getenv(SCRIPT_VARIABLE);
     if (script != null && !script.isEmpty()) {

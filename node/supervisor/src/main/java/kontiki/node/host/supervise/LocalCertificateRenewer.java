@@ -11,8 +11,8 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.UserKubeconfig;
 import kontiki.pki.ca.CertificateSet;
@@ -39,7 +39,7 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
   /** Gives the user time to fix a kubeconfig that cannot be written. */
   private static final Duration KUBECONFIG_RETRY_DELAY = Duration.ofMinutes(1);
 
-  private final DataDirLayout layout;
+  private final ClusterDataDirLayout layout;
   private final PkiDirectory pki;
   private final Renewal renewal;
   private volatile Instant nextCheck;
@@ -48,7 +48,8 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
   private Instant nextKubeconfigAttempt = Instant.EPOCH;
 
   /** Creates a renewer. Assumes that the kubeconfigs match the current PKI directory. */
-  public LocalCertificateRenewer(DataDirLayout layout, PkiDirectory pki, InstantSource clock) {
+  public LocalCertificateRenewer(
+      ClusterDataDirLayout layout, PkiDirectory pki, InstantSource clock) {
     this.layout = layout;
     this.pki = pki;
     this.renewal = new Renewal(pki, clock);

@@ -3,8 +3,8 @@ package kontiki.node.host.supervise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.machine.ProcessIdentity;
 
 /**
@@ -19,19 +19,19 @@ public final class PlannedRestartMarker implements AutoCloseable {
     this.file = file;
   }
 
-  private static Path file(DataDirLayout layout) {
+  private static Path file(ClusterDataDirLayout layout) {
     return layout.run().resolve("planned-restart");
   }
 
   /** Writes the marker. */
-  public static PlannedRestartMarker announce(DataDirLayout layout) throws IOException {
+  public static PlannedRestartMarker announce(ClusterDataDirLayout layout) throws IOException {
     ProcessIdentity self = ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
     ClusterSpec.writeAtomically(file(layout), self.pid() + " " + self.startTicks());
     return new PlannedRestartMarker(file(layout));
   }
 
   /** Returns whether a running process has announced a restart. */
-  public static boolean isAnnounced(DataDirLayout layout) {
+  public static boolean isAnnounced(ClusterDataDirLayout layout) {
     try {
       String[] fields = Files.readString(file(layout)).split(" ");
       return fields.length == 2

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.EtcdJoinState;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
 import kontiki.node.host.cluster.LocalNode;
-import kontiki.node.host.cluster.NetworkDefaults;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
@@ -52,7 +52,7 @@ public final class ProcessTopology {
       String name, JvmOptions options, CommandLineBuilder arguments, HealthProbe probe) {}
 
   private final ClusterSpec spec;
-  private final DataDirLayout layout;
+  private final ClusterDataDirLayout layout;
   private final PkiDirectory pki;
   private final NetworkSpec network;
   private final KubeconfigGenerator kubeconfigs;
@@ -117,30 +117,30 @@ public final class ProcessTopology {
   }
 
   public static String etcdMemberName(int member) {
-    return "store-" + NetworkDefaults.memberName(member);
+    return "store-" + ClusterNetworkDefaults.memberName(member);
   }
 
   public static String runtimeName(int node) {
-    return ContainerdSetup.componentName(NetworkDefaults.nodeName(node));
+    return ContainerdSetup.componentName(ClusterNetworkDefaults.nodeName(node));
   }
 
   private ComponentConfig etcdMember(int number) {
-    String member = NetworkDefaults.memberName(number);
+    String member = ClusterNetworkDefaults.memberName(number);
     // Other hosts reach a member at its host's address. Local clients use loopback, so they do not
     // depend on that address.
     String host = network.isHostNode() ? network.address() : LOOPBACK;
-    String local = url(LOOPBACK, NetworkDefaults.clientPort(number));
-    String client = url(host, NetworkDefaults.clientPort(number));
-    String peer = url(host, NetworkDefaults.peerPort(number));
+    String local = url(LOOPBACK, ClusterNetworkDefaults.clientPort(number));
+    String client = url(host, ClusterNetworkDefaults.clientPort(number));
+    String peer = url(host, ClusterNetworkDefaults.peerPort(number));
     String initialCluster =
         spec.joined()
             .map(EtcdJoinState::initialCluster)
             .orElseGet(() ->
                 spec.memberNumbers()
                     .map(index ->
-                        NetworkDefaults.memberName(index)
+                        ClusterNetworkDefaults.memberName(index)
                             + "="
-                            + url(host, NetworkDefaults.peerPort(index)))
+                            + url(host, ClusterNetworkDefaults.peerPort(index)))
                     .collect(Collectors.joining(",")));
     CommandLineBuilder arguments =
         new CommandLineBuilder("etcd")
@@ -172,8 +172,8 @@ public final class ProcessTopology {
                 "--etcd-servers",
                 spec.joined()
                     .flatMap(EtcdJoinState::voterEndpoint)
-                    .orElseGet(
-                        () -> String.join(",", NetworkDefaults.etcdEndpoints(spec.members()))))
+                    .orElseGet(() ->
+                        String.join(",", ClusterNetworkDefaults.etcdEndpoints(spec.members()))))
             .add("--etcd-cafile", pki.authority(CertificateSet.STORE_CLIENT))
             .add("--etcd-certfile", pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"))
             .add("--etcd-keyfile", pki.key(CertificateSet.STORE_CLIENT, "apiserver"))
@@ -227,7 +227,8 @@ public final class ProcessTopology {
             .csrSigner("kubelet-serving", CertificateSet.API_SERVER_NODE, pki)
             .csrSigner("node-to-node", CertificateSet.NODE, pki)
             .leaderElection(spec)
-            .healthEndpoint(LOOPBACK, NetworkDefaults.CONTROLLERS_PORT, PkiDirectory.HEALTH, pki);
+            .healthEndpoint(
+                LOOPBACK, ClusterNetworkDefaults.CONTROLLERS_PORT, PkiDirectory.HEALTH, pki);
     if (!network.isHostNode()) {
       // A change in load takes two periods to show fully, which is too slow for interactive use
       // with the default.
@@ -236,7 +237,7 @@ public final class ProcessTopology {
     if (!spec.ingress().loadBalancerPool().isEmpty()) {
       arguments.add("--load-balancer-pool", spec.ingress().loadBalancerPool());
     }
-    HealthProbe probe = healthProbe(LOOPBACK, NetworkDefaults.CONTROLLERS_PORT);
+    HealthProbe probe = healthProbe(LOOPBACK, ClusterNetworkDefaults.CONTROLLERS_PORT);
     return new ComponentConfig("controllers", JvmOptions.CONTROLLERS, arguments, probe);
   }
 
@@ -245,8 +246,9 @@ public final class ProcessTopology {
         new CommandLineBuilder("scheduler")
             .add("--kubeconfig", layout.kubeconfig("scheduler"))
             .leaderElection(spec)
-            .healthEndpoint(LOOPBACK, NetworkDefaults.SCHEDULER_PORT, PkiDirectory.HEALTH, pki);
-    HealthProbe probe = healthProbe(LOOPBACK, NetworkDefaults.SCHEDULER_PORT);
+            .healthEndpoint(
+                LOOPBACK, ClusterNetworkDefaults.SCHEDULER_PORT, PkiDirectory.HEALTH, pki);
+    HealthProbe probe = healthProbe(LOOPBACK, ClusterNetworkDefaults.SCHEDULER_PORT);
     return new ComponentConfig("scheduler", JvmOptions.SCHEDULER, arguments, probe);
   }
 
@@ -292,7 +294,7 @@ public final class ProcessTopology {
             .add("--node-ip", String.join(",", spec.addresses(place)))
             .add("--container-runtime-endpoint", "unix://" + layout.runtimeSocket(node))
             .add("--root-dir", layout.node(node).resolve("kubelet"))
-            .add("--port", NetworkDefaults.KUBELET_PORT)
+            .add("--port", ClusterNetworkDefaults.KUBELET_PORT)
             .add("--tls-cert-file", pki.certificate(CertificateSet.API_SERVER_NODE, node))
             .add("--tls-private-key-file", pki.key(CertificateSet.API_SERVER_NODE, node))
             .add("--client-ca-file", pki.authority(CertificateSet.API_SERVER_NODE))
@@ -302,7 +304,7 @@ public final class ProcessTopology {
             .add("--pod-infra-container-image", ImageArchive.PAUSE)
             .add("--cgroup-root", "/" + ClusterCgroups.ROOT + "/" + node);
     new KubeletConfigDirectory(spec, node).flags().forEach(arguments::flag);
-    String server = url(place.address(), NetworkDefaults.KUBELET_PORT);
+    String server = url(place.address(), ClusterNetworkDefaults.KUBELET_PORT);
     String probeKubeconfig =
         spec.hasControlPlane()
             ? kubeconfigs.kubeletProbe(server)
@@ -340,8 +342,8 @@ public final class ProcessTopology {
     // serving certificate.
     boolean hasNodeCertificate = Files.exists(pki.certificate(CertificateSet.NODE, node));
     CertificateSet set = hasNodeCertificate ? CertificateSet.NODE : CertificateSet.API_SERVER_NODE;
-    arguments.healthEndpoint(address, NetworkDefaults.PROXY_PORT, set, node, pki);
-    String server = url(address, NetworkDefaults.PROXY_PORT);
+    arguments.healthEndpoint(address, ClusterNetworkDefaults.PROXY_PORT, set, node, pki);
+    String server = url(address, ClusterNetworkDefaults.PROXY_PORT);
     String probeKubeconfig =
         spec.hasControlPlane()
             ? kubeconfigs.healthProbe(server)
@@ -360,12 +362,13 @@ public final class ProcessTopology {
             .add("--listen-address", network.families().contains(IpFamily.IPV6) ? "::" : "0.0.0.0")
             .add("--cluster-domain", network.domain())
             .add("--cluster-cidr", network.podCidr() + "," + network.serviceCidr())
-            .healthEndpoint(place.address(), NetworkDefaults.GATEWAY_PORT, place.name(), pki);
+            .healthEndpoint(
+                place.address(), ClusterNetworkDefaults.GATEWAY_PORT, place.name(), pki);
     spec.addresses(place).forEach(address -> arguments.add("--publish-address", address));
     if (!spec.ingress().loadBalancerPool().isEmpty()) {
       arguments.add("--node", place.name() + "=" + place.address());
     }
-    HealthProbe probe = healthProbe(place.address(), NetworkDefaults.GATEWAY_PORT);
+    HealthProbe probe = healthProbe(place.address(), ClusterNetworkDefaults.GATEWAY_PORT);
     return new ComponentConfig(place.name() + "/gateway", JvmOptions.GATEWAY, arguments, probe);
   }
 

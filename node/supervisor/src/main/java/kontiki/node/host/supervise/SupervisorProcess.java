@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.service.SystemdServiceControl;
@@ -49,7 +49,7 @@ public final class SupervisorProcess implements AutoCloseable {
       SystemdServiceControl.Handover handover = SystemdServiceControl.handOver();
       return new SupervisorProcess(handover::restart, handover::close);
     }
-    DataDirLayout layout = spec.layout();
+    ClusterDataDirLayout layout = spec.layout();
     List<String> command = new ArrayList<>(List.of("setsid"));
     command.addAll(
         ComponentLauncher.command(

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.node.host.cluster.EtcdJoinState;
 import kontiki.node.host.cluster.ProcessMode;
 import org.junit.jupiter.api.Test;
@@ -27,21 +27,21 @@ class ClusterLocatorTest {
   @Test
   void roundTripsSpec() throws IOException {
     ClusterSpec spec = spec("m", directory);
-    spec.write(new DataDirLayout(directory).spec());
-    assertThat(ClusterSpec.read(new DataDirLayout(directory).spec())).contains(spec);
+    spec.write(new ClusterDataDirLayout(directory).spec());
+    assertThat(ClusterSpec.read(new ClusterDataDirLayout(directory).spec())).contains(spec);
   }
 
   @Test
   void specRemembersJoinedMember() throws IOException {
     ClusterSpec spec = spec("m", directory).withJoined(new EtcdJoinState("a=b", Optional.of("c")));
-    spec.write(new DataDirLayout(directory).spec());
-    assertThat(ClusterSpec.read(new DataDirLayout(directory).spec())).contains(spec);
+    spec.write(new ClusterDataDirLayout(directory).spec());
+    assertThat(ClusterSpec.read(new ClusterDataDirLayout(directory).spec())).contains(spec);
   }
 
   /** A spec written by a release of {@code up} that had no shared processes. */
   @Test
   void oldSpecUsesDefaults() throws IOException {
-    Path file = new DataDirLayout(directory).spec();
+    Path file = new ClusterDataDirLayout(directory).spec();
     Files.writeString(
         file,
         """
@@ -60,7 +60,7 @@ class ClusterLocatorTest {
     assertThatCode(() -> ClusterLocator.checkDataDirectory(directory)).doesNotThrowAnyException();
     Files.createDirectories(directory.resolve("nodes/kn1/lost+found"));
     assertThatCode(() -> ClusterLocator.checkDataDirectory(directory)).doesNotThrowAnyException();
-    spec(ClusterSpec.localMachineId(), directory).write(new DataDirLayout(directory).spec());
+    spec(ClusterSpec.localMachineId(), directory).write(new ClusterDataDirLayout(directory).spec());
     assertThatCode(() -> ClusterLocator.checkDataDirectory(directory)).doesNotThrowAnyException();
   }
 
@@ -88,18 +88,18 @@ class ClusterLocatorTest {
 
   @Test
   void rejectsClusterFromOtherHostOrPath() throws IOException {
-    spec("another-machine", directory).write(new DataDirLayout(directory).spec());
+    spec("another-machine", directory).write(new ClusterDataDirLayout(directory).spec());
     assertThatThrownBy(() -> ClusterLocator.checkDataDirectory(directory))
         .hasMessageContaining("another host");
     spec(ClusterSpec.localMachineId(), Path.of("/elsewhere"))
-        .write(new DataDirLayout(directory).spec());
+        .write(new ClusterDataDirLayout(directory).spec());
     assertThatThrownBy(() -> ClusterLocator.checkDataDirectory(directory))
         .hasMessageContaining("/elsewhere");
   }
 
   @Test
   void corruptSpecErrorNamesFile() throws IOException {
-    Files.writeString(new DataDirLayout(directory).spec(), "{\"id\": \"x\"}");
+    Files.writeString(new ClusterDataDirLayout(directory).spec(), "{\"id\": \"x\"}");
     assertThatThrownBy(() -> ClusterLocator.checkDataDirectory(directory))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("cluster.json is not a valid cluster spec: missing field machine");

@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.DataDirLayout;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Tag;
@@ -41,8 +41,8 @@ class PortsTest {
 
   private static final long TIMEOUT_MINUTES = 10;
 
-  private final DataDirLayout layout =
-      new DataDirLayout(Path.of(System.getProperty("ports.cluster", "")));
+  private final ClusterDataDirLayout layout =
+      new ClusterDataDirLayout(Path.of(System.getProperty("ports.cluster", "")));
 
   /** The latest result of each port, by certificate. */
   private final Map<ClusterPort, Map<String, Set<String>>> matrix = new HashMap<>();

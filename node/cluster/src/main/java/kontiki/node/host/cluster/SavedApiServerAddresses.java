@@ -13,14 +13,14 @@ import java.util.TreeSet;
  * The last known API servers (host and port) of a multi-node cluster, saved on disk so that
  * components can start while one server is down.
  */
-public final class ApiServerList {
+public final class SavedApiServerAddresses {
 
   /**
    * Matches the host part of host:port: a name, an IPv4 address, or an IPv6 address in brackets.
    */
   public static final String HOST_PATTERN = "(\\[[0-9a-fA-F:.]+]|[A-Za-z0-9.-]+)";
 
-  private ApiServerList() {}
+  private SavedApiServerAddresses() {}
 
   /**
    * Returns the known servers in the order to try them. A control plane lists its own first; a
@@ -50,7 +50,8 @@ public final class ApiServerList {
    *
    * @return whether it has changed
    */
-  public static boolean write(DataDirLayout layout, List<String> servers) throws IOException {
+  public static boolean write(ClusterDataDirLayout layout, List<String> servers)
+      throws IOException {
     Path file = layout.servers();
     List<String> sorted = List.copyOf(new TreeSet<>(servers));
     if (Files.exists(file) && Files.readAllLines(file).equals(sorted)) {

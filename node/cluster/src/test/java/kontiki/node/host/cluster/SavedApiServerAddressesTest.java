@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ApiServerListTest {
+class SavedApiServerAddressesTest {
   private static final List<String> THREE =
       List.of("10.0.0.3:6443", "10.0.0.1:6443", "10.0.0.2:6443");
 
@@ -33,12 +33,12 @@ class ApiServerListTest {
   @Test
   void controlPlanePrefersLocalServer() throws IOException {
     ClusterSpec spec = machine("n", 1, "10.0.0.2:6443");
-    assertThat(ApiServerList.read(spec)).containsExactly("10.0.0.2:6443");
-    assertThat(ApiServerList.write(spec.layout(), THREE)).isTrue();
-    assertThat(ApiServerList.write(spec.layout(), THREE.reversed()))
+    assertThat(SavedApiServerAddresses.read(spec)).containsExactly("10.0.0.2:6443");
+    assertThat(SavedApiServerAddresses.write(spec.layout(), THREE)).isTrue();
+    assertThat(SavedApiServerAddresses.write(spec.layout(), THREE.reversed()))
         .as("the list is unchanged")
         .isFalse();
-    assertThat(ApiServerList.read(spec))
+    assertThat(SavedApiServerAddresses.read(spec))
         .containsExactly("10.0.0.2:6443", "10.0.0.1:6443", "10.0.0.3:6443");
     assertThat(CertificatePlanner.plan(spec).allApiServerSans())
         .contains("10.0.0.1", "10.0.0.2", "10.0.0.3");
@@ -49,8 +49,8 @@ class ApiServerListTest {
     Set<String> first = new HashSet<>();
     for (int node = 0; node < 50; node++) {
       ClusterSpec spec = machine("node-" + node, 0, "10.0.0.1:6443");
-      var _ = ApiServerList.write(spec.layout(), THREE);
-      List<String> servers = ApiServerList.read(spec);
+      var _ = SavedApiServerAddresses.write(spec.layout(), THREE);
+      List<String> servers = SavedApiServerAddresses.read(spec);
       assertThat(servers).containsExactlyInAnyOrderElementsOf(THREE);
       first.add(servers.getFirst());
     }
@@ -61,7 +61,7 @@ class ApiServerListTest {
   @Test
   void keepsJoinEndpointAsLastResort() throws IOException {
     ClusterSpec spec = machine("n", 0, "k8s.example.org:443");
-    var _ = ApiServerList.write(spec.layout(), THREE);
-    assertThat(ApiServerList.read(spec)).hasSize(4).endsWith("k8s.example.org:443");
+    var _ = SavedApiServerAddresses.write(spec.layout(), THREE);
+    assertThat(SavedApiServerAddresses.read(spec)).hasSize(4).endsWith("k8s.example.org:443");
   }
 }

@@ -11,16 +11,16 @@ import kontiki.orchestrator.api.value.IpFamily;
  * @param loadBalancerPool the addresses for LoadBalancer Services, in the controllers' format;
  *     empty for none
  */
-public record IngressConfig(boolean gateway, String loadBalancerPool) {
-  public static final IngressConfig NONE = new IngressConfig(false, "");
+public record ExternalTrafficSettings(boolean gateway, String loadBalancerPool) {
+  public static final ExternalTrafficSettings NONE = new ExternalTrafficSettings(false, "");
 
   /** The default for {@code up}: a pool in the nodes' subnet. */
-  public static final IngressConfig DEVELOPMENT =
-      new IngressConfig(false, "10.200.0.128-10.200.0.254");
+  public static final ExternalTrafficSettings DEVELOPMENT =
+      new ExternalTrafficSettings(false, "10.200.0.128-10.200.0.254");
 
   /** Returns the default for {@code up} with a pool for each of these IP families. */
-  public static IngressConfig development(List<IpFamily> families) {
-    return new IngressConfig(
+  public static ExternalTrafficSettings development(List<IpFamily> families) {
+    return new ExternalTrafficSettings(
         false,
         families.stream()
             .map(family ->
@@ -28,7 +28,7 @@ public record IngressConfig(boolean gateway, String loadBalancerPool) {
             .collect(Collectors.joining(",")));
   }
 
-  public IngressConfig withGateway() {
-    return new IngressConfig(true, loadBalancerPool);
+  public ExternalTrafficSettings withGateway() {
+    return new ExternalTrafficSettings(true, loadBalancerPool);
   }
 }

@@ -5,7 +5,7 @@ import java.util.stream.IntStream;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /** The default CIDRs, addresses, interface names and ports of a cluster. */
-public final class NetworkDefaults {
+public final class ClusterNetworkDefaults {
 
   public static final String POD_CIDR = "10.244.0.0/16";
   public static final String SERVICE_CIDR = "10.96.0.0/16";
@@ -51,7 +51,7 @@ public final class NetworkDefaults {
 
   private static final int FIRST_ETCD_PORT = 2379;
 
-  private NetworkDefaults() {}
+  private ClusterNetworkDefaults() {}
 
   /** Returns the name of a node and of its network namespace. Nodes are numbered from 1. */
   public static String nodeName(int number) {

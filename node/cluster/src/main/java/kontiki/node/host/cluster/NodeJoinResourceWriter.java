@@ -24,7 +24,7 @@ import kontiki.pki.ca.PkiDirectory;
  * bootstrap-token}. They define what a joining node may read and which certificates it may request.
  * Idempotent.
  */
-public final class BootstrapResourceWriter {
+public final class NodeJoinResourceWriter {
   /** The default group of clients that authenticate with a bootstrap token. */
   public static final String BOOTSTRAP_GROUP = "system:bootstrappers:kubeadm:default-node-token";
 
@@ -38,12 +38,12 @@ public final class BootstrapResourceWriter {
 
   private final ApiClient api;
 
-  public BootstrapResourceWriter(ApiClient api) {
+  public NodeJoinResourceWriter(ApiClient api) {
     this.api = api;
   }
 
   /** Creates or updates all the objects. */
-  public void write(NetworkSpec network, IngressConfig ingress, PkiDirectory pki)
+  public void write(NetworkSpec network, ExternalTrafficSettings ingress, PkiDirectory pki)
       throws IOException {
     String kubeletClientCa = Files.readString(pki.authority(CertificateSet.API_SERVER_NODE));
     String nodeCa = Files.readString(pki.authority(CertificateSet.NODE));

@@ -10,11 +10,11 @@ import kontiki.orchestrator.controllers.nodeipam.PodCidrFlags;
  * Checks that the pod and Service CIDRs are compatible with each other and with the host's
  * addresses. Stateless.
  */
-final class CidrValidator {
+final class ClusterCidrConflictCheck {
   /** The minimum number of host bits in a Service CIDR. */
   private static final int MIN_SERVICE_HOST_BITS = 4;
 
-  private CidrValidator() {}
+  private ClusterCidrConflictCheck() {}
 
   /** Returns the first problem, with advice on how to fix it. */
   static Optional<String> problem(NetworkSpec network) {

@@ -3,7 +3,7 @@ package kontiki.node.host.cluster;
 import java.nio.file.Path;
 
 /** The paths of a cluster's files within its data directory. */
-public record DataDirLayout(Path root) {
+public record ClusterDataDirLayout(Path root) {
 
   /** A copy of the running cluster's spec. It is removed with the cluster, or by a reboot. */
   public static final Path ACTIVE_SPEC = Path.of("/run/kontiki/cluster.json");
