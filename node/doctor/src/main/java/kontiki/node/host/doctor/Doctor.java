@@ -47,15 +47,15 @@ public final class Doctor {
 
   /** Runs once. Returns whether no check failed. */
   public boolean run(PrintWriter out, boolean json) throws IOException, InterruptedException {
-    HostContext host = HostContext.find(options.dataDirectory());
-    checks.addAll(new HostChecks(host).start());
+    DoctorContext host = DoctorContext.find(options.dataDirectory());
+    checks.addAll(new DoctorHostChecks(host).start());
     if (!host.isRoot() || !host.isRunning()) {
       add(DoctorCheck.done("cluster", withoutCluster(host)));
       return report(out, json);
     }
     ClusterSpec spec = host.spec();
     DoctorApiClient api = new DoctorApiClient(spec, options.kubeconfig());
-    ProbePods pods = new ProbePods(api, spec);
+    DoctorTestPods pods = new DoctorTestPods(api, spec);
     Thread cleanup = new Thread(pods::delete);
     Runtime.getRuntime().addShutdownHook(cleanup);
     try {
@@ -67,7 +67,7 @@ public final class Doctor {
     }
   }
 
-  private static CheckResult withoutCluster(HostContext host) {
+  private static CheckResult withoutCluster(DoctorContext host) {
     if (!host.isRoot()) {
       return CheckResult.skipped("needs root");
     }
@@ -78,7 +78,7 @@ public final class Doctor {
         : CheckResult.skipped("no cluster is running on this host");
   }
 
-  private void startClusterChecks(ClusterSpec spec, DoctorApiClient api, ProbePods pods) {
+  private void startClusterChecks(ClusterSpec spec, DoctorApiClient api, DoctorTestPods pods) {
     Duration timeout = DoctorCheck.DEFAULT_TIMEOUT;
     ClusterChecks cluster = new ClusterChecks(spec, api);
     add(DoctorCheck.start("components", cluster::components));
@@ -92,17 +92,17 @@ public final class Doctor {
     add(server.then("clock-skew", timeout, cluster::clockSkew));
 
     DoctorCheck started =
-        add(server.then("probe-pods", ProbePods.TIMEOUT.plus(timeout), pods::start));
-    TrafficChecks traffic = new TrafficChecks(spec, pods);
+        add(server.then("probe-pods", DoctorTestPods.TIMEOUT.plus(timeout), pods::start));
+    DoctorConnectivityChecks traffic = new DoctorConnectivityChecks(spec, pods);
     add(started.then("pod-to-pod", timeout, traffic::sameNode));
     add(started.then("pod-across-nodes", timeout, traffic::acrossNodes));
     add(started.then("pod-to-service", timeout, traffic::service));
     add(started.then("pod-to-api-server", timeout, traffic::apiServer));
     add(started.then("cluster-dns", timeout, traffic::clusterDns));
 
-    if (HostContext.isIsolated(spec)) {
+    if (DoctorContext.isIsolated(spec)) {
       for (String name : List.of("external-dns", "pod-to-outside", "registry")) {
-        add(DoctorCheck.done(name, HostContext.ISOLATED));
+        add(DoctorCheck.done(name, DoctorContext.ISOLATED));
       }
       return;
     }

@@ -64,7 +64,7 @@ final class DropRuleFinder {
     for (FirewallAdvice advice : FirewallAdvice.internal(spec)) {
       suspects.add(new CheckResult(Status.FAIL, advice.problem(), advice.commands()));
     }
-    List<String> names = new ArrayList<>(HostContext.cidrs(spec).keySet());
+    List<String> names = new ArrayList<>(DoctorContext.cidrs(spec).keySet());
     names.add(spec.network().isHostNode() ? PodNetwork.BRIDGE : ClusterNetworkDefaults.HOST_LINK);
     for (String line : CommandRunner.run("nft", "list", "tables").lines().toList()) {
       String table = line.replaceFirst("^table ", "");

@@ -50,7 +50,7 @@ final class RegistryCheck {
   private static final String SET = ProgramName.NAME + " registry set ";
 
   private final RegistrySettings settings;
-  private final HttpProxyResolver proxies;
+  private final ContainerdHttpProxySelector proxies;
   private final Path hosts;
 
   /**
@@ -61,7 +61,7 @@ final class RegistryCheck {
    */
   RegistryCheck(RegistrySettings settings, Map<String, String> environment, Path hosts) {
     this.settings = settings;
-    this.proxies = new HttpProxyResolver(environment);
+    this.proxies = new ContainerdHttpProxySelector(environment);
     this.hosts = hosts;
   }
 
@@ -223,7 +223,8 @@ final class RegistryCheck {
         .proxyFor(url)
         .ifPresent(proxy -> {
           builder.proxy(
-              ProxySelector.of(new InetSocketAddress(proxy.getHost(), TrafficChecks.port(proxy))));
+              ProxySelector.of(
+                  new InetSocketAddress(proxy.getHost(), DoctorConnectivityChecks.port(proxy))));
           if (proxy.getUserInfo() != null) {
             request.header("Proxy-Authorization", basic(proxy.getUserInfo()));
           }

@@ -49,9 +49,9 @@ class ClusterChecksTest {
         IntStream.range(0, 100)
             .mapToObj(i -> node("n" + i, i == 1 ? "False" : "True", ""))
             .toList();
-    assertThat(ProbePods.chooseNodes(nodes, List.of("n50")))
+    assertThat(DoctorTestPods.chooseNodes(nodes, List.of("n50")))
         .containsExactly("n50", "n0", "n2", "n3");
-    assertThat(ProbePods.chooseNodes(nodes, List.of("n1"))).isEmpty();
+    assertThat(DoctorTestPods.chooseNodes(nodes, List.of("n1"))).isEmpty();
   }
 
   private static JsonObject namespace(String name, long pid, long startTicks) {
@@ -70,11 +70,11 @@ class ClusterChecksTest {
     JsonObject killed = namespace("kontiki-doctor-2", self.pid(), self.startTicks() + 1);
     Instant soon = Instant.EPOCH.plusSeconds(60);
     Instant later = Instant.EPOCH.plusSeconds(3600);
-    assertThat(ProbePods.isLeftover(running, "here", soon)).isFalse();
-    assertThat(ProbePods.isLeftover(killed, "here", soon)).isTrue();
-    assertThat(ProbePods.isLeftover(killed, "elsewhere", soon)).isFalse();
-    assertThat(ProbePods.isLeftover(killed, "elsewhere", later)).isTrue();
-    assertThat(ProbePods.isLeftover(namespace("shop", 1, 1), "here", later)).isFalse();
+    assertThat(DoctorTestPods.isLeftover(running, "here", soon)).isFalse();
+    assertThat(DoctorTestPods.isLeftover(killed, "here", soon)).isTrue();
+    assertThat(DoctorTestPods.isLeftover(killed, "elsewhere", soon)).isFalse();
+    assertThat(DoctorTestPods.isLeftover(killed, "elsewhere", later)).isTrue();
+    assertThat(DoctorTestPods.isLeftover(namespace("shop", 1, 1), "here", later)).isFalse();
   }
 
   @Test
@@ -103,8 +103,8 @@ class ClusterChecksTest {
     assertThat(expiring.status()).isEqualTo(Status.WARNING);
     assertThat(expiring.fixes()).singleElement().asString().contains("pki renew");
 
-    assertThat(HostChecks.beforeCertificates(pki, now)).isEmpty();
-    assertThat(HostChecks.beforeCertificates(pki, Instant.EPOCH)).isPresent();
+    assertThat(DoctorHostChecks.beforeCertificates(pki, now)).isEmpty();
+    assertThat(DoctorHostChecks.beforeCertificates(pki, Instant.EPOCH)).isPresent();
 
     Files.writeString(pki.resolve("apiserver/admin.crt"), "truncated");
     CheckResult broken = ClusterChecks.certificates(pki, now);

@@ -167,8 +167,9 @@ class RegistryCheckTest {
     "'', https://a.test, true"
   })
   void noProxyIsHonored(String noProxy, URI url, boolean isProxied) {
-    HttpProxyResolver rules =
-        new HttpProxyResolver(Map.of("HTTPS_PROXY", "http://p.test", "NO_PROXY", noProxy));
+    ContainerdHttpProxySelector rules =
+        new ContainerdHttpProxySelector(
+            Map.of("HTTPS_PROXY", "http://p.test", "NO_PROXY", noProxy));
     assertThat(rules.proxyFor(url).isPresent()).isEqualTo(isProxied);
   }
 }

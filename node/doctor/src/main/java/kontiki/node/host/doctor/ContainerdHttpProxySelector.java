@@ -10,7 +10,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /** Chooses the proxy for a URL from HTTP_PROXY, HTTPS_PROXY and NO_PROXY, as containerd does. */
-record HttpProxyResolver(Map<String, String> environment) {
+record ContainerdHttpProxySelector(Map<String, String> environment) {
 
   Optional<URI> proxyFor(URI url) {
     String variable = url.getScheme().toUpperCase(Locale.ROOT) + "_PROXY";
@@ -33,7 +33,7 @@ record HttpProxyResolver(Map<String, String> environment) {
 
   /** An entry is {@code *}, a CIDR, or an address or domain with an optional port. */
   private static boolean excludes(String entry, URI url) {
-    String host = TrafficChecks.host(url).toLowerCase(Locale.ROOT);
+    String host = DoctorConnectivityChecks.host(url).toLowerCase(Locale.ROOT);
     if (IpAddresses.isCidr(entry)) {
       return IpAddresses.isAddress(host)
           && IpAddresses.isWithin(host + "/" + IpFamily.of(host).bits(), entry);
@@ -42,7 +42,7 @@ record HttpProxyResolver(Map<String, String> environment) {
         IpAddresses.isAddress(entry)
             ? entry
             : entry
-                .replaceFirst(":" + TrafficChecks.port(url) + "$", "")
+                .replaceFirst(":" + DoctorConnectivityChecks.port(url) + "$", "")
                 .replaceAll("^\\*|[\\[\\]]", "");
     return entry.equals("*")
         || host.equals(name)

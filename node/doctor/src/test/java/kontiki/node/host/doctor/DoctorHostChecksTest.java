@@ -17,7 +17,7 @@ import kontiki.node.host.doctor.CheckResult.Status;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class HostChecksTest {
+class DoctorHostChecksTest {
 
   private static final Map<String, String> CIDRS =
       Map.of("10.244.0.0/16", "pod", "10.96.0.0/16", "Service", "fd00:10:244::/56", "pod");
@@ -25,7 +25,7 @@ class HostChecksTest {
   @TempDir Path directory;
 
   private static List<CheckResult> overlaps(String routes) {
-    return HostNetworkChecks.overlaps("[" + routes.replace('\'', '"') + "]", CIDRS);
+    return DoctorNetworkChecks.overlaps("[" + routes.replace('\'', '"') + "]", CIDRS);
   }
 
   @Test
@@ -104,20 +104,22 @@ class HostChecksTest {
   @Test
   void networkManagerMayObserveTheBridgeButNotManageIt() {
     assertThat(
-            HostNetworkChecks.managed(
+            DoctorNetworkChecks.managed(
                     "eth0:connected\ncni0:connected (externally)\nkhost0:unmanaged\n")
                 .status())
         .isEqualTo(Status.OK);
-    assertThat(HostNetworkChecks.managed("cni0:disconnected\n").message()).contains("manages cni0");
+    assertThat(DoctorNetworkChecks.managed("cni0:disconnected\n").message())
+        .contains("manages cni0");
   }
 
   @Test
   void fewFreeInodesWarnAndThenFail() {
-    assertThat(HostChecks.inodes(directory, 0, 0)).isEmpty();
-    assertThat(HostChecks.inodes(directory, 10, 100)).isEmpty();
-    assertThat(HostChecks.inodes(directory, 9, 100).map(CheckResult::status))
+    assertThat(DoctorHostChecks.inodes(directory, 0, 0)).isEmpty();
+    assertThat(DoctorHostChecks.inodes(directory, 10, 100)).isEmpty();
+    assertThat(DoctorHostChecks.inodes(directory, 9, 100).map(CheckResult::status))
         .contains(Status.WARNING);
-    assertThat(HostChecks.inodes(directory, 4, 100).map(CheckResult::status)).contains(Status.FAIL);
+    assertThat(DoctorHostChecks.inodes(directory, 4, 100).map(CheckResult::status))
+        .contains(Status.FAIL);
   }
 
   @Test
@@ -178,7 +180,7 @@ class HostChecksTest {
       assertThat(NameServerCheck.parse(text)).as(text).allMatch(text::contains);
       assertThat(DropRuleFinder.iptables("iptables", text, text)).as(text).isEmpty();
       assertThat(DropRuleFinder.nftables("ip t", text, List.of("absent"))).as(text).isEmpty();
-      assertThat(HostNetworkChecks.managed(text).text("")).as(text).doesNotContain("\u001b");
+      assertThat(DoctorNetworkChecks.managed(text).text("")).as(text).doesNotContain("\u001b");
     }
   }
 }

@@ -22,7 +22,7 @@ import kontiki.node.host.supervise.ClusterLocator;
  *     create
  * @param exists whether the data directory holds a cluster
  */
-record HostContext(ClusterSpec spec, boolean exists, boolean isRunning, boolean isRoot) {
+record DoctorContext(ClusterSpec spec, boolean exists, boolean isRunning, boolean isRoot) {
 
   static final CheckResult ISOLATED =
       CheckResult.skipped(
@@ -30,7 +30,7 @@ record HostContext(ClusterSpec spec, boolean exists, boolean isRunning, boolean 
               + ProgramName.NAME
               + " up --isolated=false' gives it outbound access");
 
-  static HostContext find(Path dataDirectory) throws IOException {
+  static DoctorContext find(Path dataDirectory) throws IOException {
     Optional<ClusterSpec> running = ClusterLocator.running();
     ClusterLocator.checkNoOtherCluster(dataDirectory);
     Optional<ClusterSpec> found = ClusterLocator.find(dataDirectory);
@@ -38,7 +38,7 @@ record HostContext(ClusterSpec spec, boolean exists, boolean isRunning, boolean 
         new ClusterSpec("", "", dataDirectory, 1, 1, ProcessMode.UNSPECIFIED, Optional.empty())
             .withOutbound(true);
     boolean isRoot = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
-    return new HostContext(found.orElse(planned), found.isPresent(), running.isPresent(), isRoot);
+    return new DoctorContext(found.orElse(planned), found.isPresent(), running.isPresent(), isRoot);
   }
 
   static boolean isIsolated(ClusterSpec spec) {

@@ -18,7 +18,7 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.doctor.CheckResult.Status;
-import kontiki.node.host.doctor.ProbePods.Pod;
+import kontiki.node.host.doctor.DoctorTestPods.Pod;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpAddresses;
@@ -27,7 +27,7 @@ import kontiki.orchestrator.api.value.IpFamily;
 /**
  * Sends traffic from the probe pods on this host, and names the likely firewall rule when it fails.
  */
-final class TrafficChecks {
+final class DoctorConnectivityChecks {
 
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -51,9 +51,9 @@ final class TrafficChecks {
   private record Probe(Pod from, String goal, String expected, List<String> command) {}
 
   private final ClusterSpec spec;
-  private final ProbePods pods;
+  private final DoctorTestPods pods;
 
-  TrafficChecks(ClusterSpec spec, ProbePods pods) {
+  DoctorConnectivityChecks(ClusterSpec spec, DoctorTestPods pods) {
     this.spec = spec;
     this.pods = pods;
   }
@@ -95,7 +95,7 @@ final class TrafficChecks {
   }
 
   private static Probe get(Pod from, String what, String address, String podName) {
-    String url = "http://" + IpAddresses.withPort(address, ProbePods.PORT) + "/";
+    String url = "http://" + IpAddresses.withPort(address, DoctorTestPods.PORT) + "/";
     return new Probe(
         from, "reach " + what + " at " + address, podName, List.of("wget", "-qO-", url));
   }
@@ -103,7 +103,7 @@ final class TrafficChecks {
   CheckResult service() throws IOException, InterruptedException {
     String address = pods.serviceAddress();
     return fromEach(
-        from -> get(from, "a Service", address, ProbePods.SERVER),
+        from -> get(from, "a Service", address, DoctorTestPods.SERVER),
         "a new Service responds at " + address,
         "see the checks 'forwarding' and 'components'; the proxy and the controllers must run");
   }

@@ -28,7 +28,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /** The checks of the host's network configuration. They read settings and send no packets. */
-final class HostNetworkChecks {
+final class DoctorNetworkChecks {
 
   /** Shorter prefixes act as a default route, like the two /1 routes of a VPN. */
   private static final int SHORTEST_PREFIX = 8;
@@ -39,10 +39,10 @@ final class HostNetworkChecks {
   private static final String SUPERVISOR_LOG =
       "the supervisor repairs this within 5 s; if it does not, read ";
 
-  private final HostContext host;
+  private final DoctorContext host;
   private final ClusterSpec spec;
 
-  HostNetworkChecks(HostContext host) {
+  DoctorNetworkChecks(DoctorContext host) {
     this.host = host;
     this.spec = host.spec();
   }
@@ -74,7 +74,7 @@ final class HostNetworkChecks {
   }
 
   CheckResult routes() throws IOException {
-    Map<String, String> cidrs = HostContext.cidrs(spec);
+    Map<String, String> cidrs = DoctorContext.cidrs(spec);
     if (spec.network().isHostNode() && hasOtherCniPlugin()) {
       cidrs.values().removeIf("pod"::equals);
     }
@@ -224,7 +224,7 @@ final class HostNetworkChecks {
   }
 
   CheckResult networkManager() throws IOException {
-    if (!HostContext.hasProgram("nmcli")) {
+    if (!DoctorContext.hasProgram("nmcli")) {
       return CheckResult.ok("not installed");
     }
     CommandRunner.Result devices =

@@ -23,7 +23,7 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Pem;
 
 /** The checks of the host, which run with or without a cluster. */
-final class HostChecks {
+final class DoctorHostChecks {
 
   private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
   private static final String SYNC_CLOCK = "timedatectl set-ntp true";
@@ -31,19 +31,19 @@ final class HostChecks {
   /** The kubelet's default eviction threshold. */
   private static final int MIN_FREE_INODES_PERCENT = 5;
 
-  private final HostContext host;
+  private final DoctorContext host;
   private final ClusterSpec spec;
 
-  HostChecks(HostContext host) {
+  DoctorHostChecks(DoctorContext host) {
     this.host = host;
     this.spec = host.spec();
   }
 
   List<DoctorCheck> start() {
-    HostNetworkChecks network = new HostNetworkChecks(host);
+    DoctorNetworkChecks network = new DoctorNetworkChecks(host);
     return List.of(
         DoctorCheck.start("root", this::root),
-        DoctorCheck.start("packages", HostChecks::packages),
+        DoctorCheck.start("packages", DoctorHostChecks::packages),
         asRoot("kernel", this::kernel),
         DoctorCheck.start("resources", this::resources),
         asRoot("disk", this::disk),
@@ -57,8 +57,8 @@ final class HostChecks {
         DoctorCheck.start("routes", network::routes),
         asRoot("forwarding", network::forwarding),
         DoctorCheck.start("network-manager", network::networkManager),
-        HostContext.isIsolated(spec)
-            ? DoctorCheck.done("name-servers", HostContext.ISOLATED)
+        DoctorContext.isIsolated(spec)
+            ? DoctorCheck.done("name-servers", DoctorContext.ISOLATED)
             : DoctorCheck.start(
                 "name-servers", () -> NameServerCheck.check(RESOLV_CONF, NameServerCheck.PORT)));
   }
@@ -92,7 +92,7 @@ final class HostChecks {
   private CheckResult kernel() throws IOException {
     // Preflight would load br_netfilter, which changes how all bridges of the host filter traffic.
     if (!Files.exists(Path.of("/proc/sys/net/bridge"))
-        && HostContext.hasProgram("modprobe")
+        && DoctorContext.hasProgram("modprobe")
         && CommandRunner.tryRun("", List.of("modprobe", "--dry-run", "br_netfilter")).isSuccess()) {
       return CheckResult.skipped(
           "br_netfilter is available but not loaded; run 'modprobe br_netfilter' to include the"

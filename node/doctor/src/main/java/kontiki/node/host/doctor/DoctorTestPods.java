@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * on each probed node, and a server pod, the Service's only endpoint, on the first one.
  * Thread-safe.
  */
-final class ProbePods {
+final class DoctorTestPods {
 
   /** How long to wait for the pods to start. */
   static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -38,7 +38,7 @@ final class ProbePods {
   static final String SERVER = "server";
   static final int PORT = 8080;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ProbePods.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DoctorTestPods.class);
   private static final int MAX_NODES = 4;
   private static final int NOBODY_UID = 65_534;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(150);
@@ -69,7 +69,7 @@ final class ProbePods {
   private volatile List<Pod> pods = List.of();
   private volatile String serviceAddress = "";
 
-  ProbePods(DoctorApiClient api, ClusterSpec spec) {
+  DoctorTestPods(DoctorApiClient api, ClusterSpec spec) {
     this.api = api;
     this.spec = spec;
     this.localNodes = spec.localNodes().stream().map(LocalNode::name).toList();
@@ -96,10 +96,10 @@ final class ProbePods {
       List<JsonObject> all = api.list(path + "/pods");
       List<JsonObject> pending = all.stream().filter(pod -> !isRunning(pod)).toList();
       if (pending.isEmpty()) {
-        pods = all.stream().map(ProbePods::pod).toList();
+        pods = all.stream().map(DoctorTestPods::pod).toList();
         return CheckResult.ok("running on " + String.join(", ", nodes));
       }
-      if (System.nanoTime() > deadline || pending.stream().allMatch(ProbePods::isRejected)) {
+      if (System.nanoTime() > deadline || pending.stream().allMatch(DoctorTestPods::isRejected)) {
         return CheckResult.of(pending.stream().map(this::notRunning).toList(), "");
       }
       Thread.sleep(POLL_INTERVAL);
