@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 import kontiki.node.gateway.gatewayapi.ListenerGroup;
 import kontiki.node.gateway.gatewayapi.TlsSecretState;
-import kontiki.node.gateway.route.ClientCertificatePolicy;
+import kontiki.node.gateway.route.GatewayClientCertPolicy;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.wire.SniCertificateSelector;
 import kontiki.pki.ca.CertificateSet;
@@ -33,7 +33,7 @@ final class CertificateCache {
 
   /** A valid version of a Secret, with one TLS context for each client certificate setting. */
   private record ValidKeyPair(
-      SelfSignedCertificates.Pair pair, Map<ClientCertificatePolicy, SslContext> contexts) {}
+      SelfSignedCertificates.Pair pair, Map<GatewayClientCertPolicy, SslContext> contexts) {}
 
   private record Entry(
       String version, Optional<ValidKeyPair> lastValid, Optional<String> problem) {}

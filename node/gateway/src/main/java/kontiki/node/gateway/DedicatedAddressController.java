@@ -21,8 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import kontiki.node.gateway.gatewayapi.GatewayServices;
+import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.RouteTable;
-import kontiki.node.gateway.route.Router;
 import kontiki.node.gateway.wire.GatewayServer;
 import kontiki.node.gateway.wire.SniCertificateSelector;
 import kontiki.orchestrator.client.ApiClient;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DedicatedAddressController implements AutoCloseable {
   /** The routes and certificates of one Gateway port. */
-  record Port(boolean isSecure, Router router, SniCertificateSelector certificates) {}
+  record Port(boolean isSecure, IngressRequestRouter router, SniCertificateSelector certificates) {}
 
   record DesiredGateway(Gateway gateway, SortedMap<Integer, Port> ports) {}
 

@@ -143,7 +143,7 @@ public final class GatewayCommand implements Callable<Integer> {
           "How long a connection may be idle before it is closed (default: ${DEFAULT-VALUE}).")
   private Duration idleTimeout = Duration.ZERO;
 
-  @Mixin private NetworkFlags networkFlags = new NetworkFlags();
+  @Mixin private GatewayClusterNetworkFlags networkFlags = new GatewayClusterNetworkFlags();
 
   @Mixin private HealthFlags healthFlags = new HealthFlags();
 

@@ -15,23 +15,23 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import kontiki.node.gateway.gatewayapi.CaConfigMapPoller;
 import kontiki.node.gateway.gatewayapi.GatewayApiInformers;
 import kontiki.node.gateway.gatewayapi.GatewayApiSnapshot;
 import kontiki.node.gateway.gatewayapi.GatewayApiStatusWriter;
 import kontiki.node.gateway.gatewayapi.GatewayApiTranslator;
+import kontiki.node.gateway.gatewayapi.GatewayCaBundlePoller;
+import kontiki.node.gateway.gatewayapi.GatewayHostnameClaimStore;
 import kontiki.node.gateway.gatewayapi.GatewayServices;
-import kontiki.node.gateway.gatewayapi.HostClaimStore;
 import kontiki.node.gateway.gatewayapi.TranslationContext;
 import kontiki.node.gateway.gatewayapi.TranslationResult;
 import kontiki.node.gateway.objects.BackendResolver;
-import kontiki.node.gateway.objects.ClusterNetwork;
+import kontiki.node.gateway.objects.ClusterInternalDestinations;
 import kontiki.node.gateway.objects.IngressClasses;
-import kontiki.node.gateway.objects.IngressHosts;
+import kontiki.node.gateway.objects.IngressHostReader;
 import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.RouteEntry;
 import kontiki.node.gateway.route.RouteTable;
-import kontiki.node.gateway.route.Router;
 import kontiki.node.gateway.wire.GatewayServer;
 import kontiki.node.gateway.wire.SniCertificateSelector;
 import kontiki.orchestrator.client.ApiClient;
@@ -68,17 +68,17 @@ final class GatewayController implements AutoCloseable {
   private final WorkLoop<String> loop;
   private final CertificateCache certificateCache;
   private final GatewayApiInformers gateways;
-  private final CaConfigMapPoller cas;
+  private final GatewayCaBundlePoller cas;
   private final GatewayApiStatusWriter statuses;
   private final EventRecorder events;
   private final TlsSecretEventReporter secretEvents;
   private final Optional<DedicatedAddressController> dedicatedAddresses;
   private final IngressRoutePlanner ingressRoutes;
-  private final ClusterNetwork network;
+  private final ClusterInternalDestinations network;
   private final GatewayApiTranslator.AddressConfig addressConfig;
   private final InstantSource clock;
-  private final HostClaimStore claims;
-  private volatile Router router = RouteTable.EMPTY;
+  private final GatewayHostnameClaimStore claims;
+  private volatile IngressRequestRouter router = RouteTable.EMPTY;
   private volatile SniCertificateSelector certificates;
   private volatile boolean hasSynced;
 
@@ -92,7 +92,7 @@ final class GatewayController implements AutoCloseable {
       ApiClient api,
       GatewayApiTranslator.AddressConfig addressConfig,
       Optional<GatewayServices.Node> node,
-      ClusterNetwork network,
+      ClusterInternalDestinations network,
       InstantSource clock) {
     this.addressConfig = addressConfig;
     this.network = network;
@@ -106,12 +106,12 @@ final class GatewayController implements AutoCloseable {
     slices = addInformer(EndpointSlice.class, ListOptions.ALL);
     secrets = addInformer(Secret.class, ListOptions.fields("type=kubernetes.io/tls"));
     gateways = new GatewayApiInformers(api, clock, events, this::scheduleRefresh);
-    cas = new CaConfigMapPoller(api, clock, this::scheduleRefresh);
+    cas = new GatewayCaBundlePoller(api, clock, this::scheduleRefresh);
     statuses = new GatewayApiStatusWriter(api, clock);
     ingressRoutes =
         new IngressRoutePlanner(api, events, clock, wait -> loop.queue().addAfter(ROUTES, wait));
     secretEvents = new TlsSecretEventReporter(events);
-    claims = new HostClaimStore(api, clock);
+    claims = new GatewayHostnameClaimStore(api, clock);
     dedicatedAddresses =
         node.map(own ->
             new DedicatedAddressController(
@@ -195,7 +195,7 @@ final class GatewayController implements AutoCloseable {
     long startNanos = System.nanoTime();
     IngressClasses own = IngressClasses.of(classes.store().list());
     List<Ingress> all = ingresses.store().list();
-    List<Ingress> served = IngressHosts.served(all, own);
+    List<Ingress> served = IngressHostReader.served(all, own);
     boolean isComplete = gateways.hasSynced();
     Optional<GatewayApiSnapshot> read = gateways.objects();
     GatewayApiSnapshot objects = read.orElse(GatewayApiSnapshot.NONE);
@@ -207,10 +207,11 @@ final class GatewayController implements AutoCloseable {
     TranslationResult translation =
         claims.translate(
             isComplete,
-            history -> translator.translate(backends, IngressHosts.claims(served, own), history));
+            history ->
+                translator.translate(backends, IngressHostReader.claims(served, own), history));
     List<RouteEntry> routes = ingressRoutes.plan(all, own, translation.owners(), backends);
     Map<HostPattern, String> ingressSecrets =
-        IngressHosts.certificates(served, translation.owners());
+        IngressHostReader.certificates(served, translation.owners());
     router = translation.shared().router(routes);
     certificates = certificateCache.selectorFor(translation.shared(), ingressSecrets);
     if (read.isPresent()) {
@@ -256,7 +257,7 @@ final class GatewayController implements AutoCloseable {
   }
 
   /** Returns the current router. */
-  Router router() {
+  IngressRequestRouter router() {
     return router;
   }
 

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.IngressClasses;
 import kontiki.node.gateway.objects.IngressPlan;
-import kontiki.node.gateway.route.HostOwners;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.node.gateway.route.RouteEntry;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Events;
@@ -36,7 +36,10 @@ final class IngressRoutePlanner implements AutoCloseable {
 
   /** Builds the routes. Must not be called concurrently. */
   List<RouteEntry> plan(
-      List<Ingress> all, IngressClasses classes, HostOwners owners, BackendResolver backends) {
+      List<Ingress> all,
+      IngressClasses classes,
+      HostnameNamespaceOwners owners,
+      BackendResolver backends) {
     IngressPlan plan =
         IngressPlan.of(all, new IngressPlan.Context(classes, owners, backends, secrets));
     Duration nextEvent = events.report(all, plan.problems());

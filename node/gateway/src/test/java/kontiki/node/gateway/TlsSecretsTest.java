@@ -47,8 +47,8 @@ import kontiki.node.gateway.gatewayapi.TranslationResult;
 import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.BackendTlsRules;
 import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.RouteTable;
-import kontiki.node.gateway.route.Router;
 import kontiki.node.gateway.wire.GatewayLimits;
 import kontiki.node.gateway.wire.GatewayServer;
 import kontiki.node.gateway.wire.SniCertificateSelector;
@@ -92,7 +92,7 @@ class TlsSecretsTest {
   private final Map<String, Secret> secrets = new HashMap<>();
   private final CertificateCache certificateCache =
       new CertificateCache(Instant.now(), name -> Optional.ofNullable(secrets.get(name)));
-  private volatile Router router = RouteTable.EMPTY;
+  private volatile IngressRequestRouter router = RouteTable.EMPTY;
   private volatile SniCertificateSelector certificates = certificateCache.fallbackOnly();
   private final GatewayServer server =
       GatewayServer.start(

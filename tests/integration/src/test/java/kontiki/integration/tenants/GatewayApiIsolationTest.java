@@ -22,8 +22,8 @@ import kontiki.node.gateway.gatewayapi.TlsSecretState;
 import kontiki.node.gateway.gatewayapi.TranslationContext;
 import kontiki.node.gateway.gatewayapi.TranslationResult;
 import kontiki.node.gateway.objects.BackendResolver;
-import kontiki.node.gateway.route.RequestHead;
-import kontiki.node.gateway.route.Router;
+import kontiki.node.gateway.route.IngressRequestRouter;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 import kontiki.node.gateway.route.TlsHandshakeInfo;
 import kontiki.orchestrator.client.Json;
 import org.junit.jupiter.api.Tag;
@@ -206,18 +206,21 @@ class GatewayApiIsolationTest extends NamespaceIsolationProperty {
       }
     }
     ListenerGroup network = translation.shared();
-    Router router = network.router(List.of());
+    IngressRequestRouter router = network.router(List.of());
     for (String host : HOSTS) {
       result.add(network.tlsSettings(host, Map.of()).filter(settings -> host.startsWith("secure")));
       for (String path : List.of("/", "/tenant", "/bystander")) {
         result.add(
             router.decide(
-                RequestHead.of(false, "GET", host, path, name -> Optional.empty()), path, 0));
+                RoutingRequestAttributes.of(false, "GET", host, path, name -> Optional.empty()),
+                path,
+                0));
       }
     }
     for (String cas : List.of("", "tenant's CA", "bystander's CA")) {
-      RequestHead request =
-          RequestHead.of(true, "GET", "secure.bystander.test", "/tenant", name -> Optional.empty());
+      RoutingRequestAttributes request =
+          RoutingRequestAttributes.of(
+              true, "GET", "secure.bystander.test", "/tenant", name -> Optional.empty());
       result.add(router.forHandshake(new TlsHandshakeInfo("", cas)).decide(request, "/tenant", 0));
     }
     return result;

@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 import kontiki.node.gateway.gatewayapi.GatewayApiSnapshot;
 import kontiki.node.gateway.gatewayapi.GatewayApiTranslator;
-import kontiki.node.gateway.gatewayapi.HostClaimStore;
+import kontiki.node.gateway.gatewayapi.GatewayHostnameClaimStore;
 import kontiki.node.gateway.gatewayapi.TlsSecretState;
 import kontiki.node.gateway.gatewayapi.TranslationContext;
 import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.BackendTlsRules;
-import kontiki.node.gateway.route.HostOwners;
-import kontiki.node.gateway.route.HostOwners.Claim;
 import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
+import kontiki.node.gateway.route.HostnameNamespaceOwners.Claim;
 import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.TestApiServer;
 import kontiki.orchestrator.apiserver.TestClient;
@@ -43,7 +43,8 @@ class HostOwnersRestartTest {
   private static final Claim OWNER = new Claim(SHOP, "shop", Set.of(), "2");
   private static final Claim OF_OLDER_OBJECT = new Claim(SHOP, "tenant", Set.of(), "1");
 
-  private static HostOwners translate(HostClaimStore store, Claim... claims) {
+  private static HostnameNamespaceOwners translate(
+      GatewayHostnameClaimStore store, Claim... claims) {
     TranslationContext environment =
         new TranslationContext(
             new GatewayApiTranslator.AddressConfig(80, 443, List.of(), false),
@@ -69,8 +70,10 @@ class HostOwnersRestartTest {
         ApiClient api =
             ApiClient.connect(
                 KubeConfig.load(server.kubeconfig(CertificateSet.API_SERVER, "gateway")));
-        HostClaimStore before = new HostClaimStore(api, InstantSource.system());
-        HostClaimStore after = new HostClaimStore(api, InstantSource.system())) {
+        GatewayHostnameClaimStore before =
+            new GatewayHostnameClaimStore(api, InstantSource.system());
+        GatewayHostnameClaimStore after =
+            new GatewayHostnameClaimStore(api, InstantSource.system())) {
       assertThat(before.load()).isTrue();
       before.start();
       translate(before, OWNER);

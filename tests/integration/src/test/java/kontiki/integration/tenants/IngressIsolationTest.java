@@ -15,13 +15,13 @@ import kontiki.node.gateway.objects.AuthSecrets;
 import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.BackendTlsRules;
 import kontiki.node.gateway.objects.IngressClasses;
-import kontiki.node.gateway.objects.IngressHosts;
+import kontiki.node.gateway.objects.IngressHostReader;
 import kontiki.node.gateway.objects.IngressPlan;
-import kontiki.node.gateway.route.HostOwners;
 import kontiki.node.gateway.route.HostPattern;
-import kontiki.node.gateway.route.RequestHead;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.node.gateway.route.RouteTable;
 import kontiki.node.gateway.route.RoutingDecision;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 import kontiki.orchestrator.client.Store;
 
 /** No Ingress, Service, EndpointSlice or Secret changes what another namespace's hosts serve. */
@@ -157,8 +157,9 @@ class IngressIsolationTest extends NamespaceIsolationProperty {
   Object plan(Snapshot objects) {
     IngressClasses classes = IngressClasses.of(objects.of(IngressClass.class));
     List<Ingress> all = objects.of(Ingress.class);
-    List<Ingress> served = IngressHosts.served(all, classes);
-    HostOwners owners = HostOwners.of(IngressHosts.claims(served, classes));
+    List<Ingress> served = IngressHostReader.served(all, classes);
+    HostnameNamespaceOwners owners =
+        HostnameNamespaceOwners.of(IngressHostReader.claims(served, classes));
     List<Secret> secrets = objects.of(Secret.class);
     IngressPlan plan =
         IngressPlan.of(
@@ -180,7 +181,7 @@ class IngressIsolationTest extends NamespaceIsolationProperty {
     assertThat(decisions(table, BYSTANDER).toString()).doesNotContain(TENANT + "/");
     return List.of(
         decisions(table, BYSTANDER),
-        IngressHosts.certificates(served, owners)
+        IngressHostReader.certificates(served, owners)
             .get(new HostPattern(HostPattern.Kind.EXACT, BYSTANDER + ".example")));
   }
 
@@ -190,7 +191,7 @@ class IngressIsolationTest extends NamespaceIsolationProperty {
       for (String path : PATHS) {
         RoutingDecision decision =
             table.decide(
-                RequestHead.of(
+                RoutingRequestAttributes.of(
                     true, "GET", prefix + namespace + ".example", path, name -> Optional.empty()),
                 path,
                 0);

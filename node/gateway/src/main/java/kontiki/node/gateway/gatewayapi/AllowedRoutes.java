@@ -34,12 +34,12 @@ record AllowedRoutes(List<String> kinds, Predicate<String> namespaces) {
    * @param namespaces all namespaces by name
    */
   static AllowedRoutes read(
-      SpecFieldReader allowed,
+      GatewayApiFieldReader allowed,
       String gatewayNamespace,
       Map<String, Namespace> namespaces,
-      List<StatusCondition> findings) {
+      List<GatewayApiCondition> findings) {
     List<String> kinds = kinds(allowed.objects("kinds"), findings);
-    SpecFieldReader from = allowed.object("namespaces");
+    GatewayApiFieldReader from = allowed.object("namespaces");
     Optional<LabelSelector> selector =
         from.optionalObject("selector").map(one -> selector(one, findings));
     return switch (from.text("from", "Same")) {
@@ -49,31 +49,31 @@ record AllowedRoutes(List<String> kinds, Predicate<String> namespaces) {
       case "Selector" -> new AllowedRoutes(kinds, selected(selector, namespaces));
       default -> {
         findings.add(
-            StatusCondition.rejected(
-                StatusCondition.UNSUPPORTED_VALUE,
-                StatusCondition.describe(from.unsupported("from"))));
+            GatewayApiCondition.rejected(
+                GatewayApiCondition.UNSUPPORTED_VALUE,
+                GatewayApiCondition.describe(from.unsupported("from"))));
         yield NONE;
       }
     };
   }
 
   private static List<String> kinds(
-      List<SpecFieldReader> requested, List<StatusCondition> findings) {
+      List<GatewayApiFieldReader> requested, List<GatewayApiCondition> findings) {
     SortedSet<String> kinds = new TreeSet<>(requested.isEmpty() ? KINDS : List.of());
-    for (SpecFieldReader one : requested) {
+    for (GatewayApiFieldReader one : requested) {
       String kind = one.text("kind", "");
       if (one.text("group", ReferenceGrantChecker.GROUP).equals(ReferenceGrantChecker.GROUP)
           && KINDS.contains(kind)) {
         kinds.add(kind);
       } else {
         findings.add(
-            StatusCondition.unresolved(
+            GatewayApiCondition.unresolved(
                 "InvalidRouteKinds", one.path() + " is not supported: use HTTPRoute or GRPCRoute"));
       }
     }
     if (kinds.isEmpty()) {
       findings.add(
-          StatusCondition.notProgrammed(
+          GatewayApiCondition.notProgrammed(
               "Invalid", "the listener allows no supported kind of route"));
     }
     return List.copyOf(kinds);
@@ -81,15 +81,15 @@ record AllowedRoutes(List<String> kinds, Predicate<String> namespaces) {
 
   /** Parses a selector. Returns null, which selects nothing, if it is invalid. */
   private static @Nullable LabelSelector selector(
-      SpecFieldReader selector, List<StatusCondition> findings) {
+      GatewayApiFieldReader selector, List<GatewayApiCondition> findings) {
     List<LabelSelectorRequirement> requirements = new ArrayList<>();
-    for (SpecFieldReader one : selector.objects("matchExpressions")) {
+    for (GatewayApiFieldReader one : selector.objects("matchExpressions")) {
       String operator = one.text("operator", "");
       if (!OPERATORS.contains(operator)) {
         findings.add(
-            StatusCondition.rejected(
-                StatusCondition.UNSUPPORTED_VALUE,
-                StatusCondition.describe(one.unsupported("operator"))));
+            GatewayApiCondition.rejected(
+                GatewayApiCondition.UNSUPPORTED_VALUE,
+                GatewayApiCondition.describe(one.unsupported("operator"))));
         return null;
       }
       requirements.add(

@@ -19,7 +19,8 @@ final class BackendTlsPolicyReader {
    *
    * @param services its targets, as {@code namespace/name}
    */
-  record Result(BackendTLSPolicy policy, List<String> services, List<StatusCondition> findings) {}
+  record Result(
+      BackendTLSPolicy policy, List<String> services, List<GatewayApiCondition> findings) {}
 
   private final CaBundleResolver cas;
   private final Map<String, BackendTlsRules.Rule> rules = new HashMap<>();
@@ -41,14 +42,14 @@ final class BackendTlsPolicyReader {
 
   private void add(BackendTLSPolicy policy) {
     String namespace = policy.getMetadata().getNamespace();
-    List<StatusCondition> findings = new ArrayList<>();
+    List<GatewayApiCondition> findings = new ArrayList<>();
     List<String> services = new ArrayList<>();
     List<String> targets = new ArrayList<>();
     Optional<BackendTls> tls = Optional.empty();
     try {
-      SpecFieldReader spec = SpecFieldReader.ofSpec(policy.getSpec());
-      for (SpecFieldReader target : spec.objects("targetRefs")) {
-        ObjectRef to = ObjectRef.read(target, "", namespace);
+      GatewayApiFieldReader spec = GatewayApiFieldReader.ofSpec(policy.getSpec());
+      for (GatewayApiFieldReader target : spec.objects("targetRefs")) {
+        GatewayApiObjectRef to = GatewayApiObjectRef.read(target, "", namespace);
         String port = target.text("sectionName", "");
         if (to.kind().equals("Service")) {
           services.add(Store.key(namespace, to.name()));
@@ -57,11 +58,11 @@ final class BackendTlsPolicyReader {
       }
       tls = read(policy, spec, findings);
     } catch (RuntimeException failure) {
-      findings.add(StatusCondition.rejected("Invalid", StatusCondition.describe(failure)));
+      findings.add(GatewayApiCondition.rejected("Invalid", GatewayApiCondition.describe(failure)));
     }
     if (targets.stream().anyMatch(rules::containsKey)) {
       findings.add(
-          StatusCondition.rejected(
+          GatewayApiCondition.rejected(
               "Conflicted", "an older policy has the same target, and applies there"));
     }
     for (String target : targets) {
@@ -71,17 +72,17 @@ final class BackendTlsPolicyReader {
   }
 
   private Optional<BackendTls> read(
-      BackendTLSPolicy policy, SpecFieldReader spec, List<StatusCondition> findings) {
-    SpecFieldReader validation = spec.object("validation");
+      BackendTLSPolicy policy, GatewayApiFieldReader spec, List<GatewayApiCondition> findings) {
+    GatewayApiFieldReader validation = spec.object("validation");
     String host = validation.requiredText("hostname");
     boolean usesSystem = validation.text("wellKnownCACertificates", "").equals("System");
-    List<ObjectRef> caRefs =
+    List<GatewayApiObjectRef> caRefs =
         validation.objects("caCertificateRefs").stream()
-            .map(one -> ObjectRef.read(one, "", policy.getMetadata().getNamespace()))
+            .map(one -> GatewayApiObjectRef.read(one, "", policy.getMetadata().getNamespace()))
             .toList();
     Optional<String> unsupported = spec.findUnreadField();
     if (unsupported.isPresent()) {
-      findings.add(StatusCondition.rejected("Invalid", unsupported.get()));
+      findings.add(GatewayApiCondition.rejected("Invalid", unsupported.get()));
       return Optional.empty();
     }
     if (caRefs.isEmpty() && usesSystem) {
@@ -91,7 +92,7 @@ final class BackendTlsPolicyReader {
     findings.addAll(bundle.findings());
     if (bundle.pem().isEmpty() || !bundle.findings().isEmpty()) {
       findings.add(
-          StatusCondition.rejected(
+          GatewayApiCondition.rejected(
               "NoValidCACertificate",
               "the policy needs valid caCertificateRefs, or wellKnownCACertificates: System"));
       return Optional.empty();

@@ -31,7 +31,7 @@ final class CaBundleResolver {
    * @param pem the certificates of the usable references; empty if there are none
    * @param findings why the other references are unusable
    */
-  record Bundle(String pem, List<StatusCondition> findings) {}
+  record Bundle(String pem, List<GatewayApiCondition> findings) {}
 
   private record BundleKey(String namespace, List<String> configMaps) {}
 
@@ -39,8 +39,10 @@ final class CaBundleResolver {
   private final ReferenceGrantChecker references;
   private final Set<String> needed = new HashSet<>();
   private final Map<BundleKey, String> bundles = new HashMap<>();
-  private final NamespaceQuota count = new NamespaceQuota(MAX_CONFIG_MAPS_PER_NAMESPACE);
-  private final NamespaceQuota bytes = new NamespaceQuota(MAX_BYTES_PER_NAMESPACE);
+  private final GatewayApiNamespaceLimit count =
+      new GatewayApiNamespaceLimit(MAX_CONFIG_MAPS_PER_NAMESPACE);
+  private final GatewayApiNamespaceLimit bytes =
+      new GatewayApiNamespaceLimit(MAX_BYTES_PER_NAMESPACE);
 
   /**
    * @param certificates PEM by ConfigMap, as {@code namespace/name}
@@ -60,10 +62,10 @@ final class CaBundleResolver {
    *
    * @param wrongKindReason the reason to give for a reference to something other than a ConfigMap
    */
-  Bundle resolve(HasMetadata from, List<ObjectRef> refs, String wrongKindReason) {
-    List<StatusCondition> findings = new ArrayList<>();
+  Bundle resolve(HasMetadata from, List<GatewayApiObjectRef> refs, String wrongKindReason) {
+    List<GatewayApiCondition> findings = new ArrayList<>();
     SortedSet<String> usable = new TreeSet<>();
-    for (ObjectRef reference : refs) {
+    for (GatewayApiObjectRef reference : refs) {
       problem(from, reference, wrongKindReason)
           .ifPresentOrElse(findings::add, () -> usable.add(reference.key()));
     }
@@ -83,11 +85,12 @@ final class CaBundleResolver {
     return new Bundle(bundles.getOrDefault(use, ""), findings);
   }
 
-  private Optional<StatusCondition> problem(
-      HasMetadata from, ObjectRef to, String wrongKindReason) {
+  private Optional<GatewayApiCondition> problem(
+      HasMetadata from, GatewayApiObjectRef to, String wrongKindReason) {
     if (!to.isCore("ConfigMap")) {
       return Optional.of(
-          StatusCondition.unresolved(wrongKindReason, to + " cannot hold CAs: use a ConfigMap"));
+          GatewayApiCondition.unresolved(
+              wrongKindReason, to + " cannot hold CAs: use a ConfigMap"));
     }
     if (!references.allows(from, to)) {
       return Optional.of(ReferenceGrantChecker.notPermitted(to));
@@ -105,10 +108,10 @@ final class CaBundleResolver {
         : Optional.of(
             invalid(
                 "%s does not exist, or has no valid PEM certificates of at most %d bytes in %s"
-                    .formatted(to, CaConfigMapPoller.MAX_BYTES, KEY)));
+                    .formatted(to, GatewayCaBundlePoller.MAX_BYTES, KEY)));
   }
 
-  private static StatusCondition invalid(String message) {
-    return StatusCondition.unresolved("InvalidCACertificateRef", message);
+  private static GatewayApiCondition invalid(String message) {
+    return GatewayApiCondition.unresolved("InvalidCACertificateRef", message);
   }
 }

@@ -19,8 +19,10 @@ final class GatewayAddressPlanner {
   private final Set<GatewayListener.Binding> taken = new HashSet<>();
   private final Set<ParsedGateway> withDedicatedAddress =
       Collections.newSetFromMap(new IdentityHashMap<>());
-  private final NamespaceQuota addresses = new NamespaceQuota(MAX_ADDRESSES_PER_NAMESPACE);
-  private final NamespaceQuota ports = new NamespaceQuota(MAX_DEDICATED_PORTS_PER_NAMESPACE);
+  private final GatewayApiNamespaceLimit addresses =
+      new GatewayApiNamespaceLimit(MAX_ADDRESSES_PER_NAMESPACE);
+  private final GatewayApiNamespaceLimit ports =
+      new GatewayApiNamespaceLimit(MAX_DEDICATED_PORTS_PER_NAMESPACE);
 
   /**
    * Assigns the addresses, and unbinds the listeners whose port is not available.
@@ -39,7 +41,7 @@ final class GatewayAddressPlanner {
         gateway
             .findings()
             .add(
-                StatusCondition.notProgrammed(
+                GatewayApiCondition.notProgrammed(
                     "AddressNotAssigned",
                     "waiting for a load balancer address; see the events of this Gateway and of the"
                         + " Service "
@@ -51,7 +53,7 @@ final class GatewayAddressPlanner {
       int port = sharedPort(listener);
       if (listener.port() != port) {
         listener.unbind(
-            StatusCondition.rejected(
+            GatewayApiCondition.rejected(
                 "PortUnavailable",
                 "the Gateway has no address of its own, and the shared address serves "
                     + listener.binding().protocol()

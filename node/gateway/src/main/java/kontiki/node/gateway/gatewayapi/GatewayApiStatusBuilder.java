@@ -67,9 +67,9 @@ final class GatewayApiStatusBuilder {
   private List<Condition> conditions(
       HasMetadata object,
       @Nullable List<Condition> before,
-      List<StatusCondition> findings,
+      List<GatewayApiCondition> findings,
       String... required) {
-    return StatusCondition.summarize(findings, required).stream()
+    return GatewayApiCondition.summarize(findings, required).stream()
         .map(one -> one.toApiCondition(object.getMetadata().getGeneration(), before, now))
         .toList();
   }
@@ -78,7 +78,7 @@ final class GatewayApiStatusBuilder {
     return IngressClasses.CONTROLLER.equals(controller);
   }
 
-  void add(GatewayClass one, List<StatusCondition> findings) {
+  void add(GatewayClass one, List<GatewayApiCondition> findings) {
     var before = one.getStatus();
     addIfChanged(
         one,
@@ -89,7 +89,7 @@ final class GatewayApiStatusBuilder {
                     one,
                     before == null ? null : before.getConditions(),
                     findings,
-                    StatusCondition.ACCEPTED))
+                    GatewayApiCondition.ACCEPTED))
             .withSupportedFeatures(
                 SupportedFeatures.of(assignsAddresses).stream().map(SupportedFeature::new).toList())
             .build());
@@ -98,18 +98,18 @@ final class GatewayApiStatusBuilder {
   void add(ParsedGateway parsed, List<String> addresses) {
     Gateway gateway = parsed.gateway();
     var before = gateway.getStatus();
-    List<StatusCondition> findings = new ArrayList<>(parsed.findings());
+    List<GatewayApiCondition> findings = new ArrayList<>(parsed.findings());
     boolean hasServing = parsed.listeners().stream().anyMatch(GatewayListener::isServing);
     if (!hasServing || !parsed.listeners().stream().allMatch(GatewayListener::isServing)) {
       findings.add(
-          new StatusCondition(
-              StatusCondition.ACCEPTED,
+          new GatewayApiCondition(
+              GatewayApiCondition.ACCEPTED,
               hasServing,
               "ListenersNotValid",
               "see the conditions of the listeners"));
     }
     if (!hasServing) {
-      findings.add(StatusCondition.notProgrammed("Invalid", "no listener can be served"));
+      findings.add(GatewayApiCondition.notProgrammed("Invalid", "no listener can be served"));
     }
     List<ListenerStatus> old = before == null ? List.of() : before.getListeners();
     addIfChanged(
@@ -122,8 +122,8 @@ final class GatewayApiStatusBuilder {
                     gateway,
                     before == null ? null : before.getConditions(),
                     findings,
-                    StatusCondition.ACCEPTED,
-                    StatusCondition.PROGRAMMED))
+                    GatewayApiCondition.ACCEPTED,
+                    GatewayApiCondition.PROGRAMMED))
             .withListeners(parsed.listeners().stream().map(one -> listener(one, old)).toList())
             .build());
   }
@@ -134,10 +134,10 @@ final class GatewayApiStatusBuilder {
   }
 
   private ListenerStatus listener(GatewayListener listener, List<ListenerStatus> before) {
-    List<StatusCondition> findings = new ArrayList<>(listener.findings());
+    List<GatewayApiCondition> findings = new ArrayList<>(listener.findings());
     if (!listener.isServing()
-        && findings.stream().noneMatch(one -> one.type().equals(StatusCondition.PROGRAMMED))) {
-      findings.add(StatusCondition.notProgrammed("Invalid", "the listener is not accepted"));
+        && findings.stream().noneMatch(one -> one.type().equals(GatewayApiCondition.PROGRAMMED))) {
+      findings.add(GatewayApiCondition.notProgrammed("Invalid", "the listener is not accepted"));
     }
     List<Condition> old =
         before.stream()
@@ -156,9 +156,9 @@ final class GatewayApiStatusBuilder {
                 listener.gateway(),
                 old,
                 findings,
-                StatusCondition.ACCEPTED,
-                StatusCondition.PROGRAMMED,
-                StatusCondition.RESOLVED))
+                GatewayApiCondition.ACCEPTED,
+                GatewayApiCondition.PROGRAMMED,
+                GatewayApiCondition.RESOLVED))
         .build();
   }
 
@@ -169,7 +169,7 @@ final class GatewayApiStatusBuilder {
     route
         .parents()
         .forEach((parent, attachment) -> {
-          List<StatusCondition> findings = new ArrayList<>(attachment.findings());
+          List<GatewayApiCondition> findings = new ArrayList<>(attachment.findings());
           findings.addAll(route.findings());
           hostConflict(route, attachment, claims).ifPresent(findings::add);
           List<Condition> before =
@@ -187,8 +187,8 @@ final class GatewayApiStatusBuilder {
                           route.route(),
                           before,
                           findings,
-                          StatusCondition.ACCEPTED,
-                          StatusCondition.RESOLVED))
+                          GatewayApiCondition.ACCEPTED,
+                          GatewayApiCondition.RESOLVED))
                   .build());
         });
     merged(old, own, one -> isOwn(one.getControllerName()))
@@ -211,7 +211,7 @@ final class GatewayApiStatusBuilder {
     };
   }
 
-  private static Optional<StatusCondition> hostConflict(
+  private static Optional<GatewayApiCondition> hostConflict(
       ParsedRoute route, RouteAttachment attachment, HostClaimResolver claims) {
     Set<HostPattern> lost = new LinkedHashSet<>();
     Set<HostPattern> kept = new HashSet<>();
@@ -229,8 +229,8 @@ final class GatewayApiStatusBuilder {
     String message = "another namespace owns the hosts " + lost;
     return Optional.of(
         kept.isEmpty()
-            ? StatusCondition.rejected("HostnameConflict", message)
-            : StatusCondition.ignored(message));
+            ? GatewayApiCondition.rejected("HostnameConflict", message)
+            : GatewayApiCondition.ignored(message));
   }
 
   /**
@@ -274,8 +274,8 @@ final class GatewayApiStatusBuilder {
                 result.policy(),
                 before,
                 result.findings(),
-                StatusCondition.ACCEPTED,
-                StatusCondition.RESOLVED))
+                GatewayApiCondition.ACCEPTED,
+                GatewayApiCondition.RESOLVED))
         .build();
   }
 }

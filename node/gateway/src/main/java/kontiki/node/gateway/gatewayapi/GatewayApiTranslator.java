@@ -17,7 +17,7 @@ import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.BackendTlsRules;
 import kontiki.node.gateway.objects.CreationOrder;
 import kontiki.node.gateway.objects.IngressClasses;
-import kontiki.node.gateway.route.HostOwners;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
@@ -76,10 +76,12 @@ public final class GatewayApiTranslator {
    * @param before from the previous translation
    */
   public TranslationResult translate(
-      BackendResolver backends, List<HostOwners.Claim> ingressClaims, HostClaimHistory before) {
+      BackendResolver backends,
+      List<HostnameNamespaceOwners.Claim> ingressClaims,
+      HostClaimHistory before) {
     List<ParsedRoute> routes = readRoutes(backends);
     HostClaimResolver claims = new HostClaimResolver(gateways, routes, ingressClaims, before);
-    HostOwners owners = claims.owners();
+    HostnameNamespaceOwners owners = claims.owners();
     GatewayAddressPlanner addressPlanner = new GatewayAddressPlanner(gateways, context);
     Map<GatewayListener, List<ListenerRoute>> entries = ListenerRoute.of(gateways, routes, claims);
     gateways.forEach(gateway -> statuses.add(gateway, addressPlanner.addresses(gateway)));
@@ -105,16 +107,17 @@ public final class GatewayApiTranslator {
   }
 
   private List<ParsedGateway> readGateways() {
-    Map<String, List<StatusCondition>> classes = new HashMap<>();
+    Map<String, List<GatewayApiCondition>> classes = new HashMap<>();
     for (GatewayClass one : objects.classes()) {
       if (one.getSpec() != null
           && IngressClasses.CONTROLLER.equals(one.getSpec().getControllerName())) {
-        List<StatusCondition> findings =
-            SpecFieldReader.ofSpec(one.getSpec())
+        List<GatewayApiCondition> findings =
+            GatewayApiFieldReader.ofSpec(one.getSpec())
                 .findUnreadField("controllerName", "description")
                 .stream()
                 .map(problem ->
-                    StatusCondition.rejected("InvalidParameters", "the GatewayClass's " + problem))
+                    GatewayApiCondition.rejected(
+                        "InvalidParameters", "the GatewayClass's " + problem))
                 .toList();
         classes.put(one.getMetadata().getName(), findings);
         statuses.add(one, findings);
@@ -166,7 +169,9 @@ public final class GatewayApiTranslator {
   }
 
   private static TranslationResult.DedicatedAddress dedicatedAddress(
-      ParsedGateway gateway, Map<GatewayListener, List<ListenerRoute>> entries, HostOwners owners) {
+      ParsedGateway gateway,
+      Map<GatewayListener, List<ListenerRoute>> entries,
+      HostnameNamespaceOwners owners) {
     List<TranslationResult.Port> ports = new ArrayList<>();
     gateway.boundListeners().stream()
         .collect(Collectors.groupingBy(GatewayListener::port, TreeMap::new, Collectors.toList()))

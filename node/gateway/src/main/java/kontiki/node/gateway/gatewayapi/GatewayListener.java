@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.gatewayapi.v1.Gateway;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.gateway.route.ClientCertificatePolicy;
+import kontiki.node.gateway.route.GatewayClientCertPolicy;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.TlsHandshakeInfo;
 
@@ -19,7 +19,7 @@ final class GatewayListener {
    * @param secret the certificate's Secret as {@code namespace/name}; empty if none is usable
    * @param requiresClientCertificate also true if no CA is usable
    */
-  record Tls(String secret, boolean requiresClientCertificate, ClientCertificatePolicy clients) {}
+  record Tls(String secret, boolean requiresClientCertificate, GatewayClientCertPolicy clients) {}
 
   /** What a listener matches. The protocol is as written, and may be unsupported. */
   record Binding(String protocol, int port, HostPattern host) {}
@@ -29,7 +29,7 @@ final class GatewayListener {
   private final Binding binding;
   private final Optional<Tls> tls;
   private final AllowedRoutes allowedRoutes;
-  private final List<StatusCondition> findings = new ArrayList<>();
+  private final List<GatewayApiCondition> findings = new ArrayList<>();
   private boolean isBound = true;
   private int attachedRoutes;
 
@@ -107,24 +107,24 @@ final class GatewayListener {
     return allowedRoutes;
   }
 
-  List<StatusCondition> findings() {
+  List<GatewayApiCondition> findings() {
     return findings;
   }
 
-  void report(StatusCondition finding) {
+  void report(GatewayApiCondition finding) {
     findings.add(finding);
   }
 
   /** Releases the listener's port and host. A listener that is merely invalid keeps them. */
-  void unbind(StatusCondition cause) {
+  void unbind(GatewayApiCondition cause) {
     isBound = false;
     findings.add(cause);
   }
 
   /** Unbinds the listener because it conflicts with another listener or an Ingress. */
   void conflict(String reason, String message) {
-    findings.addFirst(StatusCondition.rejected(reason, message));
-    unbind(new StatusCondition(StatusCondition.CONFLICTED, true, reason, message));
+    findings.addFirst(GatewayApiCondition.rejected(reason, message));
+    unbind(new GatewayApiCondition(GatewayApiCondition.CONFLICTED, true, reason, message));
   }
 
   /**
@@ -137,7 +137,7 @@ final class GatewayListener {
 
   /** Returns whether the listener's routes are served. */
   boolean isServing() {
-    return isBound && findings.stream().noneMatch(StatusCondition::isBlocking);
+    return isBound && findings.stream().noneMatch(GatewayApiCondition::isBlocking);
   }
 
   void countRoute() {

@@ -21,7 +21,8 @@ final class GatewayReader {
   private final ReferenceGrantChecker references;
   private final CaBundleResolver cas;
   private final Map<String, Namespace> namespaces = new HashMap<>();
-  private final NamespaceQuota listenerQuota = new NamespaceQuota(MAX_LISTENERS_PER_NAMESPACE);
+  private final GatewayApiNamespaceLimit listenerQuota =
+      new GatewayApiNamespaceLimit(MAX_LISTENERS_PER_NAMESPACE);
 
   GatewayReader(
       TranslationContext context,
@@ -39,12 +40,12 @@ final class GatewayReader {
    *
    * @param classConditions the problems of its GatewayClass
    */
-  ParsedGateway read(Gateway gateway, List<StatusCondition> classConditions) {
-    List<StatusCondition> findings = new ArrayList<>(classConditions);
+  ParsedGateway read(Gateway gateway, List<GatewayApiCondition> classConditions) {
+    List<GatewayApiCondition> findings = new ArrayList<>(classConditions);
     List<GatewayListener> listeners = new ArrayList<>();
     boolean isPinned = false;
     try {
-      SpecFieldReader spec = SpecFieldReader.ofSpec(gateway.getSpec());
+      GatewayApiFieldReader spec = GatewayApiFieldReader.ofSpec(gateway.getSpec());
       ListenerTlsReader tls = new ListenerTlsReader(gateway, references, cas, context.secrets());
       tls.readFrontend(spec.object("tls").object("frontend"), findings);
       if (!listenerQuota.tryAcquire(
@@ -56,31 +57,31 @@ final class GatewayReader {
       isPinned = readAddresses(spec, findings);
       readOtherSettings(spec, findings);
       spec.findUnreadField("gatewayClassName", "listeners")
-          .ifPresent(problem -> findings.add(StatusCondition.rejected("Invalid", problem)));
+          .ifPresent(problem -> findings.add(GatewayApiCondition.rejected("Invalid", problem)));
     } catch (RuntimeException failure) {
-      findings.add(StatusCondition.rejected("Invalid", StatusCondition.describe(failure)));
+      findings.add(GatewayApiCondition.rejected("Invalid", GatewayApiCondition.describe(failure)));
     }
-    if (findings.stream().anyMatch(StatusCondition::isBlocking)) {
+    if (findings.stream().anyMatch(GatewayApiCondition::isBlocking)) {
       listeners.forEach(one ->
           one.report(
-              StatusCondition.notProgrammed("Invalid", "see the conditions of the Gateway")));
+              GatewayApiCondition.notProgrammed("Invalid", "see the conditions of the Gateway")));
     }
     rejectMixedProtocols(listeners);
     return new ParsedGateway(gateway, listeners, isPinned, findings);
   }
 
-  private boolean readAddresses(SpecFieldReader spec, List<StatusCondition> findings) {
+  private boolean readAddresses(GatewayApiFieldReader spec, List<GatewayApiCondition> findings) {
     boolean isPinned = false;
-    for (SpecFieldReader address : spec.objects("addresses")) {
+    for (GatewayApiFieldReader address : spec.objects("addresses")) {
       String value = address.text("value", "");
       isPinned |= !value.isEmpty();
       if (!Set.of("IPAddress", "Hostname").contains(address.text("type", "IPAddress"))) {
         findings.add(
-            StatusCondition.rejected(
-                "UnsupportedAddress", StatusCondition.describe(address.unsupported("type"))));
+            GatewayApiCondition.rejected(
+                "UnsupportedAddress", GatewayApiCondition.describe(address.unsupported("type"))));
       } else if (!value.isEmpty() && !context.addressConfig().addresses().contains(value)) {
         findings.add(
-            StatusCondition.notProgrammed(
+            GatewayApiCondition.notProgrammed(
                 "AddressNotUsable",
                 "%s cannot be assigned: remove it, or use one of %s"
                     .formatted(address.path(), context.addressConfig().addresses())));
@@ -89,31 +90,33 @@ final class GatewayReader {
     return isPinned;
   }
 
-  private static void readOtherSettings(SpecFieldReader spec, List<StatusCondition> findings) {
-    SpecFieldReader infrastructure = spec.object("infrastructure");
+  private static void readOtherSettings(
+      GatewayApiFieldReader spec, List<GatewayApiCondition> findings) {
+    GatewayApiFieldReader infrastructure = spec.object("infrastructure");
     if (infrastructure.has("parametersRef")) {
       findings.add(
-          StatusCondition.rejected(
+          GatewayApiCondition.rejected(
               "InvalidParameters", infrastructure.path("parametersRef") + " is not supported"));
     }
     ignore(infrastructure, "labels", findings);
     ignore(infrastructure, "annotations", findings);
     ignore(spec.object("tls").object("backend"), "clientCertificateRef", findings);
-    SpecFieldReader listenerSets = spec.object("allowedListeners").object("namespaces");
+    GatewayApiFieldReader listenerSets = spec.object("allowedListeners").object("namespaces");
     ignore(listenerSets, "selector", findings);
     if (!listenerSets.text("from", "None").equals("None")) {
       ignore(listenerSets, "from", findings);
     }
   }
 
-  private static void ignore(SpecFieldReader owner, String name, List<StatusCondition> findings) {
+  private static void ignore(
+      GatewayApiFieldReader owner, String name, List<GatewayApiCondition> findings) {
     if (owner.has(name)) {
-      findings.add(StatusCondition.ignored(owner.path(name) + " is not implemented"));
+      findings.add(GatewayApiCondition.ignored(owner.path(name) + " is not implemented"));
     }
   }
 
   private GatewayListener listener(
-      Gateway gateway, SpecFieldReader spec, ListenerTlsReader tlsReader) {
+      Gateway gateway, GatewayApiFieldReader spec, ListenerTlsReader tlsReader) {
     String name = spec.requiredText("name");
     GatewayListener.Binding binding =
         new GatewayListener.Binding(
@@ -125,12 +128,12 @@ final class GatewayReader {
       GatewayListener listener =
           new GatewayListener(gateway, name, binding, Optional.empty(), AllowedRoutes.NONE);
       listener.unbind(
-          StatusCondition.rejected(
+          GatewayApiCondition.rejected(
               "UnsupportedProtocol",
-              StatusCondition.describe(spec.unsupported("protocol")) + ": use HTTP or HTTPS"));
+              GatewayApiCondition.describe(spec.unsupported("protocol")) + ": use HTTP or HTTPS"));
       return listener;
     }
-    List<StatusCondition> findings = new ArrayList<>();
+    List<GatewayApiCondition> findings = new ArrayList<>();
     Optional<GatewayListener.Tls> tls =
         isSecure
             ? Optional.of(tlsReader.read(spec.object("tls"), binding.port(), findings))
@@ -141,10 +144,11 @@ final class GatewayReader {
             gateway.getMetadata().getNamespace(),
             namespaces,
             findings);
-    if (findings.stream().noneMatch(StatusCondition::isBlocking)) {
+    if (findings.stream().noneMatch(GatewayApiCondition::isBlocking)) {
       spec.findUnreadField()
           .ifPresent(problem ->
-              findings.add(StatusCondition.rejected(StatusCondition.UNSUPPORTED_VALUE, problem)));
+              findings.add(
+                  GatewayApiCondition.rejected(GatewayApiCondition.UNSUPPORTED_VALUE, problem)));
     }
     GatewayListener listener = new GatewayListener(gateway, name, binding, tls, allowed);
     findings.forEach(listener::report);

@@ -12,8 +12,8 @@ import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import kontiki.node.gateway.route.HostOwners;
 import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
 
 /**
  * Records the order in which namespaces first claimed hosts. Object age alone would let a namespace
@@ -40,7 +40,7 @@ public final class HostClaimHistory {
           + "\n";
     }
 
-    static Key of(HostOwners.Claim claim) {
+    static Key of(HostnameNamespaceOwners.Claim claim) {
       return new Key(claim.host(), claim.namespace(), claim.isCertificateOnly());
     }
   }
@@ -83,7 +83,7 @@ public final class HostClaimHistory {
    * are kept. Truncated claims are newer than the remaining ones, so truncation cannot cost them a
    * host.
    */
-  String text(HostOwners owners) {
+  String text(HostnameNamespaceOwners owners) {
     List<Key> winners = owners.winners().stream().map(Key::of).toList();
     if (winners.stream().mapToLong(key -> key.line().length()).sum() > MAX_TEXT_LENGTH) {
       winners = winners.stream().filter(contested()::contains).toList();
@@ -114,10 +114,10 @@ public final class HostClaimHistory {
   }
 
   /** Returns a history with exactly these claims. New claims rank after all others. */
-  HostClaimHistory next(List<HostOwners.Claim> claims) {
+  HostClaimHistory next(List<HostnameNamespaceOwners.Claim> claims) {
     String prefix = prefix(round);
     Map<Key, String> next = new HashMap<>();
-    for (HostOwners.Claim claim : claims) {
+    for (HostnameNamespaceOwners.Claim claim : claims) {
       Key key = Key.of(claim);
       next.merge(
           key,
@@ -128,11 +128,11 @@ public final class HostClaimHistory {
   }
 
   /** Determines the owners. All claims must be in this history. */
-  HostOwners owners(List<HostOwners.Claim> claims) {
-    return HostOwners.of(
+  HostnameNamespaceOwners owners(List<HostnameNamespaceOwners.Claim> claims) {
+    return HostnameNamespaceOwners.of(
         claims.stream()
             .map(claim ->
-                new HostOwners.Claim(
+                new HostnameNamespaceOwners.Claim(
                     claim.host(),
                     claim.namespace(),
                     claim.sharedWith(),

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import kontiki.node.gateway.objects.AllowedNamespacesAnnotation;
-import kontiki.node.gateway.route.HostOwners;
 import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
 
 /**
  * Decides which namespace owns each host. A listener with a hostname claims it for its Gateway's
@@ -30,11 +30,11 @@ final class HostClaimResolver {
 
   private record ListenerHost(GatewayListener listener, HostPattern host) {}
 
-  private final List<HostOwners.Claim> claims = new ArrayList<>();
+  private final List<HostnameNamespaceOwners.Claim> claims = new ArrayList<>();
   private final Map<ListenerHost, Set<String>> routeNamespaces = new HashMap<>();
   private final IdentityHashMap<Gateway, Set<String>> sharing = new IdentityHashMap<>();
   private final HostClaimHistory history;
-  private final HostOwners owners;
+  private final HostnameNamespaceOwners owners;
 
   /**
    * Resolves the claims, reports the result to each listener, and unbinds the listeners that lose.
@@ -42,7 +42,7 @@ final class HostClaimResolver {
   HostClaimResolver(
       List<ParsedGateway> gateways,
       List<ParsedRoute> routes,
-      List<HostOwners.Claim> ingressClaims,
+      List<HostnameNamespaceOwners.Claim> ingressClaims,
       HostClaimHistory before) {
     List<GatewayListener> listeners =
         gateways.stream().flatMap(gateway -> gateway.boundListeners().stream()).toList();
@@ -76,7 +76,7 @@ final class HostClaimResolver {
                 AllowedNamespacesAnnotation.namespaces(
                     Objects.requireNonNullElse(gateway.getMetadata().getAnnotations(), Map.of())));
     if (!host.equals(HostPattern.EVERY)) {
-      claims.add(new HostOwners.Claim(host, namespace, sharedWith, since));
+      claims.add(new HostnameNamespaceOwners.Claim(host, namespace, sharedWith, since));
     }
   }
 
@@ -84,7 +84,8 @@ final class HostClaimResolver {
     if (!owners.allows(listener.host(), listener.namespace())) {
       listener.conflict("HostnameConflict", "another namespace owns the host " + listener.host());
     } else if (owners.owns(listener.host(), listener.namespace())) {
-      listener.report(new StatusCondition(StatusCondition.CONFLICTED, false, "NoConflicts", ""));
+      listener.report(
+          new GatewayApiCondition(GatewayApiCondition.CONFLICTED, false, "NoConflicts", ""));
     }
   }
 
@@ -92,7 +93,7 @@ final class HostClaimResolver {
     return history;
   }
 
-  HostOwners owners() {
+  HostnameNamespaceOwners owners() {
     return owners;
   }
 
@@ -124,7 +125,7 @@ final class HostClaimResolver {
             .flatMap(status -> status.getListeners().stream())
             .filter(status -> listener.name().equals(status.getName()))
             .flatMap(status -> status.getConditions().stream())
-            .filter(condition -> StatusCondition.CONFLICTED.equals(condition.getType()))
+            .filter(condition -> GatewayApiCondition.CONFLICTED.equals(condition.getType()))
             .findFirst();
     if (conflicted.isEmpty()) {
       return created(gateway);

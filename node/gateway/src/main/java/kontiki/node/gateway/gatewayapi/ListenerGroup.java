@@ -9,14 +9,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import kontiki.node.gateway.route.ClientCertificatePolicy;
-import kontiki.node.gateway.route.HostOwners;
+import kontiki.node.gateway.route.GatewayClientCertPolicy;
 import kontiki.node.gateway.route.HostPattern;
-import kontiki.node.gateway.route.RequestHead;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
+import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.RouteEntry;
 import kontiki.node.gateway.route.RouteTable;
-import kontiki.node.gateway.route.Router;
 import kontiki.node.gateway.route.RoutingDecision;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 import kontiki.node.gateway.route.TlsHandshakeInfo;
 import kontiki.orchestrator.client.Store;
 
@@ -35,16 +35,16 @@ public final class ListenerGroup {
    *
    * @param secret as {@code namespace/name}; empty for the fallback certificate
    */
-  public record TlsSettings(String secret, ClientCertificatePolicy clients) {
+  public record TlsSettings(String secret, GatewayClientCertPolicy clients) {
     public TlsSettings(String secret) {
-      this(secret, ClientCertificatePolicy.NONE);
+      this(secret, GatewayClientCertPolicy.NONE);
     }
   }
 
   /** An HTTPS listener, and the namespace for which it serves some hosts. */
   private record TlsHost(HostPattern host, GatewayListener listener, String namespace) {}
 
-  private final HostOwners owners;
+  private final HostnameNamespaceOwners owners;
   private final List<ListenerRoute> routes = new ArrayList<>();
   private final Map<HostPattern, TlsHost> tlsHosts = new HashMap<>();
 
@@ -54,7 +54,7 @@ public final class ListenerGroup {
   ListenerGroup(
       List<GatewayListener> listeners,
       Map<GatewayListener, List<ListenerRoute>> entries,
-      HostOwners owners) {
+      HostnameNamespaceOwners owners) {
     this.owners = owners;
     listeners.forEach(listener -> routes.addAll(entries.getOrDefault(listener, List.of())));
     for (GatewayListener listener : listeners) {
@@ -162,7 +162,7 @@ public final class ListenerGroup {
   }
 
   /** Returns a router for these listeners and the given Ingress routes, which win ties. */
-  public Router router(List<RouteEntry> ingressRoutes) {
+  public IngressRequestRouter router(List<RouteEntry> ingressRoutes) {
     List<RouteEntry> all = new ArrayList<>(ingressRoutes);
     all.addAll(routes());
     IdentityHashMap<RouteEntry, ListenerRoute> entries = new IdentityHashMap<>();
@@ -170,7 +170,7 @@ public final class ListenerGroup {
     return new CheckingRouter(RouteTable.of(all, owners), entries, TlsHandshakeInfo.NONE);
   }
 
-  private final class CheckingRouter implements Router {
+  private final class CheckingRouter implements IngressRequestRouter {
     private final RouteTable table;
     private final IdentityHashMap<RouteEntry, ListenerRoute> entries;
     private final TlsHandshakeInfo handshake;
@@ -185,12 +185,12 @@ public final class ListenerGroup {
     }
 
     @Override
-    public Router forHandshake(TlsHandshakeInfo other) {
+    public IngressRequestRouter forHandshake(TlsHandshakeInfo other) {
       return new CheckingRouter(table, entries, other);
     }
 
     @Override
-    public RoutingDecision decide(RequestHead request, String target, int random) {
+    public RoutingDecision decide(RoutingRequestAttributes request, String target, int random) {
       Optional<GatewayListener> listener =
           request.secure() ? listenerFor(request.host()) : Optional.empty();
       if (listener.isPresent() && !listener.get().isServing()) {

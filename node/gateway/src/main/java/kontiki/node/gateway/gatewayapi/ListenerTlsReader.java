@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import kontiki.node.gateway.route.ClientCertificatePolicy;
+import kontiki.node.gateway.route.GatewayClientCertPolicy;
 
 /**
  * Reads the TLS settings of one Gateway: its certificates and its client certificate validation.
@@ -15,7 +15,7 @@ final class ListenerTlsReader {
   private static final String REQUIRED = "AllowValidOnly";
   private static final String OPTIONAL = "AllowInsecureFallback";
 
-  private record Validation(boolean isRequired, List<ObjectRef> cas) {}
+  private record Validation(boolean isRequired, List<GatewayApiObjectRef> cas) {}
 
   private final Gateway gateway;
   private final ReferenceGrantChecker references;
@@ -36,63 +36,67 @@ final class ListenerTlsReader {
   }
 
   /** Reads {@code spec.tls.frontend}. Must be called before any listener is read. */
-  void readFrontend(SpecFieldReader frontend, List<StatusCondition> findings) {
+  void readFrontend(GatewayApiFieldReader frontend, List<GatewayApiCondition> findings) {
     fallback = validation(frontend.object("default"), findings);
-    for (SpecFieldReader one : frontend.objects("perPort")) {
+    for (GatewayApiFieldReader one : frontend.objects("perPort")) {
       perPort.putIfAbsent(one.requiredNumber("port"), validation(one.object("tls"), findings));
     }
   }
 
-  private Optional<Validation> validation(SpecFieldReader tls, List<StatusCondition> findings) {
+  private Optional<Validation> validation(
+      GatewayApiFieldReader tls, List<GatewayApiCondition> findings) {
     return tls.optionalObject("validation")
         .map(validation -> {
           String mode = validation.text("mode", REQUIRED);
           if (mode.equals(OPTIONAL)) {
             findings.add(
-                new StatusCondition(
+                new GatewayApiCondition(
                     "InsecureFrontendValidationMode",
                     true,
                     "ConfigurationChanged",
                     validation.path("mode") + " admits clients without a valid certificate"));
           } else if (!mode.equals(REQUIRED)) {
             findings.add(
-                StatusCondition.rejected(
-                    "Invalid", StatusCondition.describe(validation.unsupported("mode"))));
+                GatewayApiCondition.rejected(
+                    "Invalid", GatewayApiCondition.describe(validation.unsupported("mode"))));
           }
           return new Validation(
               !mode.equals(OPTIONAL), references(validation, "caCertificateRefs", ""));
         });
   }
 
-  private List<ObjectRef> references(SpecFieldReader owner, String name, String defaultKind) {
+  private List<GatewayApiObjectRef> references(
+      GatewayApiFieldReader owner, String name, String defaultKind) {
     return owner.objects(name).stream()
-        .map(one -> ObjectRef.read(one, defaultKind, gateway.getMetadata().getNamespace()))
+        .map(
+            one -> GatewayApiObjectRef.read(one, defaultKind, gateway.getMetadata().getNamespace()))
         .toList();
   }
 
   /** Reads the {@code tls} of an HTTPS listener. */
-  GatewayListener.Tls read(SpecFieldReader tls, int port, List<StatusCondition> findings) {
+  GatewayListener.Tls read(
+      GatewayApiFieldReader tls, int port, List<GatewayApiCondition> findings) {
     if (!tls.text("mode", "Terminate").equals("Terminate")) {
       findings.add(
-          StatusCondition.rejected(
-              StatusCondition.UNSUPPORTED_VALUE, tls.path("mode") + " must be Terminate"));
+          GatewayApiCondition.rejected(
+              GatewayApiCondition.UNSUPPORTED_VALUE, tls.path("mode") + " must be Terminate"));
     }
     if (!tls.textMap("options").isEmpty()) {
       findings.add(
-          StatusCondition.rejected(
-              StatusCondition.UNSUPPORTED_VALUE, tls.path("options") + " is not supported"));
+          GatewayApiCondition.rejected(
+              GatewayApiCondition.UNSUPPORTED_VALUE, tls.path("options") + " is not supported"));
     }
     String secret = certificate(references(tls, "certificateRefs", "Secret"), findings);
     Optional<Validation> validation = perPort.getOrDefault(port, fallback);
     if (validation.isEmpty()) {
-      return new GatewayListener.Tls(secret, false, ClientCertificatePolicy.NONE);
+      return new GatewayListener.Tls(secret, false, GatewayClientCertPolicy.NONE);
     }
     CaBundleResolver.Bundle bundle =
         cas.resolve(gateway, validation.get().cas, "InvalidCACertificateKind");
     findings.addAll(bundle.findings());
     if (bundle.pem().isEmpty()) {
       findings.add(
-          StatusCondition.rejected(
+          GatewayApiCondition.rejected(
               "NoValidCACertificate", "no CA for client certificates can be used"));
     }
     boolean isRequired = validation.get().isRequired;
@@ -100,20 +104,20 @@ final class ListenerTlsReader {
         secret,
         isRequired,
         isRequired
-            ? new ClientCertificatePolicy(true, bundle.pem())
-            : ClientCertificatePolicy.OPTIONAL);
+            ? new GatewayClientCertPolicy(true, bundle.pem())
+            : GatewayClientCertPolicy.OPTIONAL);
   }
 
   /** Returns the first usable Secret, or an empty string if there is none. */
-  private String certificate(List<ObjectRef> refs, List<StatusCondition> findings) {
+  private String certificate(List<GatewayApiObjectRef> refs, List<GatewayApiCondition> findings) {
     if (refs.isEmpty()) {
       findings.add(invalid("HTTPS needs tls.certificateRefs"));
     }
     String chosen = "";
-    for (ObjectRef secret : refs) {
+    for (GatewayApiObjectRef secret : refs) {
       if (!chosen.isEmpty()) {
         findings.add(
-            StatusCondition.ignored(secret + " is not used: a listener has one certificate"));
+            GatewayApiCondition.ignored(secret + " is not used: a listener has one certificate"));
       } else if (!secret.isCore("Secret")) {
         findings.add(invalid(secret + " cannot hold a certificate: use a Secret"));
       } else if (!references.allows(gateway, secret)) {
@@ -126,12 +130,12 @@ final class ListenerTlsReader {
     }
     if (chosen.isEmpty()) {
       findings.add(
-          StatusCondition.notProgrammed("Invalid", "the listener has no usable certificate"));
+          GatewayApiCondition.notProgrammed("Invalid", "the listener has no usable certificate"));
     }
     return chosen;
   }
 
-  private static StatusCondition invalid(String message) {
-    return StatusCondition.unresolved("InvalidCertificateRef", message);
+  private static GatewayApiCondition invalid(String message) {
+    return GatewayApiCondition.unresolved("InvalidCertificateRef", message);
   }
 }

@@ -13,7 +13,7 @@ record ParsedGateway(
     Gateway gateway,
     List<GatewayListener> listeners,
     boolean isPinned,
-    List<StatusCondition> findings) {
+    List<GatewayApiCondition> findings) {
   List<GatewayListener> boundListeners() {
     return listeners.stream().filter(GatewayListener::isBound).toList();
   }

@@ -20,7 +20,7 @@ record ParsedRoute(
     Map<GatewayListener, List<HostPattern>> hosts,
     List<RouteRuleReader.Entry> entries,
     Set<String> services,
-    List<StatusCondition> findings) {
+    List<GatewayApiCondition> findings) {
 
   String namespace() {
     return route.getMetadata().getNamespace();

@@ -28,7 +28,7 @@ final class ReferenceGrantChecker {
     }
   }
 
-  boolean allows(HasMetadata from, ObjectRef to) {
+  boolean allows(HasMetadata from, GatewayApiObjectRef to) {
     return to.namespace().equals(from.getMetadata().getNamespace())
         || byNamespace.getOrDefault(to.namespace(), List.of()).stream()
             .anyMatch(grant ->
@@ -37,8 +37,8 @@ final class ReferenceGrantChecker {
   }
 
   /** Returns the condition for a reference that is not allowed. */
-  static StatusCondition notPermitted(ObjectRef to) {
-    return StatusCondition.unresolved(
+  static GatewayApiCondition notPermitted(GatewayApiObjectRef to) {
+    return GatewayApiCondition.unresolved(
         "RefNotPermitted", "no ReferenceGrant allows the reference to " + to);
   }
 
@@ -48,7 +48,7 @@ final class ReferenceGrantChecker {
         && from.getMetadata().getNamespace().equals(granted.getNamespace());
   }
 
-  private static boolean isTo(ReferenceGrantTo granted, ObjectRef to) {
+  private static boolean isTo(ReferenceGrantTo granted, GatewayApiObjectRef to) {
     String name = Objects.requireNonNullElse(granted.getName(), "");
     return Objects.requireNonNullElse(granted.getGroup(), "").equals(to.group())
         && to.kind().equals(granted.getKind())

@@ -15,7 +15,7 @@ import kontiki.node.gateway.route.HostPattern;
  * @param findings why the route attaches to no listener, if so
  */
 record RouteAttachment(
-    Map<GatewayListener, List<HostPattern>> hosts, List<StatusCondition> findings) {
+    Map<GatewayListener, List<HostPattern>> hosts, List<GatewayApiCondition> findings) {
 
   static RouteAttachment of(
       HasMetadata route, List<String> hostnames, ParentReference parent, ParsedGateway gateway) {
@@ -57,7 +57,7 @@ record RouteAttachment(
   }
 
   private static RouteAttachment rejected(String reason, String message) {
-    return new RouteAttachment(Map.of(), List.of(StatusCondition.rejected(reason, message)));
+    return new RouteAttachment(Map.of(), List.of(GatewayApiCondition.rejected(reason, message)));
   }
 
   private static Optional<HostPattern> narrower(HostPattern a, HostPattern b) {

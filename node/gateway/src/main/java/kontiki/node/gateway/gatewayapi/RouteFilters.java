@@ -28,11 +28,11 @@ record RouteFilters(
    * @param prefix the rule's path, if its only match is a PathPrefix
    * @throws IllegalArgumentException if a filter is invalid or not supported
    */
-  static RouteFilters read(List<SpecFieldReader> filters, Optional<String> prefix) {
+  static RouteFilters read(List<GatewayApiFieldReader> filters, Optional<String> prefix) {
     HttpModifiers changes = HttpModifiers.NONE;
     Optional<RouteAction.Redirect> redirect = Optional.empty();
     Optional<CorsPolicy> cors = Optional.empty();
-    for (SpecFieldReader filter : filters) {
+    for (GatewayApiFieldReader filter : filters) {
       switch (filter.requiredText("type")) {
         case "RequestHeaderModifier" -> {
           List<HeaderChange> request = headers(filter.object("requestHeaderModifier"));
@@ -45,7 +45,7 @@ record RouteFilters(
                 changes.then(
                     HttpModifiers.ofResponse(headers(filter.object("responseHeaderModifier"))));
         case "URLRewrite" -> {
-          SpecFieldReader to = filter.object("urlRewrite");
+          GatewayApiFieldReader to = filter.object("urlRewrite");
           changes =
               changes.then(new HttpModifiers(List.of(), List.of(), hostname(to), path(to, prefix)));
         }
@@ -58,7 +58,7 @@ record RouteFilters(
     return new RouteFilters(changes, redirect, cors);
   }
 
-  private static List<HeaderChange> headers(SpecFieldReader modifier) {
+  private static List<HeaderChange> headers(GatewayApiFieldReader modifier) {
     List<HeaderChange> changes = new ArrayList<>();
     modifier
         .texts("remove")
@@ -68,12 +68,12 @@ record RouteFilters(
     return changes;
   }
 
-  private static HeaderChange header(SpecFieldReader header, Operation verb) {
+  private static HeaderChange header(GatewayApiFieldReader header, Operation verb) {
     return header(header, verb, header.requiredText("name"), header.requiredText("value"));
   }
 
   private static HeaderChange header(
-      SpecFieldReader at, Operation verb, String name, String value) {
+      GatewayApiFieldReader at, Operation verb, String name, String value) {
     if (HttpSyntax.isReservedHeader(name)) {
       throw new IllegalArgumentException(at.path() + ": the header " + name + " cannot be changed");
     }
@@ -83,7 +83,8 @@ record RouteFilters(
         checked(at, HttpSyntax::headerValue, value.strip()));
   }
 
-  private static String checked(SpecFieldReader at, UnaryOperator<String> check, String text) {
+  private static String checked(
+      GatewayApiFieldReader at, UnaryOperator<String> check, String text) {
     try {
       return check.apply(text);
     } catch (IllegalArgumentException invalid) {
@@ -91,11 +92,11 @@ record RouteFilters(
     }
   }
 
-  private static Optional<String> hostname(SpecFieldReader to) {
+  private static Optional<String> hostname(GatewayApiFieldReader to) {
     return to.text("hostname").map(name -> checked(to, HttpSyntax::urlPart, name));
   }
 
-  private static Optional<PathRewrite> path(SpecFieldReader to, Optional<String> prefix) {
+  private static Optional<PathRewrite> path(GatewayApiFieldReader to, Optional<String> prefix) {
     return to.optionalObject("path")
         .map(change ->
             switch (change.requiredText("type")) {
@@ -113,7 +114,7 @@ record RouteFilters(
             });
   }
 
-  private static String newPath(SpecFieldReader change, String name) {
+  private static String newPath(GatewayApiFieldReader change, String name) {
     String path = checked(change, HttpSyntax::urlPart, change.requiredText(name));
     if (!path.isEmpty() && !path.startsWith("/")) {
       throw new IllegalArgumentException(change.path(name) + " must begin with /");
@@ -121,7 +122,7 @@ record RouteFilters(
     return path.isEmpty() ? "/" : path;
   }
 
-  private static RouteAction.Redirect redirect(SpecFieldReader to, Optional<String> prefix) {
+  private static RouteAction.Redirect redirect(GatewayApiFieldReader to, Optional<String> prefix) {
     int status = to.number("statusCode").orElse(DEFAULT_REDIRECT_STATUS);
     if (!REDIRECT_STATUSES.contains(status)) {
       throw to.unsupported("statusCode");
@@ -137,7 +138,7 @@ record RouteFilters(
         path(to, prefix));
   }
 
-  private static CorsPolicy cors(SpecFieldReader cors) {
+  private static CorsPolicy cors(GatewayApiFieldReader cors) {
     return new CorsPolicy(
         CorsPolicy.Dialect.GATEWAY_API,
         cors.texts("allowOrigins"),

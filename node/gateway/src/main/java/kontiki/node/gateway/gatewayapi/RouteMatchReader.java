@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import kontiki.node.gateway.route.PathMatcher;
-import kontiki.node.gateway.route.RequestHead;
 import kontiki.node.gateway.route.RouteMatch;
 import kontiki.node.gateway.route.RouteRegex;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 
 /**
  * Reads the matches of HTTPRoutes and GRPCRoutes. An unusable part is reported and left out. That
@@ -28,16 +28,17 @@ final class RouteMatchReader {
   static final RouteMatch ALL = RouteMatch.of(PathMatcher.prefix("/"));
 
   private final String namespace;
-  private final NamespaceQuota expressions;
+  private final GatewayApiNamespaceLimit expressions;
   private final Consumer<String> problems;
 
-  RouteMatchReader(String namespace, NamespaceQuota expressions, Consumer<String> problems) {
+  RouteMatchReader(
+      String namespace, GatewayApiNamespaceLimit expressions, Consumer<String> problems) {
     this.namespace = namespace;
     this.expressions = expressions;
     this.problems = problems;
   }
 
-  RouteMatch http(SpecFieldReader match) {
+  RouteMatch http(GatewayApiFieldReader match) {
     return new RouteMatch(
         RouteMatch.Ports.BOTH,
         tryRead(() -> httpPath(match.object("path"))).orElse(ALL.path()),
@@ -47,7 +48,7 @@ final class RouteMatchReader {
   }
 
   /** A gRPC call is a POST to {@code /SERVICE/METHOD}. */
-  RouteMatch grpc(SpecFieldReader match) {
+  RouteMatch grpc(GatewayApiFieldReader match) {
     return new RouteMatch(
         RouteMatch.Ports.BOTH,
         tryRead(() -> grpcPath(match.object("method"))).orElse(ALL.path()),
@@ -60,12 +61,12 @@ final class RouteMatchReader {
     try {
       return Optional.of(reader.get());
     } catch (IllegalArgumentException invalid) {
-      problems.accept(StatusCondition.describe(invalid));
+      problems.accept(GatewayApiCondition.describe(invalid));
       return Optional.empty();
     }
   }
 
-  private PathMatcher httpPath(SpecFieldReader path) {
+  private PathMatcher httpPath(GatewayApiFieldReader path) {
     String value = path.text("value", "/");
     return switch (path.text("type", PREFIX)) {
       case PREFIX -> PathMatcher.prefix(decoded(value));
@@ -77,10 +78,10 @@ final class RouteMatchReader {
 
   /** Request paths are compared after percent-decoding. */
   private static String decoded(String path) {
-    return RequestHead.of(false, "GET", "", path, name -> Optional.empty()).path();
+    return RoutingRequestAttributes.of(false, "GET", "", path, name -> Optional.empty()).path();
   }
 
-  private PathMatcher grpcPath(SpecFieldReader call) {
+  private PathMatcher grpcPath(GatewayApiFieldReader call) {
     String service = call.text("service", "");
     String method = call.text("method", "");
     String type = call.text("type", EXACT);
@@ -134,11 +135,11 @@ final class RouteMatchReader {
         : text.substring(0, isLastOptional ? end - 1 : end);
   }
 
-  private List<RouteMatch.ValueMatch> fields(List<SpecFieldReader> matches) {
+  private List<RouteMatch.ValueMatch> fields(List<GatewayApiFieldReader> matches) {
     return matches.stream().flatMap(one -> tryRead(() -> field(one)).stream()).toList();
   }
 
-  private RouteMatch.ValueMatch field(SpecFieldReader match) {
+  private RouteMatch.ValueMatch field(GatewayApiFieldReader match) {
     String name = match.requiredText("name");
     String value = match.requiredText("value");
     return switch (match.text("type", EXACT)) {

@@ -20,9 +20,10 @@ final class RouteReader {
   private final Map<String, ParsedGateway> gateways = new HashMap<>();
   private final BackendResolver backends;
   private final ReferenceGrantChecker references;
-  private final NamespaceQuota entries = new NamespaceQuota(MAX_ENTRIES_PER_NAMESPACE);
-  private final NamespaceQuota expressions =
-      new NamespaceQuota(RouteMatchReader.MAX_EXPRESSION_SIZE_PER_NAMESPACE);
+  private final GatewayApiNamespaceLimit entries =
+      new GatewayApiNamespaceLimit(MAX_ENTRIES_PER_NAMESPACE);
+  private final GatewayApiNamespaceLimit expressions =
+      new GatewayApiNamespaceLimit(RouteMatchReader.MAX_EXPRESSION_SIZE_PER_NAMESPACE);
 
   RouteReader(
       List<ParsedGateway> gateways, BackendResolver backends, ReferenceGrantChecker references) {
@@ -35,31 +36,33 @@ final class RouteReader {
   ParsedRoute read(HasMetadata route, @Nullable Object spec) {
     Map<ParentReference, RouteAttachment> parents = new LinkedHashMap<>();
     try {
-      return read(route, SpecFieldReader.ofSpec(spec), parents);
+      return read(route, GatewayApiFieldReader.ofSpec(spec), parents);
     } catch (RuntimeException failure) {
       return unserved(
           route,
           parents,
           List.of(
-              StatusCondition.rejected(
-                  StatusCondition.UNSUPPORTED_VALUE, StatusCondition.describe(failure))));
+              GatewayApiCondition.rejected(
+                  GatewayApiCondition.UNSUPPORTED_VALUE, GatewayApiCondition.describe(failure))));
     }
   }
 
   private static ParsedRoute unserved(
       HasMetadata route,
       Map<ParentReference, RouteAttachment> parents,
-      List<StatusCondition> findings) {
+      List<GatewayApiCondition> findings) {
     parents.replaceAll(
         (parent, attachment) -> new RouteAttachment(Map.of(), attachment.findings()));
     return new ParsedRoute(route, parents, Map.of(), List.of(), Set.of(), findings);
   }
 
   private ParsedRoute read(
-      HasMetadata route, SpecFieldReader spec, Map<ParentReference, RouteAttachment> parents) {
+      HasMetadata route,
+      GatewayApiFieldReader spec,
+      Map<ParentReference, RouteAttachment> parents) {
     String namespace = route.getMetadata().getNamespace();
     List<String> hostnames = spec.texts("hostnames");
-    for (SpecFieldReader one : spec.objects("parentRefs")) {
+    for (GatewayApiFieldReader one : spec.objects("parentRefs")) {
       ParentReference parent = parent(one);
       ParsedGateway gateway =
           gateways.get(Store.key(one.text("namespace", namespace), one.text("name", "")));
@@ -87,7 +90,7 @@ final class RouteReader {
     return new ParsedRoute(route, parents, hosts, read, rules.services(), rules.findings());
   }
 
-  private static ParentReference parent(SpecFieldReader reference) {
+  private static ParentReference parent(GatewayApiFieldReader reference) {
     ParentReference parent = new ParentReference();
     reference.text("group").ifPresent(parent::setGroup);
     reference.text("kind").ifPresent(parent::setKind);

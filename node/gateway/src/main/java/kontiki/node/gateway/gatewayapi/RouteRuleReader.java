@@ -40,18 +40,18 @@ final class RouteRuleReader {
   private final HasMetadata route;
   private final BackendResolver backends;
   private final ReferenceGrantChecker references;
-  private final NamespaceQuota expressions;
+  private final GatewayApiNamespaceLimit expressions;
   private final List<Entry> valid = new ArrayList<>();
   private final List<Entry> rejecting = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
-  private final List<StatusCondition> findings = new ArrayList<>();
+  private final List<GatewayApiCondition> findings = new ArrayList<>();
   private final Set<String> services = new HashSet<>();
 
   RouteRuleReader(
       HasMetadata route,
       BackendResolver backends,
       ReferenceGrantChecker references,
-      NamespaceQuota expressions) {
+      GatewayApiNamespaceLimit expressions) {
     this.route = route;
     this.backends = backends;
     this.references = references;
@@ -59,22 +59,22 @@ final class RouteRuleReader {
   }
 
   /** Reads the rules of a spec whose other fields have been read. */
-  void read(SpecFieldReader spec) {
+  void read(GatewayApiFieldReader spec) {
     Optional<String> routeProblem = spec.findUnreadField("rules");
     routeProblem.ifPresent(problems::add);
-    for (SpecFieldReader rule : spec.objects("rules")) {
+    for (GatewayApiFieldReader rule : spec.objects("rules")) {
       read(rule, routeProblem.isPresent());
     }
     String message = String.join("; ", problems.stream().distinct().toList());
     if (!problems.isEmpty()) {
       findings.add(
           valid.isEmpty()
-              ? StatusCondition.rejected(
-                  StatusCondition.UNSUPPORTED_VALUE, message + "; its requests get 500")
-              : new StatusCondition(
+              ? GatewayApiCondition.rejected(
+                  GatewayApiCondition.UNSUPPORTED_VALUE, message + "; its requests get 500")
+              : new GatewayApiCondition(
                   "PartiallyInvalid",
                   true,
-                  StatusCondition.UNSUPPORTED_VALUE,
+                  GatewayApiCondition.UNSUPPORTED_VALUE,
                   "Dropped Rule, whose requests get 500: " + message));
     }
   }
@@ -87,7 +87,7 @@ final class RouteRuleReader {
     return Stream.concat(rejecting.stream(), valid.stream()).toList();
   }
 
-  List<StatusCondition> findings() {
+  List<GatewayApiCondition> findings() {
     return findings;
   }
 
@@ -96,7 +96,7 @@ final class RouteRuleReader {
     return services;
   }
 
-  private void read(SpecFieldReader rule, boolean isRouteInvalid) {
+  private void read(GatewayApiFieldReader rule, boolean isRouteInvalid) {
     int before = problems.size();
     RouteMatchReader reader =
         new RouteMatchReader(route.getMetadata().getNamespace(), expressions, problems::add);
@@ -110,7 +110,7 @@ final class RouteRuleReader {
         rule.findUnreadField().ifPresent(problems::add);
       }
     } catch (RuntimeException failure) {
-      problems.add(StatusCondition.describe(failure));
+      problems.add(GatewayApiCondition.describe(failure));
     }
     boolean isValid = !isRouteInvalid && problems.size() == before;
     for (RouteMatch match : matches.isEmpty() ? List.of(RouteMatchReader.ALL) : matches) {
@@ -122,20 +122,20 @@ final class RouteRuleReader {
     }
   }
 
-  private Behavior behavior(SpecFieldReader rule) {
+  private Behavior behavior(GatewayApiFieldReader rule) {
     // The name only identifies the rule.
     rule.has("name");
     IGNORED.stream()
         .filter(rule::has)
-        .forEach(
-            name -> findings.add(StatusCondition.ignored(rule.path(name) + " is not implemented")));
+        .forEach(name ->
+            findings.add(GatewayApiCondition.ignored(rule.path(name) + " is not implemented")));
     Optional<String> prefix = prefix(rule.objects("matches"));
     List<RouteAction.WeightedBackend> shares =
         rule.objects("backendRefs").stream()
             .map(backend -> weightedBackend(backend, prefix))
             .toList();
     RouteFilters filters = filters(rule, prefix);
-    SpecFieldReader timeouts = rule.object("timeouts");
+    GatewayApiFieldReader timeouts = rule.object("timeouts");
     RouteAction forward =
         new RouteAction.Forward(
             shares,
@@ -156,21 +156,21 @@ final class RouteRuleReader {
     return new Behavior(action, RoutePolicy.of(filters.cors()));
   }
 
-  private static Optional<String> prefix(List<SpecFieldReader> matches) {
+  private static Optional<String> prefix(List<GatewayApiFieldReader> matches) {
     if (matches.isEmpty()) {
       return Optional.of("/");
     }
-    SpecFieldReader path = matches.getFirst().object("path");
+    GatewayApiFieldReader path = matches.getFirst().object("path");
     return matches.size() == 1 && path.text("type", "PathPrefix").equals("PathPrefix")
         ? Optional.of(path.text("value", "/"))
         : Optional.empty();
   }
 
-  private RouteFilters filters(SpecFieldReader owner, Optional<String> prefix) {
-    for (SpecFieldReader filter : owner.objects("filters")) {
+  private RouteFilters filters(GatewayApiFieldReader owner, Optional<String> prefix) {
+    for (GatewayApiFieldReader filter : owner.objects("filters")) {
       if (filter.text("type", "").equals("ExtensionRef")) {
         findings.add(
-            StatusCondition.unresolved(
+            GatewayApiCondition.unresolved(
                 "InvalidKind",
                 filter.path("extensionRef") + ": no extension filters are supported"));
       }
@@ -178,14 +178,16 @@ final class RouteRuleReader {
     return RouteFilters.read(owner.objects("filters"), prefix);
   }
 
-  private RouteAction.WeightedBackend weightedBackend(SpecFieldReader to, Optional<String> prefix) {
+  private RouteAction.WeightedBackend weightedBackend(
+      GatewayApiFieldReader to, Optional<String> prefix) {
     int weight = to.number("weight").orElse(1);
     if (weight < 0) {
       throw to.unsupported("weight");
     }
     RouteBackend backend =
         backend(
-            ObjectRef.read(to, "Service", route.getMetadata().getNamespace()), to.number("port"));
+            GatewayApiObjectRef.read(to, "Service", route.getMetadata().getNamespace()),
+            to.number("port"));
     RouteFilters filters = filters(to, prefix);
     if (filters.redirect().isPresent() || filters.cors().isPresent()) {
       throw new IllegalArgumentException(
@@ -195,15 +197,16 @@ final class RouteRuleReader {
     return new RouteAction.WeightedBackend(weight, backend, filters.changes());
   }
 
-  private RouteBackend backend(ObjectRef to, Optional<Integer> port) {
+  private RouteBackend backend(GatewayApiObjectRef to, Optional<Integer> port) {
     if (!to.isCore("Service")) {
       findings.add(
-          StatusCondition.unresolved("InvalidKind", to + " cannot be a backend: use a Service"));
+          GatewayApiCondition.unresolved(
+              "InvalidKind", to + " cannot be a backend: use a Service"));
     } else if (!references.allows(route, to)) {
       findings.add(ReferenceGrantChecker.notPermitted(to));
     } else if (port.isEmpty() || !backends.hasService(to.namespace(), to.name())) {
       findings.add(
-          StatusCondition.unresolved(
+          GatewayApiCondition.unresolved(
               "BackendNotFound", to + (port.isEmpty() ? " needs a port" : " does not exist")));
     } else {
       services.add(to.key());
@@ -211,7 +214,8 @@ final class RouteRuleReader {
       // An invalid BackendTLSPolicy, which gives 500, has its own condition.
       if (BackendResolver.isMisconfigured(backend) && backend.unavailableStatus() == 503) {
         findings.add(
-            StatusCondition.unresolved("BackendNotFound", to + ": " + backend.unavailableReason()));
+            GatewayApiCondition.unresolved(
+                "BackendNotFound", to + ": " + backend.unavailableReason()));
       }
       return backend;
     }
@@ -220,7 +224,7 @@ final class RouteRuleReader {
   }
 
   /** Parses a GEP-2257 duration, such as {@code 1m30s}. */
-  private static Optional<Duration> duration(SpecFieldReader timeouts, String name) {
+  private static Optional<Duration> duration(GatewayApiFieldReader timeouts, String name) {
     return timeouts
         .text(name)
         .map(text -> {

@@ -3,7 +3,7 @@ package kontiki.node.gateway.gatewayapi;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.gatewayapi.v1.Gateway;
 import java.util.List;
-import kontiki.node.gateway.route.HostOwners;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
 
 /**
  * The result of translating the Gateway API objects.
@@ -14,7 +14,7 @@ import kontiki.node.gateway.route.HostOwners;
  * @param statuses the statuses that need updating
  */
 public record TranslationResult(
-    HostOwners owners,
+    HostnameNamespaceOwners owners,
     HostClaimHistory history,
     ListenerGroup shared,
     List<DedicatedAddress> dedicatedAddresses,

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import kontiki.node.gateway.password.PasswordHash;
-import kontiki.node.gateway.route.AccessPolicy;
+import kontiki.node.gateway.password.HtpasswdHash;
 import kontiki.node.gateway.route.CidrBlock;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.HttpSyntax;
+import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.UrlTemplate;
 import kontiki.orchestrator.api.value.Names;
@@ -41,7 +41,8 @@ record AccessAnnotations(
   /**
    * @param isUrlFromClass whether the auth-url comes from the IngressClass
    */
-  AccessPolicy read(PasswordFiles files, BackendResolver backends, boolean isUrlFromClass) {
+  RouteAccessRestrictions read(
+      BasicAuthUserReader files, BackendResolver backends, boolean isUrlFromClass) {
     annotations.strict("satisfy", text -> NginxAnnotationReader.oneOf(text, "all"));
     Optional<List<CidrBlock>> allowlist =
         annotations.strict("allowlist-source-range", AccessAnnotations::allowed);
@@ -50,7 +51,7 @@ record AccessAnnotations(
     if (allowlist.isPresent() && whitelist.isPresent() && !allowlist.equals(whitelist)) {
       problems.block("allowlist-source-range and whitelist-source-range differ. Keep one of them");
     }
-    return new AccessPolicy(
+    return new RouteAccessRestrictions(
         allowlist.or(() -> whitelist).orElse(List.of()),
         annotations.strict("denylist-source-range", AccessAnnotations::ranges).orElse(List.of()),
         basic(files),
@@ -67,7 +68,7 @@ record AccessAnnotations(
     return ranges;
   }
 
-  private Optional<AccessPolicy.BasicAuth> basic(PasswordFiles files) {
+  private Optional<RouteAccessRestrictions.BasicAuth> basic(BasicAuthUserReader files) {
     if (annotations.has("auth-type") != annotations.has("auth-secret")) {
       problems.block(
           "basic authentication needs both of the annotations auth-type and auth-secret");
@@ -83,7 +84,7 @@ record AccessAnnotations(
         annotations
             .lenient("auth-realm", AccessAnnotations::realm)
             .orElse("Authentication required");
-    Optional<Optional<PasswordFiles.Users>> users =
+    Optional<Optional<BasicAuthUserReader.Users>> users =
         annotations.strict("auth-secret", text -> files.users(secretName(text), isMap));
     if (users.isPresent() && users.get().isEmpty()) {
       problems.blockSilently();
@@ -91,16 +92,16 @@ record AccessAnnotations(
     return users.flatMap(loaded -> loaded).map(loaded -> basic(realm, loaded));
   }
 
-  private AccessPolicy.BasicAuth basic(String realm, PasswordFiles.Users users) {
+  private RouteAccessRestrictions.BasicAuth basic(String realm, BasicAuthUserReader.Users users) {
     if (users.unusable() > 0) {
       problems.add(
           IngressProblem.Reason.USERS_IGNORED,
           ("%d users in the auth-secret cannot sign in: their password hash has an unknown format,"
                + " a bcrypt cost above %d or more than %d rounds. Regenerate it with htpasswd -B")
               .formatted(
-                  users.unusable(), PasswordHash.MAX_BCRYPT_COST, PasswordHash.MAX_SHA_ROUNDS));
+                  users.unusable(), HtpasswdHash.MAX_BCRYPT_COST, HtpasswdHash.MAX_SHA_ROUNDS));
     }
-    return new AccessPolicy.BasicAuth(realm, users.hashes());
+    return new RouteAccessRestrictions.BasicAuth(realm, users.hashes());
   }
 
   private static String realm(String text) {
@@ -117,7 +118,7 @@ record AccessAnnotations(
     return name;
   }
 
-  private Optional<AccessPolicy.ExternalAuth> external(
+  private Optional<RouteAccessRestrictions.ExternalAuth> external(
       BackendResolver backends, boolean isUrlFromClass) {
     // Without auth-url the others stay unread, which blocks the Ingress.
     return annotations
@@ -127,7 +128,7 @@ record AccessAnnotations(
               annotations
                   .strict("auth-signin-redirect-param", AccessAnnotations::parameterName)
                   .orElse("rd");
-          return new AccessPolicy.ExternalAuth(
+          return new RouteAccessRestrictions.ExternalAuth(
               server,
               annotations
                   .strict(
@@ -172,7 +173,7 @@ record AccessAnnotations(
                 + "=$scheme://$http_host$escaped_request_uri");
   }
 
-  private AccessPolicy.Server server(
+  private RouteAccessRestrictions.Server server(
       String text, BackendResolver backends, boolean isUrlFromClass) {
     Matcher url = URL.matcher(HttpSyntax.urlPart(text));
     require(url.matches(), "it must be an http or https URL");
@@ -185,7 +186,7 @@ record AccessAnnotations(
       require(
           !hosts.contains(HostPattern.EVERY),
           "with $host every rule needs a host, or clients could choose the server");
-      return new AccessPolicy.Server.SameHost(target);
+      return new RouteAccessRestrictions.Server.SameHost(target);
     }
     require(
         !url.group(1).startsWith("$") && !host.contains("$"),
@@ -201,7 +202,7 @@ record AccessAnnotations(
           "All requests to this Ingress get 500 because of its auth-url: "
               + backend.unavailableReason());
     }
-    return new AccessPolicy.Server.Fixed(
+    return new RouteAccessRestrictions.Server.Fixed(
         backend, url.group(3) == null ? host : host + ":" + port, target);
   }
 }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import kontiki.node.gateway.route.HostOwners;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +47,6 @@ public final class AllowedNamespacesAnnotation {
     Set<String> namespaces = namespaces(service.getMetadata().getAnnotations());
     return namespace.equals(service.getMetadata().getNamespace())
         || namespaces.contains(namespace)
-        || namespaces.contains(HostOwners.ALL);
+        || namespaces.contains(HostnameNamespaceOwners.ALL);
   }
 }

@@ -46,7 +46,7 @@ public final class BackendResolver {
   private final Map<String, List<EndpointSlice>> slices = new HashMap<>();
   private final Map<String, RouteBackend> cache = new HashMap<>();
   private final BackendTlsRules tls;
-  private final ClusterNetwork network;
+  private final ClusterInternalDestinations network;
 
   /**
    * Creates a resolver that reaches nothing outside the cluster.
@@ -55,7 +55,7 @@ public final class BackendResolver {
    */
   public BackendResolver(
       Collection<Service> services, Collection<EndpointSlice> slices, BackendTlsRules tls) {
-    this(services, slices, tls, ClusterNetwork.CLOSED);
+    this(services, slices, tls, ClusterInternalDestinations.CLOSED);
   }
 
   /** Creates a resolver that also reaches the external names that the network allows. */
@@ -63,7 +63,7 @@ public final class BackendResolver {
       Collection<Service> services,
       Collection<EndpointSlice> slices,
       BackendTlsRules tls,
-      ClusterNetwork network) {
+      ClusterInternalDestinations network) {
     this.tls = tls;
     this.network = network;
     services.forEach(service -> this.services.put(Store.key(service), service));

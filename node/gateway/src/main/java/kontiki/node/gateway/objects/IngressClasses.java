@@ -129,7 +129,8 @@ public final class IngressClasses {
     boolean hasAddress =
         ingress.getStatus() != null
             && ingress.getStatus().getLoadBalancer() != null
-            && !IngressHosts.orEmpty(ingress.getStatus().getLoadBalancer().getIngress()).isEmpty();
+            && !IngressHostReader.orEmpty(ingress.getStatus().getLoadBalancer().getIngress())
+                .isEmpty();
     String name = className(ingress).orElse("");
     IngressClass named = classes.get(name);
     boolean isDangling =

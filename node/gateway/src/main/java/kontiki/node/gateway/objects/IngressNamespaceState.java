@@ -15,11 +15,11 @@ final class IngressNamespaceState {
   final Set<HostPattern> regexHosts = new HashSet<>();
 
   final Set<HostPattern> tlsHosts = new HashSet<>();
-  final PasswordFiles passwordFiles;
+  final BasicAuthUserReader passwordFiles;
   private long expressionSize;
 
   IngressNamespaceState(String namespace, AuthSecrets secrets) {
-    passwordFiles = new PasswordFiles(namespace, secrets);
+    passwordFiles = new BasicAuthUserReader(namespace, secrets);
   }
 
   /** Returns whether no further expression may be compiled. */

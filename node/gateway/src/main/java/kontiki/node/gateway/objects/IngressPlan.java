@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.node.gateway.route.HostOwners;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.node.gateway.route.RouteEntry;
 import kontiki.orchestrator.client.Store;
 
@@ -22,7 +22,10 @@ public record IngressPlan(List<RouteEntry> routes, Map<String, List<IngressProbl
 
   /** The objects that Ingresses refer to. */
   public record Context(
-      IngressClasses classes, HostOwners owners, BackendResolver backends, AuthSecrets secrets) {}
+      IngressClasses classes,
+      HostnameNamespaceOwners owners,
+      BackendResolver backends,
+      AuthSecrets secrets) {}
 
   /**
    * @param all the Ingresses of every class
@@ -40,7 +43,7 @@ public record IngressPlan(List<RouteEntry> routes, Map<String, List<IngressProbl
     }
     Map<String, IngressNamespaceState> namespaces = new HashMap<>();
     List<IngressTranslator> translators = new ArrayList<>();
-    for (Ingress ingress : IngressHosts.served(all, context.classes)) {
+    for (Ingress ingress : IngressHostReader.served(all, context.classes)) {
       IngressNamespaceState namespace =
           namespaces.computeIfAbsent(
               ingress.getMetadata().getNamespace(),

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.node.gateway.objects.IngressProblem.Reason;
-import kontiki.node.gateway.route.AccessPolicy;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.PathMatcher;
+import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RouteAction;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.RouteEntry;
@@ -65,7 +65,7 @@ final class IngressTranslator {
   private final IngressProblemCollector problems = new IngressProblemCollector();
   private final Set<HostPattern> hosts = new LinkedHashSet<>();
   private final List<Entry> entries = new ArrayList<>();
-  private @Nullable IngressSettings settings;
+  private @Nullable IngressAnnotationSettings settings;
   private boolean isCanary;
 
   IngressTranslator(Ingress ingress, IngressNamespaceState shared, IngressPlan.Context context) {
@@ -109,15 +109,15 @@ final class IngressTranslator {
   }
 
   private void readRules() {
-    List<IngressRule> rules = IngressHosts.orEmpty(ingress.getSpec().getRules());
+    List<IngressRule> rules = IngressHostReader.orEmpty(ingress.getSpec().getRules());
     for (IngressRule rule : rules) {
-      HostPattern host = IngressHosts.host(rule.getHost());
+      HostPattern host = IngressHostReader.host(rule.getHost());
       if (mayUse(host, context.owners().allows(host, namespace))) {
         hosts.add(host);
         for (HTTPIngressPath path :
             rule.getHttp() == null
                 ? List.<HTTPIngressPath>of()
-                : IngressHosts.orEmpty(rule.getHttp().getPaths())) {
+                : IngressHostReader.orEmpty(rule.getHttp().getPaths())) {
           String text = path.getPath() == null || path.getPath().isEmpty() ? "/" : path.getPath();
           entries.add(
               new Entry(
@@ -135,13 +135,13 @@ final class IngressTranslator {
       }
       hosts.forEach(host -> entries.add(new Entry(host, "", "", defaultBackend)));
     }
-    for (IngressTLS tls : IngressHosts.orEmpty(ingress.getSpec().getTls())) {
-      List<String> names = IngressHosts.orEmpty(tls.getHosts());
+    for (IngressTLS tls : IngressHostReader.orEmpty(ingress.getSpec().getTls())) {
+      List<String> names = IngressHostReader.orEmpty(tls.getHosts());
       shared.tlsHosts.addAll(
           names.isEmpty()
               ? hosts
               : names.stream()
-                  .map(IngressHosts::host)
+                  .map(IngressHostReader::host)
                   .filter(host -> mayUse(host, context.owners().allowsCertificate(host, namespace)))
                   .toList());
     }
@@ -171,13 +171,13 @@ final class IngressTranslator {
   }
 
   private void readSettings(NginxAnnotationReader annotations) {
-    AccessPolicy access =
+    RouteAccessRestrictions access =
         new AccessAnnotations(namespace, hosts, annotations, problems)
             .read(
                 shared.passwordFiles,
                 context.backends(),
                 context.classes().inherits(ingress, "auth-url"));
-    IngressSettings read = new IngressSettings(annotations, access);
+    IngressAnnotationSettings read = new IngressAnnotationSettings(annotations, access);
     UnsupportedAnnotations.report(annotations.unread(), problems);
     entries.stream()
         .filter(entry -> read.needsRegex(entry.path))
@@ -226,7 +226,7 @@ final class IngressTranslator {
         : PathMatcher.startsWith(blockedPrefix(entry.path));
   }
 
-  private List<RouteEntry> routes(IngressSettings read, Map<PathKey, String> taken) {
+  private List<RouteEntry> routes(IngressAnnotationSettings read, Map<PathKey, String> taken) {
     // An invalid path blocks the earlier ones too.
     List<PathMatcher> paths = entries.stream().map(entry -> path(entry, read)).toList();
     List<RouteEntry> routes = new ArrayList<>();
@@ -258,7 +258,7 @@ final class IngressTranslator {
                   read.forward(entry.path, path.expression().isPresent(), backend(entry.backend)));
       RoutePolicy policy = policy(read, entry.host);
       routes.add(route(entry.host, path, action, policy));
-      if (!policy.access().equals(AccessPolicy.OPEN)) {
+      if (!policy.access().equals(RouteAccessRestrictions.OPEN)) {
         alternativePathRule(entry, read)
             .ifPresent(other -> routes.add(route(entry.host, other, action, policy)));
       }
@@ -266,7 +266,7 @@ final class IngressTranslator {
     return routes;
   }
 
-  private RoutePolicy policy(IngressSettings read, HostPattern host) {
+  private RoutePolicy policy(IngressAnnotationSettings read, HostPattern host) {
     return read.policy(
         shared.tlsHosts.contains(host)
             || host.covering().stream()
@@ -279,7 +279,7 @@ final class IngressTranslator {
     return new RouteEntry("Ingress " + key(), namespace, host, RouteMatch.of(path), action, policy);
   }
 
-  private PathMatcher path(Entry entry, IngressSettings read) {
+  private PathMatcher path(Entry entry, IngressAnnotationSettings read) {
     if (entry.path.isEmpty()) {
       return PathMatcher.REST;
     }
@@ -293,7 +293,7 @@ final class IngressTranslator {
    * If only another Ingress on the host enabled regular expressions, a path may be meant literally
    * or as a pattern. A restriction covers both.
    */
-  private Optional<PathMatcher> alternativePathRule(Entry entry, IngressSettings read) {
+  private Optional<PathMatcher> alternativePathRule(Entry entry, IngressAnnotationSettings read) {
     if (!shared.regexHosts.contains(entry.host)
         || read.needsRegex(entry.path)
         || literalPrefix(entry.path).equals(entry.path)) {

@@ -15,7 +15,7 @@ public record CookieAffinity(String cookieName, String attributes, boolean alway
   private static final int ID_LENGTH = 32;
 
   /** Returns the pod that the request's cookie identifies, if the backend still has it. */
-  public Optional<InetSocketAddress> pod(RequestHead request, RouteBackend backend) {
+  public Optional<InetSocketAddress> pod(RoutingRequestAttributes request, RouteBackend backend) {
     String start = cookieName + "=";
     return Arrays.stream(request.headers().apply("cookie").orElse("").split("[;,]", -1))
         .map(String::strip)
@@ -26,7 +26,8 @@ public record CookieAffinity(String cookieName, String attributes, boolean alway
   }
 
   /** Returns the header that pins a client to a pod. */
-  public HttpModifiers.HeaderChange setCookie(RequestHead request, InetSocketAddress pod) {
+  public HttpModifiers.HeaderChange setCookie(
+      RoutingRequestAttributes request, InetSocketAddress pod) {
     String secure = alwaysSecure || request.peer().https() ? "; Secure" : "";
     return HttpModifiers.HeaderChange.add(
         "set-cookie", cookieName + "=" + id(pod) + attributes + secure + "; HttpOnly");

@@ -52,7 +52,7 @@ public record CorsPolicy(
     List.of(methods, headers, exposedHeaders).forEach(all -> all.forEach(HttpSyntax::token));
   }
 
-  boolean isPreflight(RequestHead request) {
+  boolean isPreflight(RoutingRequestAttributes request) {
     return request.method().equals("OPTIONS")
         && ((request.headers().apply(ORIGIN).isPresent()
                 && request.headers().apply(REQUEST_METHOD).isPresent())
@@ -60,7 +60,7 @@ public record CorsPolicy(
   }
 
   /** Returns the header changes for the response to a request. */
-  List<HeaderChange> responseHeaders(RequestHead request) {
+  List<HeaderChange> responseHeaders(RoutingRequestAttributes request) {
     List<HeaderChange> changes = new ArrayList<>();
     changes.add(new HeaderChange(Operation.REMOVE, ALLOW_ORIGIN, ""));
     changes.add(new HeaderChange(Operation.REMOVE, ALLOW_CREDENTIALS, ""));
@@ -91,13 +91,14 @@ public record CorsPolicy(
     }
   }
 
-  private String allowed(List<String> values, RequestHead request, String requestHeader) {
+  private String allowed(
+      List<String> values, RoutingRequestAttributes request, String requestHeader) {
     return dialect == Dialect.GATEWAY_API && values.contains(ANY)
         ? request.headers().apply(requestHeader).orElse("")
         : String.join(", ", values);
   }
 
-  private Optional<String> allowedOrigin(RequestHead request) {
+  private Optional<String> allowedOrigin(RoutingRequestAttributes request) {
     if (dialect == Dialect.NGINX && origins.contains(ANY)) {
       return Optional.of(ANY);
     }

@@ -115,7 +115,7 @@ public record PathMatcher(Kind kind, String text, Optional<RouteRegex> expressio
     return path.substring(0, end);
   }
 
-  boolean matches(RequestPath path) {
+  boolean matches(GatewayRequestPath path) {
     return switch (kind) {
       case EXACT -> path.text().equals(text);
       case PATTERN -> expression.orElseThrow().matches(path.text());
@@ -129,7 +129,7 @@ public record PathMatcher(Kind kind, String text, Optional<RouteRegex> expressio
   }
 
   /** Also ignores case and a trailing slash, as many backends do. */
-  boolean matchesLeniently(RequestPath path) {
+  boolean matchesLeniently(GatewayRequestPath path) {
     return switch (kind) {
       case EXACT -> stripTrailingSlashes(path.text()).equalsIgnoreCase(stripTrailingSlashes(text));
       case PATTERN ->
@@ -150,7 +150,7 @@ public record PathMatcher(Kind kind, String text, Optional<RouteRegex> expressio
   }
 
   /** Returns the captured groups, as decoded byte strings. */
-  List<String> groups(RequestPath path) {
+  List<String> groups(GatewayRequestPath path) {
     return expression.map(pattern -> pattern.groupsAtStart(path.normalized())).orElse(List.of());
   }
 }

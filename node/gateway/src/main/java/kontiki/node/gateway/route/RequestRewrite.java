@@ -16,7 +16,7 @@ public record RequestRewrite(
   public static final RequestRewrite NONE =
       new RequestRewrite(Optional.empty(), Optional.empty(), Optional.empty());
 
-  HttpModifiers changes(RequestHead request, PathMatcher path) {
+  HttpModifiers changes(RoutingRequestAttributes request, PathMatcher path) {
     if (equals(NONE)) {
       return HttpModifiers.NONE;
     }

@@ -69,7 +69,7 @@ public sealed interface RouteAction {
 
   /** Redirects to a URL with variables. */
   record TemplateRedirect(int status, UrlTemplate url, boolean keepsQuery) implements RouteAction {
-    String location(RequestHead request, PathMatcher path) {
+    String location(RoutingRequestAttributes request, PathMatcher path) {
       List<String> groups = path.groups(request.requestPath());
       return keepsQuery ? url.expandWithQuery(request, groups) : url.expand(request, groups);
     }
@@ -99,7 +99,7 @@ public sealed interface RouteAction {
     private static final int HTTPS = 443;
 
     /** Returns the URL to redirect to. */
-    String location(RequestHead request, String target) {
+    String location(RoutingRequestAttributes request, String target) {
       String to = scheme.orElse(request.secure() ? "https" : "http");
       int defaultPort = to.equals("https") ? HTTPS : HTTP;
       int targetPort = port.orElse(defaultPort);

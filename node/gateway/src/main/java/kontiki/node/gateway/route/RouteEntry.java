@@ -4,8 +4,8 @@ package kontiki.node.gateway.route;
  * One entry of the route table.
  *
  * @param origin the source object, for the log: {@code Ingress default/web}
- * @param namespace the route gets requests only for hosts that {@link HostOwners} allows this
- *     namespace to use; empty to skip that check
+ * @param namespace the route gets requests only for hosts that {@link HostnameNamespaceOwners}
+ *     allows this namespace to use; empty to skip that check
  */
 public record RouteEntry(
     String origin,
@@ -30,6 +30,7 @@ public record RouteEntry(
   }
 
   boolean isRestricted() {
-    return action instanceof RouteAction.Reject || !policy.access().equals(AccessPolicy.OPEN);
+    return action instanceof RouteAction.Reject
+        || !policy.access().equals(RouteAccessRestrictions.OPEN);
   }
 }

@@ -69,7 +69,7 @@ public record RouteMatch(
   }
 
   /** Returns an upper bound on the regular expression cost of matching a request. */
-  long cost(RequestHead request) {
+  long cost(RoutingRequestAttributes request) {
     long cost =
         path.expression().map(pattern -> pattern.cost(request.requestPath().raw())).orElse(0L);
     for (ValueMatch header : headers) {
@@ -85,7 +85,7 @@ public record RouteMatch(
     return cost;
   }
 
-  boolean matchesExceptPath(RequestHead request) {
+  boolean matchesExceptPath(RoutingRequestAttributes request) {
     return ports.matches(request.secure())
         && (method.isEmpty() || method.get().equals(request.method()))
         && allMatch(headers, request.headers())

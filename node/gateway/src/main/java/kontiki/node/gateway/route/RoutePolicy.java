@@ -8,11 +8,14 @@ import java.util.Optional;
  * @param maxBodyBytes zero for no limit
  */
 public record RoutePolicy(
-    Optional<CorsPolicy> cors, AccessPolicy access, boolean redirectsToHttps, long maxBodyBytes) {
+    Optional<CorsPolicy> cors,
+    RouteAccessRestrictions access,
+    boolean redirectsToHttps,
+    long maxBodyBytes) {
   public static final RoutePolicy NONE = of(Optional.empty());
 
   /** Returns a policy with only CORS settings. */
   public static RoutePolicy of(Optional<CorsPolicy> cors) {
-    return new RoutePolicy(cors, AccessPolicy.OPEN, false, 0);
+    return new RoutePolicy(cors, RouteAccessRestrictions.OPEN, false, 0);
   }
 }

@@ -22,16 +22,16 @@ final class RouteSearch {
       new RouteAction.Reject(
           414, "the request is too long for the regular expressions of this host");
 
-  private final RequestHead request;
+  private final RoutingRequestAttributes request;
   private final Predicate<RouteEntry> eligible;
 
   /** Restricted routes that match only a lenient variant of the path. */
   private final List<RouteEntry> nearMatches = new ArrayList<>();
 
-  private List<RequestPath> lenientVariants = List.of();
+  private List<GatewayRequestPath> lenientVariants = List.of();
   private long cost;
 
-  RouteSearch(RequestHead request, Predicate<RouteEntry> eligible) {
+  RouteSearch(RoutingRequestAttributes request, Predicate<RouteEntry> eligible) {
     this.request = request;
     this.eligible = eligible;
   }
@@ -46,7 +46,7 @@ final class RouteSearch {
         continue;
       }
       RouteMatch condition = route.condition();
-      List<RequestPath> variants = otherVariants(route);
+      List<GatewayRequestPath> variants = otherVariants(route);
       cost += condition.cost(request) * (1 + variants.size());
       if (cost > MAX_COST) {
         return rejection(route, TOO_EXPENSIVE);
@@ -86,7 +86,7 @@ final class RouteSearch {
   }
 
   /** Returns the lenient variants that a route must also be matched against. */
-  private List<RequestPath> otherVariants(RouteEntry route) {
+  private List<GatewayRequestPath> otherVariants(RouteEntry route) {
     if (!route.isRestricted()) {
       return List.of();
     }
@@ -103,7 +103,7 @@ final class RouteSearch {
             && restricted.policy().access().equals(found.policy().access()));
   }
 
-  private List<RequestPath> lenientVariants() {
+  private List<GatewayRequestPath> lenientVariants() {
     if (lenientVariants.isEmpty()) {
       lenientVariants = request.requestPath().lenientVariants();
     }

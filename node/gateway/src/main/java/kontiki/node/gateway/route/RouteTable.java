@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * match, more header matches, more query parameter matches; then the route that was given first.
  * This is the precedence of the Gateway API, and it agrees with the path rules of Ingress.
  */
-public final class RouteTable implements Router {
+public final class RouteTable implements IngressRequestRouter {
 
   public static final RouteTable EMPTY = of(List.of());
 
@@ -32,9 +32,9 @@ public final class RouteTable implements Router {
   private final Map<String, List<RouteEntry>> byWildcardSuffix = new HashMap<>();
   private final List<RouteEntry> catchAll = new ArrayList<>();
 
-  private final HostOwners owners;
+  private final HostnameNamespaceOwners owners;
 
-  private RouteTable(Collection<RouteEntry> routes, HostOwners owners) {
+  private RouteTable(Collection<RouteEntry> routes, HostnameNamespaceOwners owners) {
     this.owners = owners;
     for (RouteEntry route : routes) {
       String name = route.host().name();
@@ -56,22 +56,22 @@ public final class RouteTable implements Router {
    * @param routes in tie-breaking order
    */
   public static RouteTable of(Collection<RouteEntry> routes) {
-    return of(routes, HostOwners.NONE);
+    return of(routes, HostnameNamespaceOwners.NONE);
   }
 
   /** Builds a table in which no route gets requests for a host that its namespace may not use. */
-  public static RouteTable of(Collection<RouteEntry> routes, HostOwners owners) {
+  public static RouteTable of(Collection<RouteEntry> routes, HostnameNamespaceOwners owners) {
     return new RouteTable(routes, owners);
   }
 
   @Override
-  public RoutingDecision decide(RequestHead request, String target, int random) {
+  public RoutingDecision decide(RoutingRequestAttributes request, String target, int random) {
     return decide(request, target, random, route -> true);
   }
 
   /** Decides as if the table had only the eligible routes. */
   public RoutingDecision decide(
-      RequestHead request, String target, int random, Predicate<RouteEntry> eligible) {
+      RoutingRequestAttributes request, String target, int random, Predicate<RouteEntry> eligible) {
     if (request.host().length() > MAX_HOST_LENGTH) {
       return new RoutingDecision.Reject(400, "the host name is too long");
     }
@@ -86,15 +86,16 @@ public final class RouteTable implements Router {
               ? "no route for this path on host '" + request.host() + "'"
               : "no route for host '" + request.host() + "'");
     }
-    return RouteEvaluator.evaluate(found.get(), request, target, random);
+    return RouteActionExecutor.evaluate(found.get(), request, target, random);
   }
 
   /** Returns the route for a request. */
-  public Optional<RouteEntry> find(RequestHead request) {
+  public Optional<RouteEntry> find(RoutingRequestAttributes request) {
     return find(request, route -> true);
   }
 
-  private Optional<RouteEntry> find(RequestHead request, Predicate<RouteEntry> eligible) {
+  private Optional<RouteEntry> find(
+      RoutingRequestAttributes request, Predicate<RouteEntry> eligible) {
     Predicate<String> namespaces = owners.allowed(request.host());
     Predicate<RouteEntry> allowed =
         route -> namespaces.test(route.namespace()) && eligible.test(route);

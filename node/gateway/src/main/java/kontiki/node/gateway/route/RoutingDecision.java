@@ -48,7 +48,7 @@ public sealed interface RoutingDecision {
    */
   record Authenticate(
       String namespace,
-      AccessPolicy access,
+      RouteAccessRestrictions access,
       List<HttpModifiers.HeaderChange> headers,
       RoutingDecision next)
       implements RoutingDecision {}

@@ -20,25 +20,25 @@ public record UrlTemplate(String text) {
   private static final Pattern VARIABLE =
       Pattern.compile("\\$(?:\\{(\\w+)}|([1-9]|[a-zA-Z_]\\w*))");
 
-  private static final Map<String, Function<RequestHead, String>> VARIABLES =
+  private static final Map<String, Function<RoutingRequestAttributes, String>> VARIABLES =
       Map.ofEntries(
           Map.entry("scheme", request -> request.peer().scheme()),
           Map.entry("pass_access_scheme", request -> request.peer().scheme()),
-          Map.entry("host", RequestHead::host),
-          Map.entry("server_name", RequestHead::host),
-          Map.entry("http_host", RequestHead::authority),
-          Map.entry("best_http_host", RequestHead::authority),
+          Map.entry("host", RoutingRequestAttributes::host),
+          Map.entry("server_name", RoutingRequestAttributes::host),
+          Map.entry("http_host", RoutingRequestAttributes::authority),
+          Map.entry("best_http_host", RoutingRequestAttributes::authority),
           Map.entry("server_port", request -> Integer.toString(request.peer().port())),
           Map.entry("remote_addr", request -> IpAddresses.text(request.peer().address())),
           Map.entry(
               "request_method", request -> PercentEncoding.encodeQueryValue(request.method())),
-          Map.entry("request_uri", RequestHead::target),
+          Map.entry("request_uri", RoutingRequestAttributes::target),
           Map.entry(
               "escaped_request_uri", request -> PercentEncoding.encodeQueryValue(request.target())),
           Map.entry(
               "uri", request -> PercentEncoding.encodePath(request.requestPath().normalized())),
-          Map.entry("args", RequestHead::query),
-          Map.entry("query_string", RequestHead::query),
+          Map.entry("args", RoutingRequestAttributes::query),
+          Map.entry("query_string", RoutingRequestAttributes::query),
           Map.entry("is_args", request -> request.query().isEmpty() ? "" : "?"));
 
   /**
@@ -67,14 +67,14 @@ public record UrlTemplate(String text) {
     return name.length() == 1 && name.charAt(0) >= '1' && name.charAt(0) <= '9';
   }
 
-  public String expand(RequestHead request) {
+  public String expand(RoutingRequestAttributes request) {
     return expand(request, List.of());
   }
 
   /**
    * @param groups the decoded values of {@code $1} and so on
    */
-  String expand(RequestHead request, List<String> groups) {
+  String expand(RoutingRequestAttributes request, List<String> groups) {
     int query = text.indexOf('?');
     return VARIABLE
         .matcher(text)
@@ -84,7 +84,7 @@ public record UrlTemplate(String text) {
   }
 
   private static String value(
-      String name, RequestHead request, List<String> groups, boolean isInQuery) {
+      String name, RoutingRequestAttributes request, List<String> groups, boolean isInQuery) {
     if (!isGroup(name)) {
       return PercentEncoding.encodeRawBytes(
           Objects.requireNonNull(VARIABLES.get(name)).apply(request));
@@ -95,7 +95,7 @@ public record UrlTemplate(String text) {
   }
 
   /** Like {@link #expand}, but keeps the request's query unless this text ends with {@code ?}. */
-  String expandWithQuery(RequestHead request, List<String> groups) {
+  String expandWithQuery(RoutingRequestAttributes request, List<String> groups) {
     String url = expand(request, groups);
     if (text.endsWith("?")) {
       return url.substring(0, url.length() - 1);

@@ -42,7 +42,7 @@ final class BackendChannelInitializer extends ChannelInitializer<Channel> {
           Http2Settings.defaultSettings()
               .pushEnabled(false)
               .initialWindowSize(WINDOW_BYTES)
-              .maxHeaderListSize(ResponseDecoder.MAX_HEADER_BYTES);
+              .maxHeaderListSize(BackendHttpResponseDecoder.MAX_HEADER_BYTES);
       pipeline.addLast(
           Http2FrameCodecBuilder.forClient().initialSettings(settings).build(),
           new Http2MultiplexHandler(new StreamInitializer()));
@@ -52,7 +52,7 @@ final class BackendChannelInitializer extends ChannelInitializer<Channel> {
       channel.config().setAutoRead(false).setAutoClose(false);
       pipeline.addLast(
           new HttpRequestEncoder(),
-          new ResponseDecoder(),
+          new BackendHttpResponseDecoder(),
           new ReadFlowControlHandler(),
           new BackendHandler());
     }

@@ -94,7 +94,7 @@ final class BackendConnectionPool {
   private final EventLoop loop;
   private final GatewayLimits limits;
   private final BackendSslContextCache contexts;
-  private final NameResolver resolver;
+  private final ExternalBackendDnsResolver resolver;
   private final Map<PoolKey, Deque<IdleConnection>> idle = new HashMap<>();
   private final Map<PoolKey, List<ChannelFuture>> http2Connections = new HashMap<>();
   private final Map<PoolKey, Long> failedAtNanos = new HashMap<>();
@@ -105,7 +105,7 @@ final class BackendConnectionPool {
       EventLoop loop,
       GatewayLimits limits,
       BackendSslContextCache contexts,
-      NameResolver resolver) {
+      ExternalBackendDnsResolver resolver) {
     this.resolver = resolver;
     this.loop = loop;
     this.limits = limits;
@@ -305,7 +305,7 @@ final class BackendConnectionPool {
     if (handler != null) {
       handler.detach();
     }
-    ResponseDecoder decoder = channel.pipeline().get(ResponseDecoder.class);
+    BackendHttpResponseDecoder decoder = channel.pipeline().get(BackendHttpResponseDecoder.class);
     if (isReusable && (decoder == null || decoder.isReusable())) {
       returnToPool(channel);
     } else {

@@ -39,7 +39,7 @@ final class BackendHandler extends ChannelInboundHandlerAdapter {
   /** Writes the head of a request, without flushing. */
   static void send(Channel channel, HttpRequest head, Listener listener) {
     of(channel).exchange = listener;
-    ResponseDecoder decoder = channel.pipeline().get(ResponseDecoder.class);
+    BackendHttpResponseDecoder decoder = channel.pipeline().get(BackendHttpResponseDecoder.class);
     if (decoder != null) {
       decoder.expect(head.method());
     }

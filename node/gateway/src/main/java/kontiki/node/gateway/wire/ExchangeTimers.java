@@ -9,15 +9,15 @@ import kontiki.node.gateway.route.RouteTimeouts;
 
 /** The timeouts of one exchange with a backend. Confined to the event loop of its client. */
 final class ExchangeTimers {
-  final TimeoutTimer request;
-  final TimeoutTimer attempt;
+  final GatewayTimeoutTimer request;
+  final GatewayTimeoutTimer attempt;
 
   /** The gateway's default timeout, which runs until the response head arrives. */
-  final TimeoutTimer response;
+  final GatewayTimeoutTimer response;
 
-  final TimeoutTimer read;
-  final TimeoutTimer send;
-  private final TimeoutTimer idleReset;
+  final GatewayTimeoutTimer read;
+  final GatewayTimeoutTimer send;
+  private final GatewayTimeoutTimer idleReset;
   private final Channel client;
 
   /**
@@ -32,19 +32,19 @@ final class ExchangeTimers {
       Runnable onTimeout) {
     this.client = client;
     var loop = client.eventLoop();
-    request = new TimeoutTimer(loop, timeouts.request(), onTimeout);
-    attempt = new TimeoutTimer(loop, timeouts.backendRequest(), onTimeout);
+    request = new GatewayTimeoutTimer(loop, timeouts.request(), onTimeout);
+    attempt = new GatewayTimeoutTimer(loop, timeouts.backendRequest(), onTimeout);
     response =
-        new TimeoutTimer(
+        new GatewayTimeoutTimer(
             loop,
             timeouts.usesDefault() && !isGrpc
                 ? Optional.of(limits.responseTimeout())
                 : Optional.empty(),
             onTimeout);
-    read = new TimeoutTimer(loop, timeouts.read(), onTimeout);
-    send = new TimeoutTimer(loop, timeouts.send(), onTimeout);
+    read = new GatewayTimeoutTimer(loop, timeouts.read(), onTimeout);
+    send = new GatewayTimeoutTimer(loop, timeouts.send(), onTimeout);
     idleReset =
-        new TimeoutTimer(
+        new GatewayTimeoutTimer(
             loop,
             timeouts.usesDefault()
                 ? Optional.empty()
@@ -61,7 +61,8 @@ final class ExchangeTimers {
   private void resetIdleTimeout() {
     Channel connection = client instanceof Http2StreamChannel ? client.parent() : client;
     IdleStateHandler idle = connection.pipeline().get(IdleStateHandler.class);
-    if (idle != null && Stream.of(request, attempt, read).anyMatch(TimeoutTimer::isRunning)) {
+    if (idle != null
+        && Stream.of(request, attempt, read).anyMatch(GatewayTimeoutTimer::isRunning)) {
       idle.resetReadTimeout();
     }
     idleReset.restart();

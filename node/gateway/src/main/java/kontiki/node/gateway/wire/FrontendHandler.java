@@ -25,9 +25,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import kontiki.node.gateway.route.RequestHead;
-import kontiki.node.gateway.route.Router;
+import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.RoutingDecision;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,12 +50,12 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
 
   private final GatewayContext gateway;
   private final ClientConnectionInfo client;
-  private final Supplier<Router> routers;
+  private final Supplier<IngressRequestRouter> routers;
   private @Nullable ChannelHandlerContext context;
   private @Nullable HttpRequest request;
   private @Nullable HttpRequest next;
   private @Nullable ProxyExchange exchange;
-  private @Nullable Authenticator authenticator;
+  private @Nullable IngressRequestAuthenticator authenticator;
   private @Nullable Future<?> closeTimer;
   private boolean requestEnded;
   private boolean awaitsContinue;
@@ -64,7 +64,8 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   private long startNanos;
   private int status;
 
-  FrontendHandler(GatewayContext gateway, ClientConnectionInfo client, Supplier<Router> routers) {
+  FrontendHandler(
+      GatewayContext gateway, ClientConnectionInfo client, Supplier<IngressRequestRouter> routers) {
     this.routers = routers;
     this.gateway = gateway;
     this.client = client;
@@ -149,7 +150,7 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
     awaitsContinue = !requestEnded && HttpUtil.is100ContinueExpected(head);
     // Only the head of a full request is needed: a request with a body arrives in chunks.
     ReferenceCountUtil.release(head);
-    RequestHead requestHead = requestHead(head);
+    RoutingRequestAttributes requestHead = requestHead(head);
     Optional<RoutingDecision.Reject> invalid = LocalResponses.ofInvalid(head, client);
     isClosing |= invalid.isPresent();
     apply(
@@ -160,11 +161,11 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
             : router().decide(requestHead, ProxyHeaders.target(head), gateway.nextRandom()));
   }
 
-  private RequestHead requestHead(HttpRequest head) {
+  private RoutingRequestAttributes requestHead(HttpRequest head) {
     var headers = head.headers();
     int port =
         context().channel().localAddress() instanceof InetSocketAddress local ? local.getPort() : 0;
-    return RequestHead.of(
+    return RoutingRequestAttributes.of(
             client.secure(),
             head.method().name(),
             headers.get(HttpHeaderNames.HOST, ""),
@@ -176,12 +177,12 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
         .withPeer(ForwardedHeaders.peer(headers, client, port));
   }
 
-  Router router() {
+  IngressRequestRouter router() {
     return routers.get();
   }
 
   /** Applies a routing decision to the current request. */
-  void apply(HttpRequest head, RequestHead requestHead, RoutingDecision decision) {
+  void apply(HttpRequest head, RoutingRequestAttributes requestHead, RoutingDecision decision) {
     authenticator = null;
     switch (decision) {
       case RoutingDecision.Forward forward -> {
@@ -189,7 +190,7 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
         exchange.start();
       }
       case RoutingDecision.Authenticate first -> {
-        authenticator = new Authenticator(this, gateway, head, requestHead, first);
+        authenticator = new IngressRequestAuthenticator(this, gateway, head, requestHead, first);
         authenticator.start();
       }
       case RoutingDecision.Redirect redirect -> respond(LocalResponses.of(head, redirect));

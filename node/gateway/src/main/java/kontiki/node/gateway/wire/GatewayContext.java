@@ -13,8 +13,8 @@ final class GatewayContext {
   private final GatewayLimits limits;
   private final GatewayMetrics metrics;
   private final BackendSslContextCache contexts = new BackendSslContextCache();
-  private final NameResolver resolver = new NameResolver();
-  private final PasswordChecker passwords = new PasswordChecker();
+  private final ExternalBackendDnsResolver resolver = new ExternalBackendDnsResolver();
+  private final BasicAuthPasswordChecker passwords = new BasicAuthPasswordChecker();
   private final Map<EventLoop, BackendConnectionPool> pools = new ConcurrentHashMap<>();
 
   GatewayContext(GatewayLimits limits, GatewayMetrics metrics) {
@@ -41,7 +41,7 @@ final class GatewayContext {
         loop, eventLoop -> new BackendConnectionPool(eventLoop, limits, contexts, resolver));
   }
 
-  PasswordChecker passwords() {
+  BasicAuthPasswordChecker passwords() {
     return passwords;
   }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import kontiki.node.gateway.route.Router;
+import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.pki.transport.EventLoops;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +39,7 @@ public final class GatewayServer implements AutoCloseable {
    * @param trustedProxies the addresses whose forwarding headers are trusted
    */
   public record DynamicConfig(
-      Supplier<Router> routers,
+      Supplier<IngressRequestRouter> routers,
       Supplier<SniCertificateSelector> certificates,
       Predicate<InetAddress> trustedProxies) {}
 

@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import kontiki.node.gateway.route.Router;
+import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.TlsHandshakeInfo;
 import kontiki.pki.transport.LingeringClose;
 import kontiki.pki.transport.PlainProtocol;
@@ -97,7 +97,7 @@ final class ListenerInitializer extends ChannelInitializer<Channel> {
   }
 
   private void install(ChannelHandlerContext ctx, boolean http2, TlsHandshakeInfo handshake) {
-    Supplier<Router> routers = () -> sources.routers().get().forHandshake(handshake);
+    Supplier<IngressRequestRouter> routers = () -> sources.routers().get().forHandshake(handshake);
     InetAddress address =
         ctx.channel().remoteAddress() instanceof InetSocketAddress inet
             ? inet.getAddress()
@@ -135,9 +135,9 @@ final class ListenerInitializer extends ChannelInitializer<Channel> {
   /** Sets up one HTTP/2 stream. */
   private final class StreamInitializer extends ChannelInitializer<Channel> {
     private final ClientConnectionInfo client;
-    private final Supplier<Router> routers;
+    private final Supplier<IngressRequestRouter> routers;
 
-    StreamInitializer(ClientConnectionInfo client, Supplier<Router> routers) {
+    StreamInitializer(ClientConnectionInfo client, Supplier<IngressRequestRouter> routers) {
       this.routers = routers;
       this.client = client;
     }

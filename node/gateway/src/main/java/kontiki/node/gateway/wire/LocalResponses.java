@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import kontiki.node.gateway.route.HttpModifiers.HeaderChange;
-import kontiki.node.gateway.route.RequestHead;
 import kontiki.node.gateway.route.RoutingDecision;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 
 /** Builds the responses that the gateway generates itself. */
 final class LocalResponses {
@@ -59,7 +59,7 @@ final class LocalResponses {
       return Optional.of(
           new RoutingDecision.Reject(400, "the only supported Transfer-Encoding is chunked"));
     }
-    String target = RequestHead.originForm(request.uri());
+    String target = RoutingRequestAttributes.originForm(request.uri());
     if (!hosts.stream().allMatch(AUTHORITY.asMatchPredicate())
         || !(target.startsWith("/") || target.equals("*"))) {
       return Optional.of(new RoutingDecision.Reject(400, "the host or the path is malformed"));

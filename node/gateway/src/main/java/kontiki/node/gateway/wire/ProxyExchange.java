@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import kontiki.node.gateway.route.HttpModifiers;
-import kontiki.node.gateway.route.RequestHead;
 import kontiki.node.gateway.route.RoutingDecision;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +47,7 @@ final class ProxyExchange
   private final HttpRequest request;
   private final RoutingDecision.Forward decision;
   private final HttpRequest head;
-  private final RequestHead requestHead;
+  private final RoutingRequestAttributes requestHead;
   private final BackendConnectionPool pool;
   private final ExchangeTimers timers;
   private final Optional<InetSocketAddress> stickyPod;
@@ -63,7 +63,7 @@ final class ProxyExchange
   ProxyExchange(
       FrontendHandler frontend,
       HttpRequest request,
-      RequestHead requestHead,
+      RoutingRequestAttributes requestHead,
       RoutingDecision.Forward decision,
       GatewayContext gateway) {
     this.frontend = frontend;

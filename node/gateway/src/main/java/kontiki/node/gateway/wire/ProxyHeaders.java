@@ -19,7 +19,7 @@ import kontiki.node.gateway.route.HttpModifiers;
 import kontiki.node.gateway.route.HttpSyntax;
 import kontiki.node.gateway.route.OriginalClient;
 import kontiki.node.gateway.route.PercentEncoding;
-import kontiki.node.gateway.route.RequestHead;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 
 /**
  * Builds the heads of forwarded requests and responses: removes hop-by-hop headers (RFC 9110,
@@ -82,7 +82,7 @@ final class ProxyHeaders {
    * escaped.
    */
   static String target(HttpRequest request) {
-    return PercentEncoding.encodeRawBytes(RequestHead.originForm(request.uri()));
+    return PercentEncoding.encodeRawBytes(RoutingRequestAttributes.originForm(request.uri()));
   }
 
   /** Returns a new request with the headers of this one, and no body or upgrade. */

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
-import kontiki.node.gateway.route.ClientCertificatePolicy;
+import kontiki.node.gateway.route.GatewayClientCertPolicy;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
@@ -79,7 +79,7 @@ public final class SniCertificateSelector implements Mapping<String, SslContext>
 
   /** Creates a context that requests no client certificate. */
   public static SslContext context(String certificates, String key, String origin) {
-    return context(certificates, key, ClientCertificatePolicy.NONE, origin);
+    return context(certificates, key, GatewayClientCertPolicy.NONE, origin);
   }
 
   /**
@@ -89,7 +89,7 @@ public final class SniCertificateSelector implements Mapping<String, SslContext>
    * @throws PkiException if the certificates or the key cannot be used
    */
   public static SslContext context(
-      String certificates, String key, ClientCertificatePolicy clients, String origin) {
+      String certificates, String key, GatewayClientCertPolicy clients, String origin) {
     PrivateKey privateKey = supportedKey(key, origin);
     List<X509Certificate> chain = chain(certificates, privateKey, origin);
     boolean useBoringSsl = OpenSsl.isAvailable();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import kontiki.node.gateway.objects.IngressFixture;
-import kontiki.node.gateway.route.AccessPolicy;
+import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RoutingDecision;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,7 +108,7 @@ class IngressInjectionTest {
     assertThat(cluster.get("http://four/")).isEqualTo("503");
   }
 
-  private AccessPolicy access(String host) {
+  private RouteAccessRestrictions access(String host) {
     return ((RoutingDecision.Authenticate) cluster.decide("http://" + host + "/", "192.0.2.1"))
         .access();
   }

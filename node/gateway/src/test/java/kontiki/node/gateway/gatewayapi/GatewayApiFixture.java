@@ -27,12 +27,12 @@ import kontiki.node.gateway.objects.AuthSecrets;
 import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.IngressClasses;
 import kontiki.node.gateway.objects.IngressFixture;
-import kontiki.node.gateway.objects.IngressHosts;
+import kontiki.node.gateway.objects.IngressHostReader;
 import kontiki.node.gateway.objects.IngressPlan;
 import kontiki.node.gateway.route.HostPattern;
-import kontiki.node.gateway.route.RequestHead;
-import kontiki.node.gateway.route.Router;
+import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.RoutingDecision;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 import kontiki.node.gateway.route.TlsHandshakeInfo;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Store;
@@ -149,7 +149,7 @@ final class GatewayApiFixture {
     List<Ingress> ingresses = all(Ingress.class);
     IngressClasses classes = new IngressFixture().classes();
     TranslationResult translation =
-        translator.translate(backends, IngressHosts.claims(ingresses, classes), history);
+        translator.translate(backends, IngressHostReader.claims(ingresses, classes), history);
     history = translation.history();
     IngressPlan.Context context =
         new IngressPlan.Context(
@@ -157,13 +157,15 @@ final class GatewayApiFixture {
     return new Result(
         translation,
         translation.shared().router(IngressPlan.of(ingresses, context).routes()),
-        IngressHosts.certificates(ingresses, translation.owners()));
+        IngressHostReader.certificates(ingresses, translation.owners()));
   }
 
   static RoutingDecision decide(
-      Router router, boolean secure, String method, String host, String target) {
+      IngressRequestRouter router, boolean secure, String method, String host, String target) {
     return router.decide(
-        RequestHead.of(secure, method, host, target, name -> Optional.empty()), target, 0);
+        RoutingRequestAttributes.of(secure, method, host, target, name -> Optional.empty()),
+        target,
+        0);
   }
 
   /** Returns the backend, the location or the status. */
@@ -186,7 +188,9 @@ final class GatewayApiFixture {
   }
 
   record Result(
-      TranslationResult translation, Router router, Map<HostPattern, String> ingressSecrets) {
+      TranslationResult translation,
+      IngressRequestRouter router,
+      Map<HostPattern, String> ingressSecrets) {
     RoutingDecision decide(String host, String target) {
       return GatewayApiFixture.decide(router, false, "GET", host, target);
     }

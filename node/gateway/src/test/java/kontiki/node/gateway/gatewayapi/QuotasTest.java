@@ -101,7 +101,7 @@ class QuotasTest {
   @Test
   void limitsCaCertificates() {
     for (int i = 0; i < 9; i++) {
-      cluster.caCertificates.put("default/ca" + i, "x".repeat(CaConfigMapPoller.MAX_BYTES));
+      cluster.caCertificates.put("default/ca" + i, "x".repeat(GatewayCaBundlePoller.MAX_BYTES));
       cluster.gateway(
           "default/g" + i,
           https("https", i + ".test"),

@@ -6,9 +6,9 @@ import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressTLS;
 import java.util.List;
-import kontiki.node.gateway.route.AccessPolicy;
 import kontiki.node.gateway.route.BackendTls;
 import kontiki.node.gateway.route.HttpModifiers;
+import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RoutingDecision;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -339,7 +339,7 @@ class IngressAnnotationsTest {
           "auth-secret-type=auth-" + (secret.equals("map") ? "map" : "file"));
     }
     for (String host : List.of("file", "a-file", "map")) {
-      AccessPolicy access =
+      RouteAccessRestrictions access =
           ((RoutingDecision.Authenticate) cluster.decide("http://" + host + "/", "192.0.2.1"))
               .access();
       assertThat(access.basic().orElseThrow().users()).containsOnlyKeys("ann");
@@ -353,7 +353,7 @@ class IngressAnnotationsTest {
                 && cluster.events("a/" + host).contains("auth-secret"));
   }
 
-  private AccessPolicy.Server server(String host, String url) {
+  private RouteAccessRestrictions.Server server(String host, String url) {
     cluster.ingress("a/" + host, host + "/*", "auth-url=" + url);
     return ((RoutingDecision.Authenticate) cluster.decide("http://" + host + "/", "192.0.2.1"))
         .access()
@@ -375,7 +375,8 @@ class IngressAnnotationsTest {
                 server("three", "http://auth/x"),
                 server("four", "https://example.com/x"),
                 server("five", "http://none.sso.svc/x")))
-        .map(server -> ((AccessPolicy.Server.Fixed) server).backend().endpoints().toString())
+        .map(server ->
+            ((RouteAccessRestrictions.Server.Fixed) server).backend().endpoints().toString())
         .containsExactly(
             "[/10.244.1.1:8080]",
             "[/10.244.1.1:8080]",
@@ -384,7 +385,7 @@ class IngressAnnotationsTest {
             "[]");
     assertThat(cluster.events("a/five")).startsWith("BackendUnavailable");
     assertThat(server("six", "https://$host/oauth2/auth"))
-        .isInstanceOf(AccessPolicy.Server.SameHost.class);
+        .isInstanceOf(RouteAccessRestrictions.Server.SameHost.class);
     cluster.ingress("a/any", "/*", "auth-url=https://$host/oauth2/auth");
     assertThat(cluster.get("http://chosen.example/")).isEqualTo("503");
   }

@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import kontiki.node.gateway.route.HostOwners;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.node.gateway.route.OriginalClient;
-import kontiki.node.gateway.route.RequestHead;
 import kontiki.node.gateway.route.RouteTable;
 import kontiki.node.gateway.route.RoutingDecision;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Store;
 
@@ -117,10 +117,10 @@ public final class IngressFixture {
     return IngressClasses.of(of(IngressClass.class));
   }
 
-  HostOwners owners() {
+  HostnameNamespaceOwners owners() {
     IngressClasses classes = classes();
-    return HostOwners.of(
-        IngressHosts.claims(IngressHosts.served(of(Ingress.class), classes), classes));
+    return HostnameNamespaceOwners.of(
+        IngressHostReader.claims(IngressHostReader.served(of(Ingress.class), classes), classes));
   }
 
   public IngressPlan plan() {
@@ -148,8 +148,8 @@ public final class IngressFixture {
     String[] parts = url.split("://", 2);
     String target = parts[1].substring(parts[1].indexOf('/'));
     boolean https = parts[0].equals("https");
-    RequestHead request =
-        RequestHead.of(
+    RoutingRequestAttributes request =
+        RoutingRequestAttributes.of(
                 https,
                 "GET",
                 parts[1].substring(0, parts[1].indexOf('/')),
@@ -165,7 +165,7 @@ public final class IngressFixture {
   }
 
   String get(String url, String client) {
-    String target = RequestHead.originForm(url);
+    String target = RoutingRequestAttributes.originForm(url);
     return switch (decide(url, client)) {
       case RoutingDecision.Forward to ->
           to.backend().name().replace(":80", " ")

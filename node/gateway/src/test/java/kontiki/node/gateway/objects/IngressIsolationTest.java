@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressTLS;
 import java.util.Collections;
 import java.util.List;
-import kontiki.node.gateway.route.AccessPolicy;
+import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RoutingDecision;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,8 @@ class IngressIsolationTest {
     assertThat(cluster.get("http://shop.example/else")).isEqualTo("404");
     assertThat(cluster.get("http://late.example/")).isEqualTo("b/wild /");
     assertThat(cluster.get("http://unowned/")).isEqualTo("b/any /");
-    assertThat(IngressHosts.certificates(cluster.of(Ingress.class), cluster.owners())).isEmpty();
+    assertThat(IngressHostReader.certificates(cluster.of(Ingress.class), cluster.owners()))
+        .isEmpty();
     assertThat(cluster.events("b/longer")).startsWith("HostConflict").contains("shop.example");
     assertThat(cluster.events("a/late")).startsWith("HostConflict");
     assertThat(cluster.events("a/shop") + cluster.events("b/wild")).isEmpty();
@@ -218,7 +219,8 @@ class IngressIsolationTest {
     assertThat(List.of("a", "b", "c"))
         .map(host ->
             (RoutingDecision.Authenticate) cluster.decide("http://" + host + "/", "192.0.2.1"))
-        .map(first -> (AccessPolicy.Server.Fixed) first.access().external().orElseThrow().server())
+        .map(first ->
+            (RouteAccessRestrictions.Server.Fixed) first.access().external().orElseThrow().server())
         .map(server -> server.backend().endpoints().size())
         .containsExactly(0, 1, 1);
     assertThat(cluster.events("a/web"))

@@ -42,8 +42,8 @@ class RouteTableTest {
     return new RouteBackend(name, false, Optional.empty(), List.of(pod), 503, "");
   }
 
-  private static RequestHead get(String host, String path) {
-    return RequestHead.of(false, "GET", host, path, name -> Optional.empty());
+  private static RoutingRequestAttributes get(String host, String path) {
+    return RoutingRequestAttributes.of(false, "GET", host, path, name -> Optional.empty());
   }
 
   private static String found(RouteTable table, String host, String path) {
@@ -131,20 +131,20 @@ class RouteTableTest {
     Map<String, String> headers = new HashMap<>(Map.of("version", "two"));
     assertThat(
             table.find(
-                RequestHead.of(
+                RoutingRequestAttributes.of(
                     true, "POST", "", "/?p=1&q=1", name -> Optional.ofNullable(headers.get(name)))))
         .map(RouteEntry::origin)
         .contains("all");
     assertThat(
             table.find(
-                RequestHead.of(
+                RoutingRequestAttributes.of(
                     false, "POST", "", "/?q=1", name -> Optional.ofNullable(headers.get(name)))))
         .map(RouteEntry::origin)
         .contains("header");
     headers.put("version", "three");
     assertThat(
             table.find(
-                RequestHead.of(
+                RoutingRequestAttributes.of(
                     true, "POST", "", "/?q=1", name -> Optional.ofNullable(headers.get(name)))))
         .map(RouteEntry::origin)
         .contains("plain");
@@ -230,8 +230,9 @@ class RouteTableTest {
   @Test
   void routeGetsNoRequestsForHostOfAnotherNamespace() {
     RouteEntry own = route("a.example /x");
-    HostOwners owners =
-        HostOwners.of(List.of(new HostOwners.Claim(own.host(), "a", Set.of(), "1")));
+    HostnameNamespaceOwners owners =
+        HostnameNamespaceOwners.of(
+            List.of(new HostnameNamespaceOwners.Claim(own.host(), "a", Set.of(), "1")));
     for (String text : List.of("a.example /y", "*.example /", "* /")) {
       RouteEntry wide = route(text);
       for (String namespace : List.of("a", "b")) {

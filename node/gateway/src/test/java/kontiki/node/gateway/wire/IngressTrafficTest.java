@@ -17,8 +17,8 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.node.gateway.objects.IngressFixture;
-import kontiki.node.gateway.route.AccessPolicy;
 import kontiki.node.gateway.route.HttpModifiers;
+import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RouteAction;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.RouteEntry;
@@ -167,9 +167,9 @@ class IngressTrafficTest {
           List.of(RawBackend.CLOSE, "nonsense\r\n", "HTTP/1.1 100 Continue\r\n\r\n<close>")) {
         try (RawBackend server = new RawBackend(head -> response)) {
           UrlTemplate target = new UrlTemplate("/check");
-          AccessPolicy.ExternalAuth auth =
-              new AccessPolicy.ExternalAuth(
-                  new AccessPolicy.Server.Fixed(
+          RouteAccessRestrictions.ExternalAuth auth =
+              new RouteAccessRestrictions.ExternalAuth(
+                  new RouteAccessRestrictions.Server.Fixed(
                       TestBackendServer.service(server.address()), "sso", target),
                   "POST",
                   List.of(),
@@ -179,7 +179,8 @@ class IngressTrafficTest {
               RouteAction.Forward.to(TestBackendServer.service(app.address())),
               new RoutePolicy(
                   Optional.empty(),
-                  new AccessPolicy(List.of(), List.of(), Optional.empty(), Optional.of(auth)),
+                  new RouteAccessRestrictions(
+                      List.of(), List.of(), Optional.empty(), Optional.of(auth)),
                   false,
                   0));
           assertThat(get("/")).startsWith("HTTP/1.1 500 ");
@@ -305,15 +306,15 @@ class IngressTrafficTest {
   @Test
   void slowWorkOfOneNamespaceDoesNotDelayAnother() throws Exception {
     CompletableFuture<String> gate = new CompletableFuture<>();
-    try (PerNamespaceExecutor workers = new PerNamespaceExecutor("test")) {
+    try (GatewayPerNamespaceExecutor workers = new GatewayPerNamespaceExecutor("test")) {
       List<CompletableFuture<String>> waiting =
           Stream.generate(() -> workers.submit("a", gate::join))
-              .limit(PerNamespaceExecutor.MAX_QUEUED + 2)
+              .limit(GatewayPerNamespaceExecutor.MAX_QUEUED + 2)
               .toList();
       assertThat(waiting.getLast()).isCompletedExceptionally();
       assertThat(workers.submit("b", () -> "done").get()).isEqualTo("done");
       gate.complete("late");
-      assertThat(waiting.get(PerNamespaceExecutor.MAX_QUEUED).get()).isEqualTo("late");
+      assertThat(waiting.get(GatewayPerNamespaceExecutor.MAX_QUEUED).get()).isEqualTo("late");
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.PathMatcher;
 import kontiki.node.gateway.route.RouteAction;
 import kontiki.node.gateway.route.RouteBackend;
@@ -22,13 +23,12 @@ import kontiki.node.gateway.route.RouteEntry;
 import kontiki.node.gateway.route.RouteMatch;
 import kontiki.node.gateway.route.RoutePolicy;
 import kontiki.node.gateway.route.RouteTable;
-import kontiki.node.gateway.route.Router;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfSignedCertificates;
 
 /** A gateway on loopback whose routes and certificates a test can change at any time. */
 final class TestGateway implements AutoCloseable {
-  private volatile Router router = RouteTable.EMPTY;
+  private volatile IngressRequestRouter router = RouteTable.EMPTY;
   private volatile SniCertificateSelector certificates;
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final GatewayServer server;
@@ -99,7 +99,7 @@ final class TestGateway implements AutoCloseable {
                     policy))));
   }
 
-  void route(Router next) {
+  void route(IngressRequestRouter next) {
     router = next;
   }
 

@@ -7,25 +7,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import kontiki.node.gateway.password.PasswordHash;
-import kontiki.node.gateway.route.AccessPolicy;
+import kontiki.node.gateway.password.HtpasswdHash;
+import kontiki.node.gateway.route.RouteAccessRestrictions;
 
 /** Checks basic authentication credentials, and caches successful checks. Thread-safe. */
-final class PasswordChecker implements AutoCloseable {
+final class BasicAuthPasswordChecker implements AutoCloseable {
   private static final int MAX_CACHED = 10_000;
   private static final Pattern BASIC = Pattern.compile("(?i)basic +([a-z0-9+/]{2,1024})={0,2}");
 
-  private final PerNamespaceExecutor workers = new PerNamespaceExecutor("gateway-passwords");
+  private final GatewayPerNamespaceExecutor workers =
+      new GatewayPerNamespaceExecutor("gateway-passwords");
   private final Set<String> verified = ConcurrentHashMap.newKeySet();
 
   /**
    * @param authorization the value of the request's header
    */
   CompletableFuture<Boolean> check(
-      String namespace, AccessPolicy.BasicAuth auth, String authorization) {
+      String namespace, RouteAccessRestrictions.BasicAuth auth, String authorization) {
     String credentials = credentials(authorization);
     int colon = credentials.indexOf(':');
-    PasswordHash hash = colon < 0 ? null : auth.users().get(credentials.substring(0, colon));
+    HtpasswdHash hash = colon < 0 ? null : auth.users().get(credentials.substring(0, colon));
     if (hash == null) {
       return CompletableFuture.completedFuture(false);
     }
@@ -43,7 +44,7 @@ final class PasswordChecker implements AutoCloseable {
         : "";
   }
 
-  private boolean verify(PasswordHash hash, byte[] password, String key) {
+  private boolean verify(HtpasswdHash hash, byte[] password, String key) {
     if (!hash.matches(password)) {
       return false;
     }

@@ -31,7 +31,7 @@ import kontiki.node.gateway.route.HttpSyntax;
  * response is encoded again for the client, and bytes beyond a response never become the start of
  * the next one. Confined to its event loop.
  */
-final class ResponseDecoder extends ByteToMessageDecoder {
+final class BackendHttpResponseDecoder extends ByteToMessageDecoder {
   /** The limit on the status line and all headers of a response, and on its trailers. */
   static final int MAX_HEADER_BYTES = 128 << 10;
 

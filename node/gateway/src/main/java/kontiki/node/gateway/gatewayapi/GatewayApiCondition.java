@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param type such as {@code Accepted}
  * @param reason one of the reasons that the Gateway API defines for the type
  */
-record StatusCondition(String type, boolean isTrue, String reason, String message) {
+record GatewayApiCondition(String type, boolean isTrue, String reason, String message) {
   static final String ACCEPTED = "Accepted";
   static final String PROGRAMMED = "Programmed";
   static final String RESOLVED = "ResolvedRefs";
@@ -25,27 +25,27 @@ record StatusCondition(String type, boolean isTrue, String reason, String messag
   /** Messages quote user input, and the API limits their length. */
   private static final int MAX_MESSAGE_LENGTH = 1024;
 
-  StatusCondition {
+  GatewayApiCondition {
     if (message.length() > MAX_MESSAGE_LENGTH) {
       message = message.substring(0, MAX_MESSAGE_LENGTH) + "...";
     }
   }
 
-  static StatusCondition rejected(String reason, String message) {
-    return new StatusCondition(ACCEPTED, false, reason, message);
+  static GatewayApiCondition rejected(String reason, String message) {
+    return new GatewayApiCondition(ACCEPTED, false, reason, message);
   }
 
-  static StatusCondition unresolved(String reason, String message) {
-    return new StatusCondition(RESOLVED, false, reason, message);
+  static GatewayApiCondition unresolved(String reason, String message) {
+    return new GatewayApiCondition(RESOLVED, false, reason, message);
   }
 
-  static StatusCondition notProgrammed(String reason, String message) {
-    return new StatusCondition(PROGRAMMED, false, reason, message);
+  static GatewayApiCondition notProgrammed(String reason, String message) {
+    return new GatewayApiCondition(PROGRAMMED, false, reason, message);
   }
 
   /** Reports that a setting has no effect. Only for settings that do not restrict access. */
-  static StatusCondition ignored(String message) {
-    return new StatusCondition("kontiki.io/IgnoredFields", true, UNSUPPORTED_VALUE, message);
+  static GatewayApiCondition ignored(String message) {
+    return new GatewayApiCondition("kontiki.io/IgnoredFields", true, UNSUPPORTED_VALUE, message);
   }
 
   /** Returns the message for a failure to read an object. */
@@ -66,20 +66,21 @@ record StatusCondition(String type, boolean isTrue, String reason, String messag
    *
    * @param required types that default to true
    */
-  static List<StatusCondition> summarize(Collection<StatusCondition> findings, String... required) {
-    Map<String, StatusCondition> byType = new TreeMap<>();
+  static List<GatewayApiCondition> summarize(
+      Collection<GatewayApiCondition> findings, String... required) {
+    Map<String, GatewayApiCondition> byType = new TreeMap<>();
     findings.stream()
         .distinct()
-        .forEach(one -> byType.merge(one.type, one, StatusCondition::merge));
+        .forEach(one -> byType.merge(one.type, one, GatewayApiCondition::merge));
     for (String type : required) {
-      byType.putIfAbsent(type, new StatusCondition(type, true, type, ""));
+      byType.putIfAbsent(type, new GatewayApiCondition(type, true, type, ""));
     }
     return List.copyOf(byType.values());
   }
 
-  private StatusCondition merge(StatusCondition other) {
+  private GatewayApiCondition merge(GatewayApiCondition other) {
     return isTrue == other.isTrue && reason.equals(other.reason)
-        ? new StatusCondition(type, isTrue, reason, message + "; " + other.message)
+        ? new GatewayApiCondition(type, isTrue, reason, message + "; " + other.message)
         : this;
   }
 

@@ -8,14 +8,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One timeout that can be restarted. Confined to its event loop. */
-final class TimeoutTimer {
+final class GatewayTimeoutTimer {
   private final EventExecutor loop;
   private final Optional<Duration> timeout;
   private final Runnable onTimeout;
   private @Nullable Future<?> pending;
 
   /** A timer whose timeout is empty or zero never expires. */
-  TimeoutTimer(EventExecutor loop, Optional<Duration> timeout, Runnable onTimeout) {
+  GatewayTimeoutTimer(EventExecutor loop, Optional<Duration> timeout, Runnable onTimeout) {
     this.loop = loop;
     this.timeout = timeout.filter(Duration::isPositive);
     this.onTimeout = onTimeout;

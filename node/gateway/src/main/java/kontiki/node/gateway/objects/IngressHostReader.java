@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
-import kontiki.node.gateway.route.HostOwners;
 import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the hosts and certificates of Ingresses. {@link IngressPlan} builds their routes. */
-public final class IngressHosts {
+public final class IngressHostReader {
 
-  private IngressHosts() {}
+  private IngressHostReader() {}
 
   /** Returns the Ingresses that the gateway serves, oldest first. */
   public static List<Ingress> served(Collection<Ingress> all, IngressClasses classes) {
@@ -29,8 +29,9 @@ public final class IngressHosts {
    * Returns the host claims of the served Ingresses. A wildcard under {@code tls} claims no
    * requests.
    */
-  public static List<HostOwners.Claim> claims(Collection<Ingress> served, IngressClasses classes) {
-    List<HostOwners.Claim> claims = new ArrayList<>();
+  public static List<HostnameNamespaceOwners.Claim> claims(
+      Collection<Ingress> served, IngressClasses classes) {
+    List<HostnameNamespaceOwners.Claim> claims = new ArrayList<>();
     for (Ingress ingress : served) {
       String namespace = ingress.getMetadata().getNamespace();
       String created = Objects.requireNonNullElse(ingress.getMetadata().getCreationTimestamp(), "");
@@ -38,13 +39,15 @@ public final class IngressHosts {
       orEmpty(ingress.getSpec().getRules()).stream()
           .map(rule -> host(rule.getHost()))
           .distinct()
-          .forEach(host -> claims.add(new HostOwners.Claim(host, namespace, sharedWith, created)));
+          .forEach(host ->
+              claims.add(new HostnameNamespaceOwners.Claim(host, namespace, sharedWith, created)));
       orEmpty(ingress.getSpec().getTls()).stream()
-          .flatMap(IngressHosts::hosts)
+          .flatMap(IngressHostReader::hosts)
           .distinct()
           .forEach(host ->
               claims.add(
-                  new HostOwners.Claim(host, namespace, sharedWith, created, host.isWildcard())));
+                  new HostnameNamespaceOwners.Claim(
+                      host, namespace, sharedWith, created, host.isWildcard())));
     }
     return claims;
   }
@@ -54,7 +57,7 @@ public final class IngressHosts {
    * is the default for all hosts that have none.
    */
   public static Map<HostPattern, String> certificates(
-      Collection<Ingress> served, HostOwners owners) {
+      Collection<Ingress> served, HostnameNamespaceOwners owners) {
     Map<HostPattern, String> secrets = new LinkedHashMap<>();
     for (Ingress ingress : served) {
       String namespace = ingress.getMetadata().getNamespace();
@@ -104,7 +107,7 @@ public final class IngressHosts {
   private static Stream<HostPattern> hosts(IngressTLS tls) {
     return orEmpty(tls.getHosts()).isEmpty()
         ? Stream.of(HostPattern.EVERY)
-        : tls.getHosts().stream().map(IngressHosts::host);
+        : tls.getHosts().stream().map(IngressHostReader::host);
   }
 
   static HostPattern host(@Nullable String text) {

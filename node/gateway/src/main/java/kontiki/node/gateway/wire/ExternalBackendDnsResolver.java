@@ -16,7 +16,7 @@ import kontiki.node.gateway.route.RouteBackend;
  * Resolves the names of backends outside of the cluster, with the node's resolver. The gateway
  * connects to exactly the addresses that were checked here. Thread-safe.
  */
-final class NameResolver implements AutoCloseable {
+final class ExternalBackendDnsResolver implements AutoCloseable {
   private static final Duration CACHE_TIME = Duration.ofSeconds(5);
   private static final int MAX_CACHED = 10_000;
 
@@ -28,7 +28,8 @@ final class NameResolver implements AutoCloseable {
     }
   }
 
-  private final PerNamespaceExecutor workers = new PerNamespaceExecutor("gateway-dns");
+  private final GatewayPerNamespaceExecutor workers =
+      new GatewayPerNamespaceExecutor("gateway-dns");
   private final Map<Key, Entry> cache = new ConcurrentHashMap<>();
 
   /** Resolves a name. The future has at least one address, or fails. */

@@ -19,13 +19,14 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfSignedCertificates;
 import org.junit.jupiter.api.Test;
 
-class CaConfigMapPollerTest {
+class GatewayCaBundlePollerTest {
   private final SteppingClock clock = new SteppingClock();
   private final MemoryApi server = new MemoryApi(clock, new Random(1));
   private final ApiClient api = new ApiClient(server);
   private final Resource<ConfigMap> maps = api.resource(ConfigMap.class).inNamespace("default");
   private final AtomicInteger changes = new AtomicInteger();
-  private final CaConfigMapPoller cas = new CaConfigMapPoller(api, clock, changes::incrementAndGet);
+  private final GatewayCaBundlePoller cas =
+      new GatewayCaBundlePoller(api, clock, changes::incrementAndGet);
   private final String pem =
       SelfSignedCertificates.generate(CertificateSet.API_SERVER, List.of("a.test"), clock.instant())
           .certificates();
@@ -44,7 +45,7 @@ class CaConfigMapPollerTest {
   void keepsOnlyValidCertificatesWithinSizeLimit() {
     create("good", pem);
     create("broken", "-----BEGIN CERTIFICATE-----END CERTIFICATE-----");
-    create("large", pem + "\n".repeat(CaConfigMapPoller.MAX_BYTES));
+    create("large", pem + "\n".repeat(GatewayCaBundlePoller.MAX_BYTES));
     cas.track(
         Set.of(
             "default/good",

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.node.gateway.route.BackendTls;
-import kontiki.node.gateway.route.HostOwners;
 import kontiki.node.gateway.route.HostPattern;
-import kontiki.node.gateway.route.RequestHead;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.node.gateway.route.RouteTable;
 import kontiki.node.gateway.route.RoutingDecision;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 import kontiki.orchestrator.client.Json;
 import org.junit.jupiter.api.Test;
 
-class IngressHostsTest {
+class IngressHostReaderTest {
   private static <T> T read(Class<T> type, String json) {
     return Json.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type);
   }
@@ -61,14 +61,15 @@ class IngressHostsTest {
     IngressPlan.Context context =
         new IngressPlan.Context(
             new IngressFixture().classes(),
-            HostOwners.NONE,
+            HostnameNamespaceOwners.NONE,
             backends,
             key -> new AuthSecrets.State.Loading());
     return RouteTable.of(IngressPlan.of(List.of(ingress), context).routes());
   }
 
   private static RoutingDecision decide(RouteTable table, String path) {
-    RequestHead head = RequestHead.of(false, "GET", "a.example", path, name -> Optional.empty());
+    RoutingRequestAttributes head =
+        RoutingRequestAttributes.of(false, "GET", "a.example", path, name -> Optional.empty());
     return table.decide(head, path, 0);
   }
 
@@ -145,7 +146,7 @@ class IngressHostsTest {
   }
 
   private static List<String> names(List<Ingress> all, IngressClass... classes) {
-    return IngressHosts.served(all, IngressClasses.of(List.of(classes))).stream()
+    return IngressHostReader.served(all, IngressClasses.of(List.of(classes))).stream()
         .map(one -> one.getMetadata().getName())
         .toList();
   }
@@ -157,7 +158,7 @@ class IngressHostsTest {
             "web",
             "{'tls': [{'hosts': ['a.example', '*.b.example'], 'secretName': 's'}, {'secretName':"
                 + " 'rest'}]}");
-    assertThat(IngressHosts.certificates(List.of(ingress), HostOwners.NONE))
+    assertThat(IngressHostReader.certificates(List.of(ingress), HostnameNamespaceOwners.NONE))
         .isEqualTo(
             Map.of(
                 new HostPattern(HostPattern.Kind.EXACT, "a.example"),

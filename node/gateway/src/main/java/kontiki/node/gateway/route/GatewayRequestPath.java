@@ -12,13 +12,13 @@ import java.util.stream.Stream;
  * @param text decoded as UTF-8, except for encoded slashes
  * @param normalized as nginx matches it: a fully decoded byte string with merged slashes
  */
-public record RequestPath(String raw, String text, String normalized) {
+public record GatewayRequestPath(String raw, String text, String normalized) {
   private static final Pattern SLASHES = Pattern.compile("//+");
   private static final Pattern PARAMETERS = Pattern.compile(";[^/]*");
   private static final Pattern END = Pattern.compile("(?s)[#\\x00].*");
 
-  static RequestPath of(String raw) {
-    return new RequestPath(
+  static GatewayRequestPath of(String raw) {
+    return new GatewayRequestPath(
         raw,
         PercentEncoding.toText(PercentEncoding.decode(raw, false)),
         mergeSlashes(PercentEncoding.decode(raw, true)));
@@ -33,7 +33,7 @@ public record RequestPath(String raw, String text, String normalized) {
    * merge them, treat backslashes as slashes, drop path parameters before or after decoding, and
    * truncate the path at a fragment or a NUL.
    */
-  List<RequestPath> lenientVariants() {
+  List<GatewayRequestPath> lenientVariants() {
     String slashes = normalized.replace('\\', '/');
     return Stream.of(
             normalized,
@@ -43,9 +43,9 @@ public record RequestPath(String raw, String text, String normalized) {
             PercentEncoding.decode(withoutParameters(raw), true).replace('\\', '/'))
         .distinct()
         .flatMap(path -> Stream.of(path, END.matcher(path).replaceFirst("")))
-        .map(RequestPath::mergeSlashes)
+        .map(GatewayRequestPath::mergeSlashes)
         .distinct()
-        .map(path -> new RequestPath(raw, PercentEncoding.toText(path), path))
+        .map(path -> new GatewayRequestPath(raw, PercentEncoding.toText(path), path))
         .toList();
   }
 

@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
  * Keeps the {@link HostClaimHistory} between translations, and persists it in a ConfigMap that
  * tenants cannot write. Not thread-safe; writes happen in the background.
  */
-public final class HostClaimStore implements AutoCloseable {
+public final class GatewayHostnameClaimStore implements AutoCloseable {
   private static final String NAMESPACE = "kube-system";
   private static final String NAME = "kontiki-gateway-hosts";
   private static final String KEY = "owners";
   private static final Duration WRITE_DELAY = Duration.ofSeconds(1);
   private static final Duration FORBIDDEN_RETRY_DELAY = Duration.ofMinutes(5);
-  private static final Logger LOG = LoggerFactory.getLogger(HostClaimStore.class);
+  private static final Logger LOG = LoggerFactory.getLogger(GatewayHostnameClaimStore.class);
 
   private final ApiClient api;
   private final WorkLoop<String> loop;
@@ -38,7 +38,7 @@ public final class HostClaimStore implements AutoCloseable {
   private HostClaimHistory latest = HostClaimHistory.NONE;
   private volatile String text = "";
 
-  public HostClaimStore(ApiClient api, InstantSource clock) {
+  public GatewayHostnameClaimStore(ApiClient api, InstantSource clock) {
     this.api = api;
     this.loop = new WorkLoop<>("gateway-hosts", new WorkQueue<>(clock), key -> write());
   }

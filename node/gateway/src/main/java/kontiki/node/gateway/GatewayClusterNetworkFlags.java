@@ -6,17 +6,17 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.List;
-import kontiki.node.gateway.objects.ClusterNetwork;
+import kontiki.node.gateway.objects.ClusterInternalDestinations;
 import kontiki.node.gateway.route.AddressGuard;
 import kontiki.node.gateway.route.CidrBlock;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 /** The flags that tell the gateway which DNS names and addresses belong to the cluster. */
-final class NetworkFlags {
+final class GatewayClusterNetworkFlags {
   @Option(
       names = "--cluster-domain",
-      defaultValue = ClusterNetwork.DEFAULT_DOMAIN,
+      defaultValue = ClusterInternalDestinations.DEFAULT_DOMAIN,
       paramLabel = "DOMAIN",
       description =
           "The DNS domain of Services, for names in an auth-url or an ExternalName"
@@ -44,11 +44,11 @@ final class NetworkFlags {
   /**
    * @param listeners the addresses that the gateway binds
    */
-  ClusterNetwork network(List<InetSocketAddress> listeners) {
-    return new ClusterNetwork(
+  ClusterInternalDestinations network(List<InetSocketAddress> listeners) {
+    return new ClusterInternalDestinations(
         domain,
         new AddressGuard(
-            NetworkFlags::isNodeAddress,
+            GatewayClusterNetworkFlags::isNodeAddress,
             address -> CidrBlock.anyContains(cidrs, address),
             target ->
                 listeners.stream()

@@ -17,19 +17,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A missing required field or a value of the wrong type throws {@link IllegalArgumentException}.
  */
-final class SpecFieldReader {
+final class GatewayApiFieldReader {
   private final String path;
   private final Map<?, ?> values;
-  private final Map<String, List<SpecFieldReader>> read = new HashMap<>();
+  private final Map<String, List<GatewayApiFieldReader>> read = new HashMap<>();
 
-  private SpecFieldReader(String path, Map<?, ?> values) {
+  private GatewayApiFieldReader(String path, Map<?, ?> values) {
     this.path = path;
     this.values = values;
   }
 
   /** Returns a reader for the spec of an object. */
-  static SpecFieldReader ofSpec(@Nullable Object spec) {
-    return new SpecFieldReader("spec", spec == null ? Map.of() : Json.map(spec));
+  static GatewayApiFieldReader ofSpec(@Nullable Object spec) {
+    return new GatewayApiFieldReader("spec", spec == null ? Map.of() : Json.map(spec));
   }
 
   /** Returns the path of a field, for messages: {@code spec.rules[0].name}. */
@@ -99,31 +99,31 @@ final class SpecFieldReader {
   }
 
   Map<String, String> textMap(String name) {
-    SpecFieldReader map = object(name);
+    GatewayApiFieldReader map = object(name);
     Map<String, String> texts = new HashMap<>();
     map.values.keySet().forEach(key -> texts.put(key.toString(), map.requiredText(key.toString())));
     return texts;
   }
 
   /** Returns a nested object, which has no fields if it is not set. */
-  SpecFieldReader object(String name) {
+  GatewayApiFieldReader object(String name) {
     if (read.getOrDefault(name, List.of()).isEmpty()) {
       Map<?, ?> inner = value(name, Map.class).orElse(Map.of());
-      read.put(name, List.of(new SpecFieldReader(path(name), inner)));
+      read.put(name, List.of(new GatewayApiFieldReader(path(name), inner)));
     }
     return requireNonNull(read.get(name)).getFirst();
   }
 
-  Optional<SpecFieldReader> optionalObject(String name) {
+  Optional<GatewayApiFieldReader> optionalObject(String name) {
     return has(name) ? Optional.of(object(name)) : Optional.empty();
   }
 
-  List<SpecFieldReader> objects(String name) {
+  List<GatewayApiFieldReader> objects(String name) {
     if (has(name) && requireNonNull(read.get(name)).isEmpty()) {
-      List<SpecFieldReader> items = new ArrayList<>();
+      List<GatewayApiFieldReader> items = new ArrayList<>();
       for (Object item : cast(name, requireNonNull(values.get(name)), List.class)) {
         items.add(
-            new SpecFieldReader(
+            new GatewayApiFieldReader(
                 path(name) + "[" + items.size() + "]", cast(name, item, Map.class)));
       }
       read.put(name, items);
@@ -146,7 +146,7 @@ final class SpecFieldReader {
   }
 
   private Stream<String> unreadIn(String name) {
-    List<SpecFieldReader> children = read.get(name);
+    List<GatewayApiFieldReader> children = read.get(name);
     return children == null
         ? Stream.of(path(name) + " is not supported")
         : children.stream().flatMap(child -> child.findUnreadField().stream());

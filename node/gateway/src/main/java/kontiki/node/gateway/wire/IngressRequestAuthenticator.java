@@ -8,13 +8,13 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.gateway.route.AccessPolicy;
 import kontiki.node.gateway.route.HttpModifiers;
 import kontiki.node.gateway.route.HttpModifiers.HeaderChange;
 import kontiki.node.gateway.route.OriginalClient;
-import kontiki.node.gateway.route.RequestHead;
+import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.RoutingDecision;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,22 +23,22 @@ import org.slf4j.LoggerFactory;
  * Runs basic and then external authentication for one request. Any failure rejects the request.
  * Confined to the event loop of its client.
  */
-final class Authenticator {
-  private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
+final class IngressRequestAuthenticator {
+  private static final Logger LOG = LoggerFactory.getLogger(IngressRequestAuthenticator.class);
 
   private final FrontendHandler frontend;
   private final GatewayContext gateway;
   private final HttpRequest request;
-  private final RequestHead requestHead;
+  private final RoutingRequestAttributes requestHead;
   private final RoutingDecision.Authenticate authDecision;
-  private @Nullable AuthRequest pending;
+  private @Nullable IngressExternalAuthRequest pending;
   private boolean isCancelled;
 
-  Authenticator(
+  IngressRequestAuthenticator(
       FrontendHandler frontend,
       GatewayContext gateway,
       HttpRequest request,
-      RequestHead requestHead,
+      RoutingRequestAttributes requestHead,
       RoutingDecision.Authenticate authDecision) {
     this.frontend = frontend;
     this.gateway = gateway;
@@ -48,7 +48,7 @@ final class Authenticator {
   }
 
   void start() {
-    Optional<AccessPolicy.BasicAuth> basic = authDecision.access().basic();
+    Optional<RouteAccessRestrictions.BasicAuth> basic = authDecision.access().basic();
     if (basic.isEmpty()) {
       authenticateExternally();
       return;
@@ -113,21 +113,21 @@ final class Authenticator {
       finish(authDecision.next());
       return;
     }
-    AccessPolicy.ExternalAuth auth = authDecision.access().external().get();
+    RouteAccessRestrictions.ExternalAuth auth = authDecision.access().external().get();
     HttpRequest bodilessRequest =
         ProxyHeaders.withoutBody(
             request, HttpMethod.valueOf(auth.method()), auth.server().target().expand(requestHead));
     switch (auth.server()) {
-      case AccessPolicy.Server.Fixed server ->
+      case RouteAccessRestrictions.Server.Fixed server ->
           send(
               auth,
               bodilessRequest,
               server.backend(),
               new HttpModifiers(
                   List.of(), List.of(), Optional.of(server.authority()), Optional.empty()));
-      case AccessPolicy.Server.SameHost server -> {
-        RequestHead inner =
-            RequestHead.of(
+      case RouteAccessRestrictions.Server.SameHost server -> {
+        RoutingRequestAttributes inner =
+            RoutingRequestAttributes.of(
                     requestHead.secure(),
                     auth.method(),
                     requestHead.host(),
@@ -147,7 +147,7 @@ final class Authenticator {
   }
 
   private void send(
-      AccessPolicy.ExternalAuth auth,
+      RouteAccessRestrictions.ExternalAuth auth,
       HttpRequest bodilessRequest,
       RouteBackend server,
       HttpModifiers changes) {
@@ -165,7 +165,7 @@ final class Authenticator {
         .set("x-original-method", requestHead.method())
         .set("x-auth-request-redirect", auth.requestRedirect().expand(requestHead));
     pending =
-        new AuthRequest(
+        new IngressExternalAuthRequest(
             gateway.connectionPool(frontend.context().channel().eventLoop()),
             server,
             head,
@@ -174,7 +174,7 @@ final class Authenticator {
     pending.start(frontend.context().executor(), gateway.limits().responseTimeout());
   }
 
-  private void onAuthResponse(AccessPolicy.ExternalAuth auth, HttpResponse response) {
+  private void onAuthResponse(RouteAccessRestrictions.ExternalAuth auth, HttpResponse response) {
     HttpHeaders headers = response.headers();
     List<HeaderChange> toClient = new ArrayList<>(copies(headers, "set-cookie"));
     int status = response.status().code();

@@ -8,9 +8,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The hashes were generated with {@code openssl passwd}, {@code openssl sha1} and crypt(3). */
-class PasswordHashTest {
+class HtpasswdHashTest {
   private static boolean matches(String hash, String password) {
-    return PasswordHash.parse(hash)
+    return HtpasswdHash.parse(hash)
         .orElseThrow()
         .matches(password.getBytes(StandardCharsets.UTF_8));
   }
@@ -44,7 +44,7 @@ class PasswordHashTest {
                 "$6$s$Ry4ZPOXCn8T2Vsfwu/WXZRluJIbjyELSq6ml2qfjBoLUw0RjK7drmwYPczkn3j4NYpDktoCI4V4Al5zm713vM.",
                 "x".repeat(100)))
         .isTrue();
-    String tooLong = "x".repeat(PasswordHash.MAX_PASSWORD_BYTES + 1);
+    String tooLong = "x".repeat(HtpasswdHash.MAX_PASSWORD_BYTES + 1);
     assertThat(matches("{PLAIN}" + tooLong, tooLong)).isFalse();
   }
 
@@ -58,6 +58,6 @@ class PasswordHashTest {
         "$5$rounds=999999999$xy$QNjVJlZ3EldwZpGhLTAMO9le1ckY4OCSPUNaHZuFfh2"
       })
   void rejectsUnknownAndExpensiveHashes(String hash) {
-    assertThat(PasswordHash.parse(hash)).isEmpty();
+    assertThat(HtpasswdHash.parse(hash)).isEmpty();
   }
 }

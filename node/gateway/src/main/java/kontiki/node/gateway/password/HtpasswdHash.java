@@ -14,7 +14,7 @@ import kontiki.orchestrator.api.value.Sha256;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
 /** The hash of one password in an htpasswd file. Its cost is bounded. Immutable. */
-public final class PasswordHash {
+public final class HtpasswdHash {
   public static final int MAX_BCRYPT_COST = 12;
   public static final int MAX_SHA_ROUNDS = 100_000;
 
@@ -38,20 +38,20 @@ public final class PasswordHash {
   private final String text;
   private final Predicate<byte[]> check;
 
-  private PasswordHash(String text, Predicate<byte[]> check) {
+  private HtpasswdHash(String text, Predicate<byte[]> check) {
     this.text = text;
     this.check = check;
   }
 
   /** Parses a hash. Returns empty if the format is unknown or the cost is above the limit. */
-  public static Optional<PasswordHash> parse(String text) {
+  public static Optional<HtpasswdHash> parse(String text) {
     return bcrypt(text)
         .or(() -> md5(text))
         .or(() -> sha2(text))
         .or(() -> sha1(text))
         .or(() -> des(text))
         .or(() -> plain(text))
-        .map(check -> new PasswordHash(text, check));
+        .map(check -> new HtpasswdHash(text, check));
   }
 
   /** Can take a few hundred milliseconds: never call it on an event loop. */

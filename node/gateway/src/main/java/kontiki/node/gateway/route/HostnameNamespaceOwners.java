@@ -16,11 +16,11 @@ import java.util.function.Predicate;
  * that it covers, except those that were claimed before it. The catch-all pattern cannot be owned.
  * Immutable.
  */
-public final class HostOwners {
+public final class HostnameNamespaceOwners {
   /** In {@link Claim#sharedWith}: all namespaces. */
   public static final String ALL = "*";
 
-  public static final HostOwners NONE = of(List.of());
+  public static final HostnameNamespaceOwners NONE = of(List.of());
 
   /**
    * A claim on a host by an Ingress or a Gateway listener.
@@ -54,7 +54,7 @@ public final class HostOwners {
   private final Map<HostPattern, Owner> certificateOwners = new HashMap<>();
   private final List<Claim> winners = new ArrayList<>();
 
-  private HostOwners(Collection<Claim> claims) {
+  private HostnameNamespaceOwners(Collection<Claim> claims) {
     Map<Key, Set<String>> shared = new HashMap<>();
     for (Claim claim : claims) {
       shared
@@ -75,8 +75,8 @@ public final class HostOwners {
   }
 
   /** Resolves the claims. Of claims that are equally old, the first one wins. */
-  public static HostOwners of(Collection<Claim> claims) {
-    return new HostOwners(claims);
+  public static HostnameNamespaceOwners of(Collection<Claim> claims) {
+    return new HostnameNamespaceOwners(claims);
   }
 
   /** Returns whether a namespace may use a host. */

@@ -9,12 +9,12 @@ import kontiki.orchestrator.client.Store;
  *
  * @param domain the DNS domain of Services, such as {@code cluster.local}
  */
-public record ClusterNetwork(String domain, AddressGuard guard) {
+public record ClusterInternalDestinations(String domain, AddressGuard guard) {
   public static final String DEFAULT_DOMAIN = "cluster.local";
 
   /** Denies all external addresses, for a gateway that has no information about its node. */
-  public static final ClusterNetwork CLOSED =
-      new ClusterNetwork(
+  public static final ClusterInternalDestinations CLOSED =
+      new ClusterInternalDestinations(
           DEFAULT_DOMAIN, new AddressGuard(address -> true, address -> true, address -> false));
 
   /**

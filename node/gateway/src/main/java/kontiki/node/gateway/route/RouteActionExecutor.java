@@ -5,15 +5,15 @@ import java.util.Optional;
 import kontiki.node.gateway.route.HttpModifiers.HeaderChange;
 
 /** Applies the policy and the action of a route to a request that matched it. */
-final class RouteEvaluator {
+final class RouteActionExecutor {
   /** A CA must reach its challenge before the host has a certificate. */
   private static final PathMatcher ACME_CHALLENGE =
       PathMatcher.prefix("/.well-known/acme-challenge");
 
-  private RouteEvaluator() {}
+  private RouteActionExecutor() {}
 
   static RoutingDecision evaluate(
-      RouteEntry route, RequestHead request, String target, int random) {
+      RouteEntry route, RoutingRequestAttributes request, String target, int random) {
     RoutePolicy policy = route.policy();
     List<HeaderChange> headers =
         policy.cors().map(cors -> cors.responseHeaders(request)).orElse(List.of());
@@ -50,7 +50,7 @@ final class RouteEvaluator {
   private static RoutingDecision forward(
       RouteEntry route,
       RouteAction.Forward forward,
-      RequestHead request,
+      RoutingRequestAttributes request,
       int random,
       List<HeaderChange> headers) {
     Optional<RouteAction.WeightedBackend> share = forward.pickBackend(random);
@@ -72,7 +72,7 @@ final class RouteEvaluator {
     String sent = request.requestPath().raw();
     if (changes
         .path()
-        .filter(path -> RequestPath.of(path.apply(sent)).hasDotSegment())
+        .filter(path -> GatewayRequestPath.of(path.apply(sent)).hasDotSegment())
         .isPresent()) {
       return new RoutingDecision.Reject(400, "the rewritten path has the segment . or ..", headers);
     }

@@ -23,11 +23,11 @@ import org.slf4j.LoggerFactory;
  * Caches the CA certificates of the ConfigMaps in use. It polls them, because a watch would hold
  * every ConfigMap of the cluster in memory. Thread-safe.
  */
-public final class CaConfigMapPoller implements AutoCloseable {
+public final class GatewayCaBundlePoller implements AutoCloseable {
   static final int MAX_BYTES = 256 << 10;
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
-  private static final Logger LOG = LoggerFactory.getLogger(CaConfigMapPoller.class);
+  private static final Logger LOG = LoggerFactory.getLogger(GatewayCaBundlePoller.class);
 
   /** The data of a ConfigMap, and whether it consists of certificates. */
   private record Content(String pem, boolean isValid) {
@@ -42,7 +42,7 @@ public final class CaConfigMapPoller implements AutoCloseable {
   /**
    * @param onChange is called when a poll finds a change
    */
-  public CaConfigMapPoller(ApiClient api, InstantSource clock, Runnable onChange) {
+  public GatewayCaBundlePoller(ApiClient api, InstantSource clock, Runnable onChange) {
     this.api = api;
     this.onChange = onChange;
     this.loop = new WorkLoop<>("gateway-cas", new WorkQueue<>(clock), this::poll);

@@ -12,11 +12,11 @@ import java.util.function.Function;
  * @param query as sent, without the question mark
  * @param headers looks up a header by name; multiple values are joined by commas
  */
-public record RequestHead(
+public record RoutingRequestAttributes(
     boolean secure,
     String method,
     String host,
-    RequestPath requestPath,
+    GatewayRequestPath requestPath,
     String query,
     Function<String, Optional<String>> headers,
     OriginalClient peer) {
@@ -27,7 +27,7 @@ public record RequestHead(
    * @param authority host and port as the client sent them
    * @param target path and query, or an absolute URL as sent to a proxy
    */
-  public static RequestHead of(
+  public static RoutingRequestAttributes of(
       boolean secure,
       String method,
       String authority,
@@ -35,19 +35,19 @@ public record RequestHead(
       Function<String, Optional<String>> headers) {
     String local = originForm(target);
     int queryStart = local.indexOf('?');
-    return new RequestHead(
+    return new RoutingRequestAttributes(
         secure,
         method,
         host(authority),
-        RequestPath.of(queryStart < 0 ? local : local.substring(0, queryStart)),
+        GatewayRequestPath.of(queryStart < 0 ? local : local.substring(0, queryStart)),
         queryStart < 0 ? "" : local.substring(queryStart + 1),
         headers,
         OriginalClient.unknown(secure));
   }
 
   /** Returns a copy with this client. */
-  public RequestHead withPeer(OriginalClient client) {
-    return new RequestHead(secure, method, host, requestPath, query, headers, client);
+  public RoutingRequestAttributes withPeer(OriginalClient client) {
+    return new RoutingRequestAttributes(secure, method, host, requestPath, query, headers, client);
   }
 
   /** Returns the path and query of a target that may be an absolute URL. */

@@ -4,11 +4,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** A per-namespace limit. Callers charge the oldest objects first. Not thread-safe. */
-final class NamespaceQuota {
+final class GatewayApiNamespaceLimit {
   private final long limit;
   private final Map<String, Long> used = new HashMap<>();
 
-  NamespaceQuota(long limit) {
+  GatewayApiNamespaceLimit(long limit) {
     this.limit = limit;
   }
 

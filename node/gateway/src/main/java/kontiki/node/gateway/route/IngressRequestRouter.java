@@ -1,7 +1,7 @@
 package kontiki.node.gateway.route;
 
 /** Routes requests. Thread-safe and non-blocking. */
-public interface Router {
+public interface IngressRequestRouter {
 
   /**
    * Routes one request.
@@ -9,10 +9,10 @@ public interface Router {
    * @param target path and query as the client sent them
    * @param random a uniformly distributed number that chooses between weighted backends
    */
-  RoutingDecision decide(RequestHead request, String target, int random);
+  RoutingDecision decide(RoutingRequestAttributes request, String target, int random);
 
   /** Returns the router for a connection with this handshake. */
-  default Router forHandshake(TlsHandshakeInfo handshake) {
+  default IngressRequestRouter forHandshake(TlsHandshakeInfo handshake) {
     return this;
   }
 }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * One request to an authentication server. Exactly one of its two callbacks is called, unless it is
  * cancelled. The body of the response is dropped. Confined to its event loop.
  */
-final class AuthRequest implements BackendConnectionPool.ConnectCallback, BackendHandler.Listener {
+final class IngressExternalAuthRequest
+    implements BackendConnectionPool.ConnectCallback, BackendHandler.Listener {
   /** After this many body chunks, closing the connection is cheaper than reusing it. */
   private static final int MAX_PARTS = 8;
 
@@ -28,14 +29,14 @@ final class AuthRequest implements BackendConnectionPool.ConnectCallback, Backen
   private final HttpRequest head;
   private final Consumer<HttpResponse> onResponse;
   private final Consumer<String> onFailure;
-  private @Nullable TimeoutTimer timeout;
+  private @Nullable GatewayTimeoutTimer timeout;
   private @Nullable Channel channel;
   private @Nullable HttpResponse response;
   private int attempts;
   private int parts;
   private boolean isDone;
 
-  AuthRequest(
+  IngressExternalAuthRequest(
       BackendConnectionPool pool,
       RouteBackend server,
       HttpRequest head,
@@ -49,7 +50,8 @@ final class AuthRequest implements BackendConnectionPool.ConnectCallback, Backen
   }
 
   void start(EventExecutor loop, Duration limit) {
-    timeout = new TimeoutTimer(loop, Optional.of(limit), () -> onConnectFailed("it timed out"));
+    timeout =
+        new GatewayTimeoutTimer(loop, Optional.of(limit), () -> onConnectFailed("it timed out"));
     timeout.restart();
     attempt();
   }

@@ -3,11 +3,12 @@ package kontiki.node.gateway.gatewayapi;
 import kontiki.orchestrator.client.Store;
 
 /** A reference to another object, with the defaults filled in. */
-record ObjectRef(String group, String kind, String namespace, String name) {
+record GatewayApiObjectRef(String group, String kind, String namespace, String name) {
 
   /** Reads a reference, which defaults to the core group and to {@code namespace}. */
-  static ObjectRef read(SpecFieldReader reference, String defaultKind, String namespace) {
-    return new ObjectRef(
+  static GatewayApiObjectRef read(
+      GatewayApiFieldReader reference, String defaultKind, String namespace) {
+    return new GatewayApiObjectRef(
         reference.text("group", ""),
         reference.text("kind", defaultKind),
         reference.text("namespace", namespace),

@@ -5,12 +5,12 @@ import static kontiki.node.gateway.objects.NginxAnnotationReader.require;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.gateway.route.AccessPolicy;
 import kontiki.node.gateway.route.CookieAffinity;
 import kontiki.node.gateway.route.CorsPolicy;
 import kontiki.node.gateway.route.HttpModifiers;
 import kontiki.node.gateway.route.HttpSyntax;
 import kontiki.node.gateway.route.RequestRewrite;
+import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RouteAction;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.RoutePolicy;
@@ -18,7 +18,7 @@ import kontiki.node.gateway.route.RouteTimeouts;
 import kontiki.node.gateway.route.UrlTemplate;
 
 /** The route settings from the ingress-nginx annotations of one Ingress. Immutable. */
-final class IngressSettings {
+final class IngressAnnotationSettings {
   private static final int MAX_CORS_ENTRIES = 256;
   private static final long NGINX_BODY_BYTES = 1 << 20;
   private static final long NGINX_CORS_SECONDS = 1_728_000;
@@ -39,7 +39,7 @@ final class IngressSettings {
   /** An affinity cookie, whose path defaults to that of the rule. */
   private record Cookie(String name, Optional<String> path, String attributes, boolean isSecure) {}
 
-  private final AccessPolicy access;
+  private final RouteAccessRestrictions access;
   private final boolean usesRegex;
   private final boolean redirectsWithTls;
   private final boolean alwaysRedirects;
@@ -54,7 +54,7 @@ final class IngressSettings {
   private final Optional<Cookie> cookie;
   private final RouteTimeouts timeouts;
 
-  IngressSettings(NginxAnnotationReader annotations, AccessPolicy access) {
+  IngressAnnotationSettings(NginxAnnotationReader annotations, RouteAccessRestrictions access) {
     this.access = access;
     // If the value is invalid, the paths are blocked as regular expressions, which they probably
     // are.
@@ -85,7 +85,7 @@ final class IngressSettings {
             .strict("upstream-vhost", UrlTemplate::new)
             .filter(host -> !host.text().isEmpty());
     forwardedPrefix = annotations.lenient("x-forwarded-prefix", UrlTemplate::new);
-    appRoot = annotations.lenient("app-root", IngressSettings::appRoot);
+    appRoot = annotations.lenient("app-root", IngressAnnotationSettings::appRoot);
     Optional<RouteAction> permanent = redirect(annotations, "permanent-redirect", 301);
     redirect = redirect(annotations, "temporal-redirect", 302).or(() -> permanent);
     cors = cors(annotations);
@@ -146,16 +146,19 @@ final class IngressSettings {
                 .strict(
                     "cors-allow-origin",
                     text ->
-                        NginxAnnotationReader.list(text, MAX_CORS_ENTRIES, IngressSettings::origin))
+                        NginxAnnotationReader.list(
+                            text, MAX_CORS_ENTRIES, IngressAnnotationSettings::origin))
                 .orElse(List.of("*")),
             annotations.strict("cors-allow-credentials", NginxAnnotationReader::bool).orElse(true),
             annotations
-                .strict("cors-allow-methods", IngressSettings::tokens)
+                .strict("cors-allow-methods", IngressAnnotationSettings::tokens)
                 .orElse(NGINX_CORS_METHODS),
             annotations
-                .strict("cors-allow-headers", IngressSettings::tokens)
+                .strict("cors-allow-headers", IngressAnnotationSettings::tokens)
                 .orElse(NGINX_CORS_HEADERS),
-            annotations.lenient("cors-expose-headers", IngressSettings::tokens).orElse(List.of()),
+            annotations
+                .lenient("cors-expose-headers", IngressAnnotationSettings::tokens)
+                .orElse(List.of()),
             annotations
                 .lenient("cors-max-age", NginxAnnotationReader::seconds)
                 .orElse(NGINX_CORS_SECONDS)));
@@ -196,7 +199,7 @@ final class IngressSettings {
                 .map(age -> "; Max-Age=" + age)
                 .orElse("")
             + annotations
-                .lenient("session-cookie-domain", IngressSettings::attribute)
+                .lenient("session-cookie-domain", IngressAnnotationSettings::attribute)
                 .map(domain -> "; Domain=" + domain)
                 .orElse("")
             + sameSite.map(site -> "; SameSite=" + site).orElse("");
@@ -205,7 +208,7 @@ final class IngressSettings {
             annotations
                 .lenient("session-cookie-name", text -> HttpSyntax.token(attribute(text)))
                 .orElse("INGRESSCOOKIE"),
-            annotations.lenient("session-cookie-path", IngressSettings::attribute),
+            annotations.lenient("session-cookie-path", IngressAnnotationSettings::attribute),
             attributes,
             annotations
                 .lenient("session-cookie-secure", NginxAnnotationReader::bool)

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class RequestHeadTest {
-  private static RequestHead of(String host, String target) {
-    return RequestHead.of(false, "GET", host, target, name -> Optional.empty());
+class RoutingRequestAttributesTest {
+  private static RoutingRequestAttributes of(String host, String target) {
+    return RoutingRequestAttributes.of(false, "GET", host, target, name -> Optional.empty());
   }
 
   @Test
@@ -38,7 +38,7 @@ class RequestHeadTest {
       for (int i = random.nextInt(8); i > 0; i--) {
         text.append(pieces[random.nextInt(pieces.length)]);
       }
-      RequestHead head = of("a", text.toString());
+      RoutingRequestAttributes head = of("a", text.toString());
       if (!head.hasDotSegment()) {
         String sent = text.toString().split("\\?", -1)[0].replaceAll("%(?![0-9a-fA-F]{2})", "%25");
         String resolved = URLDecoder.decode(sent.replace("+", "%2B"), StandardCharsets.UTF_8);

@@ -11,18 +11,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import kontiki.node.gateway.password.PasswordHash;
+import kontiki.node.gateway.password.HtpasswdHash;
 import kontiki.orchestrator.client.Store;
 
 /** Reads the users in the Secrets of one namespace, each Secret once. */
-final class PasswordFiles {
+final class BasicAuthUserReader {
   static final int MAX_SECRETS = 50;
   static final int MAX_BYTES = 128 << 10;
 
   /**
    * @param unusable how many entries have a hash that is unknown or too expensive
    */
-  record Users(Map<String, PasswordHash> hashes, int unusable) {}
+  record Users(Map<String, HtpasswdHash> hashes, int unusable) {}
 
   private record Key(String name, boolean isMap) {}
 
@@ -31,7 +31,7 @@ final class PasswordFiles {
   private final Set<String> names = new HashSet<>();
   private final Map<Key, Users> parsed = new HashMap<>();
 
-  PasswordFiles(String namespace, AuthSecrets secrets) {
+  BasicAuthUserReader(String namespace, AuthSecrets secrets) {
     this.namespace = namespace;
     this.secrets = secrets;
   }
@@ -79,9 +79,9 @@ final class PasswordFiles {
                 fields -> texts.putIfAbsent(fields[0], fields.length > 1 ? fields[1].strip() : ""));
       }
     });
-    Map<String, PasswordHash> hashes = new HashMap<>();
+    Map<String, HtpasswdHash> hashes = new HashMap<>();
     texts.forEach(
-        (user, text) -> PasswordHash.parse(text).ifPresent(hash -> hashes.put(user, hash)));
+        (user, text) -> HtpasswdHash.parse(text).ifPresent(hash -> hashes.put(user, hash)));
     return new Users(hashes, texts.size() - hashes.size());
   }
 }

@@ -7,22 +7,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import kontiki.node.gateway.route.HostOwners;
 import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
 
-class HostClaimStoreTest {
+class GatewayHostnameClaimStoreTest {
   private static final HostPattern SHOP = new HostPattern(HostPattern.Kind.EXACT, "shop.test");
 
   private final GatewayApiFixture cluster = new GatewayApiFixture();
   private final SteppingClock clock = new SteppingClock();
   private final MemoryApi server = new MemoryApi(clock, new Random(1));
-  private final HostClaimStore store = new HostClaimStore(new ApiClient(server), clock);
+  private final GatewayHostnameClaimStore store =
+      new GatewayHostnameClaimStore(new ApiClient(server), clock);
 
-  private HostOwners translate(boolean isComplete) {
+  private HostnameNamespaceOwners translate(boolean isComplete) {
     return store
         .translate(
             isComplete,
@@ -53,18 +54,18 @@ class HostClaimStoreTest {
 
   @Test
   void truncationKeepsContestedHosts() {
-    List<HostOwners.Claim> claims = new ArrayList<>();
+    List<HostnameNamespaceOwners.Claim> claims = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
       claims.add(
-          new HostOwners.Claim(
+          new HostnameNamespaceOwners.Claim(
               new HostPattern(HostPattern.Kind.EXACT, "x".repeat(200) + i),
               "default",
               Set.of(),
               "1"));
     }
-    claims.add(new HostOwners.Claim(SHOP, "shop", Set.of(), "2"));
+    claims.add(new HostnameNamespaceOwners.Claim(SHOP, "shop", Set.of(), "2"));
     HostClaimHistory history = HostClaimHistory.NONE.next(claims);
-    claims.add(new HostOwners.Claim(SHOP, "default", Set.of(), "1"));
+    claims.add(new HostnameNamespaceOwners.Claim(SHOP, "default", Set.of(), "1"));
     history = history.next(claims);
     String text = history.text(history.owners(claims));
     assertThat(text).hasSizeLessThan(HostClaimHistory.MAX_TEXT_LENGTH);

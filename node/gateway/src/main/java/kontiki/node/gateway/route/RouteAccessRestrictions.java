@@ -4,21 +4,21 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import kontiki.node.gateway.password.PasswordHash;
+import kontiki.node.gateway.password.HtpasswdHash;
 
 /**
  * The access restrictions of a route. A request must pass every check.
  *
  * @param allowed empty to allow all addresses
  */
-public record AccessPolicy(
+public record RouteAccessRestrictions(
     List<CidrBlock> allowed,
     List<CidrBlock> denied,
     Optional<BasicAuth> basic,
     Optional<ExternalAuth> external) {
 
-  public static final AccessPolicy OPEN =
-      new AccessPolicy(List.of(), List.of(), Optional.empty(), Optional.empty());
+  public static final RouteAccessRestrictions OPEN =
+      new RouteAccessRestrictions(List.of(), List.of(), Optional.empty(), Optional.empty());
 
   /**
    * HTTP basic authentication.
@@ -26,7 +26,7 @@ public record AccessPolicy(
    * @param realm valid inside a quoted header value
    * @param users by name, as a byte string
    */
-  public record BasicAuth(String realm, Map<String, PasswordHash> users) {}
+  public record BasicAuth(String realm, Map<String, HtpasswdHash> users) {}
 
   /**
    * An external server that authenticates each request.

@@ -5,9 +5,9 @@ package kontiki.node.gateway.route;
  *
  * @param requiredCas PEM; unless it is empty, a client needs a certificate from one of these CAs
  */
-public record ClientCertificatePolicy(boolean isRequested, String requiredCas) {
-  public static final ClientCertificatePolicy NONE = new ClientCertificatePolicy(false, "");
+public record GatewayClientCertPolicy(boolean isRequested, String requiredCas) {
+  public static final GatewayClientCertPolicy NONE = new GatewayClientCertPolicy(false, "");
 
   /** Requests a certificate, but accepts clients with any certificate or none. */
-  public static final ClientCertificatePolicy OPTIONAL = new ClientCertificatePolicy(true, "");
+  public static final GatewayClientCertPolicy OPTIONAL = new GatewayClientCertPolicy(true, "");
 }

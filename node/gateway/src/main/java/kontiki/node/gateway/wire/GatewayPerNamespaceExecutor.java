@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * Runs slow work off the event loops. A namespace has one thread and a bounded queue, so its work
  * never waits for that of another namespace. Thread-safe.
  */
-final class PerNamespaceExecutor implements AutoCloseable {
+final class GatewayPerNamespaceExecutor implements AutoCloseable {
   static final int MAX_QUEUED = 256;
 
   private final ExecutorService threads;
   private final Map<String, Deque<Runnable>> queues = new HashMap<>();
 
-  PerNamespaceExecutor(String name) {
+  GatewayPerNamespaceExecutor(String name) {
     // Hashing and DNS lookups would hold the carriers of virtual threads.
     threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name(name).factory());
   }
