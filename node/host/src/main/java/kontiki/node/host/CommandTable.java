@@ -40,7 +40,8 @@ public final class CommandTable {
             case "kv" -> spec((KvCommand) command, arguments);
             // "why" needs the scheduler's plugins, which the ctl module does not depend on.
             case "ctl" ->
-                new CommandLine(new CtlCommand(List.of(arguments))).addSubcommand(new WhyCommand());
+                new CommandLine(new CtlCommand(List.of(arguments)))
+                    .addSubcommand(new ExplainSchedulingCommand());
             case "pki" -> new PkiCommand(new ClusterCaConsumers());
             default -> command;
           });
@@ -147,7 +148,7 @@ public final class CommandTable {
               MACHINES,
               "config",
               "Print and validate configuration files.",
-              "kontiki.node.host.kubeadm.ConfigCommand"),
+              "kontiki.node.host.kubeadm.KubeadmConfigCommand"),
           new Entry(
               MACHINES,
               "reset",

@@ -131,8 +131,8 @@ public record KubeadmFile(
    *
    * @throws IOException if the file has none of these kinds
    */
-  public TranslatedConfig translate(Set<KubeadmKind> kinds) throws IOException {
-    TranslatedConfig translation = new TranslatedConfig();
+  public FlagsFromKubeadmConfig translate(Set<KubeadmKind> kinds) throws IOException {
+    FlagsFromKubeadmConfig translation = new FlagsFromKubeadmConfig();
     for (Map.Entry<KubeadmKind, JsonObject> document : documents.entrySet()) {
       if (kinds.contains(document.getKey())) {
         new FieldVisitor(document.getKey(), translation)
@@ -157,7 +157,7 @@ public record KubeadmFile(
   }
 
   /** Kubernetes accepts an audit log without a policy, and writes nothing to it. */
-  private static void dropUnusedAuditLog(TranslatedConfig translation) {
+  private static void dropUnusedAuditLog(FlagsFromKubeadmConfig translation) {
     if (translation.flags().stream()
             .noneMatch(flag -> flag.value().startsWith("audit-policy-file="))
         && translation.flags().removeIf(flag -> flag.value().startsWith("audit-log-path="))) {
@@ -166,7 +166,7 @@ public record KubeadmFile(
   }
 
   /** Translates the fields of one document. */
-  private record FieldVisitor(KubeadmKind kind, TranslatedConfig translation) {
+  private record FieldVisitor(KubeadmKind kind, FlagsFromKubeadmConfig translation) {
     private static final Set<String> ARGUMENTS = Set.of("extraArgs", "kubeletExtraArgs");
 
     void visitDocument(JsonObject document) {
@@ -227,7 +227,7 @@ public record KubeadmFile(
     }
 
     private void add(String flag, String value) {
-      translation.flags().add(new TranslatedConfig.Flag(flag, value));
+      translation.flags().add(new FlagsFromKubeadmConfig.Flag(flag, value));
     }
 
     private static boolean isArguments(String path) {

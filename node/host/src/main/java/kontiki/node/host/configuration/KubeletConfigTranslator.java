@@ -20,7 +20,7 @@ final class KubeletConfigTranslator {
    * Adds the settings to the translation. A document that the kubelet would reject is ignored
    * entirely.
    */
-  static void translate(JsonObject document, TranslatedConfig translation) {
+  static void translate(JsonObject document, FlagsFromKubeadmConfig translation) {
     JsonObject settings = new JsonObject();
     document.forEach((name, value) -> {
       // kubeadm writes 0s for unset durations.
@@ -46,7 +46,7 @@ final class KubeletConfigTranslator {
       translation
           .flags()
           .add(
-              new TranslatedConfig.Flag(
+              new FlagsFromKubeadmConfig.Flag(
                   KubeadmFile.KUBELET_FLAG, KubeletConfigDirectory.document(settings)));
     }
   }

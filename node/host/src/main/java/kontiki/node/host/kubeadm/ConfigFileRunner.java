@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Set;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ComponentArguments;
+import kontiki.node.host.configuration.FlagsFromKubeadmConfig;
 import kontiki.node.host.configuration.KubeadmFile;
 import kontiki.node.host.configuration.KubeadmKind;
-import kontiki.node.host.configuration.TranslatedConfig;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -28,14 +28,14 @@ final class ConfigFileRunner {
    * @throws IOException if the file is invalid; nothing has been run
    */
   static int run(CommandSpec spec, Path file, Set<KubeadmKind> kinds) throws IOException {
-    TranslatedConfig translation = KubeadmFile.read(file).translate(kinds);
+    FlagsFromKubeadmConfig translation = KubeadmFile.read(file).translate(kinds);
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
     warnings(file, translation).forEach(err::println);
     ParseResult parsed = spec.commandLine().getParseResult();
     List<String> arguments =
         without(spec.root().commandLine().getParseResult().originalArgs(), FLAG);
-    for (TranslatedConfig.Flag flag : translation.flags()) {
+    for (FlagsFromKubeadmConfig.Flag flag : translation.flags()) {
       if (!isGiven(flag, parsed)) {
         arguments.addAll(flag.arguments());
       }
@@ -43,7 +43,7 @@ final class ConfigFileRunner {
     return Main.run(out, err, arguments.toArray(String[]::new));
   }
 
-  private static boolean isGiven(TranslatedConfig.Flag flag, ParseResult parsed) {
+  private static boolean isGiven(FlagsFromKubeadmConfig.Flag flag, ParseResult parsed) {
     if (flag.name().isEmpty()) {
       return parsed.hasMatchedPositional(0);
     }
@@ -58,7 +58,7 @@ final class ConfigFileRunner {
   }
 
   /** Returns warnings about the ignored and unknown fields of a file. */
-  static List<String> warnings(Path file, TranslatedConfig translation) {
+  static List<String> warnings(Path file, FlagsFromKubeadmConfig translation) {
     List<String> warnings = new ArrayList<>();
     if (!translation.ignored().isEmpty()) {
       warnings.add(
@@ -73,7 +73,7 @@ final class ConfigFileRunner {
     return warnings;
   }
 
-  static String unknownFieldsMessage(Path file, TranslatedConfig translation) {
+  static String unknownFieldsMessage(Path file, FlagsFromKubeadmConfig translation) {
     return file
         + ": unknown fields (check the spelling): "
         + String.join(", ", translation.unknown());

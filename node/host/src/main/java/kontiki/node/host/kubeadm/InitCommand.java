@@ -220,7 +220,9 @@ public final class InitCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     if (config != null) {
       return ConfigFileRunner.run(
-          spec, config, Objects.requireNonNull(ConfigCommand.KINDS_BY_COMMAND.get(spec.name())));
+          spec,
+          config,
+          Objects.requireNonNull(KubeadmConfigCommand.KINDS_BY_COMMAND.get(spec.name())));
     }
     checkArguments();
     registries.check();

@@ -61,15 +61,15 @@ class KubeadmFileTest {
 
   @TempDir Path directory;
 
-  private TranslatedConfig translate(String text, Set<KubeadmKind> kinds) throws IOException {
+  private FlagsFromKubeadmConfig translate(String text, Set<KubeadmKind> kinds) throws IOException {
     return translate(text.getBytes(StandardCharsets.UTF_8), kinds);
   }
 
-  private TranslatedConfig translate(byte[] text, Set<KubeadmKind> kinds) throws IOException {
+  private FlagsFromKubeadmConfig translate(byte[] text, Set<KubeadmKind> kinds) throws IOException {
     return KubeadmFile.read(Files.write(directory.resolve("file.yaml"), text)).translate(kinds);
   }
 
-  private static List<String> args(TranslatedConfig translation) {
+  private static List<String> args(FlagsFromKubeadmConfig translation) {
     return translation.flags().stream()
         .flatMap(flag -> flag.arguments().stream())
         .sorted()
@@ -78,7 +78,7 @@ class KubeadmFileTest {
 
   @Test
   void translatesFieldsToInitFlags() throws IOException {
-    TranslatedConfig translation = translate(INIT_FILE + "---\n" + CLUSTER, INIT);
+    FlagsFromKubeadmConfig translation = translate(INIT_FILE + "---\n" + CLUSTER, INIT);
     assertThat(args(translation))
         .containsExactly(
             "--apiserver-advertise-address=10.0.0.5",
@@ -123,7 +123,7 @@ class KubeadmFileTest {
         kind: InitConfiguration
         nodeRegistration: {kubeletExtraArgs: {pod-max-pids: "100"}}
         """;
-    TranslatedConfig translation = translate(text, INIT);
+    FlagsFromKubeadmConfig translation = translate(text, INIT);
     assertThat(args(translation))
         .containsExactly(
             "--apiserver-arg=anonymous-auth=false",
@@ -158,7 +158,7 @@ class KubeadmFileTest {
           localAPIEndpoint: {bindPort: 6443}
         """
             .formatted(pin, "1".repeat(64));
-    TranslatedConfig translation = translate(text, Set.of(KubeadmKind.JOIN));
+    FlagsFromKubeadmConfig translation = translate(text, Set.of(KubeadmKind.JOIN));
     assertThat(args(translation))
         .containsExactly(
             "--certificate-key=" + "1".repeat(64),
@@ -184,7 +184,7 @@ class KubeadmFileTest {
 
   @Test
   void reportsPossibleTypos() throws IOException {
-    TranslatedConfig translation = translate(CLUSTER.replace("podSubnet", "podSubent"), INIT);
+    FlagsFromKubeadmConfig translation = translate(CLUSTER.replace("podSubnet", "podSubent"), INIT);
     assertThat(translation.unknown()).containsExactly("ClusterConfiguration.networking.podSubent");
   }
 
@@ -202,14 +202,14 @@ staticPodPath: /etc/kubernetes/manifests
 evictionPressureTransitionPeriod: 0s
 systemReserved: {cpu: 100m}
 """;
-    TranslatedConfig taken = translate(file, INIT);
+    FlagsFromKubeadmConfig taken = translate(file, INIT);
     assertThat(taken.flags().getLast().value())
         .contains("cpu: 100m")
         .doesNotContain("systemd", "staticPodPath", "0s");
     assertThat(taken.ignored())
         .contains("KubeletConfiguration.cgroupDriver", "KubeletConfiguration.staticPodPath");
 
-    TranslatedConfig wrong = translate(file.replace("cpu:", "wind:"), INIT);
+    FlagsFromKubeadmConfig wrong = translate(file.replace("cpu:", "wind:"), INIT);
     assertThat(wrong.flags()).isEqualTo(translate(CLUSTER, INIT).flags());
     assertThat(wrong.ignored().getLast()).contains("cannot reserve \"wind\"");
   }
@@ -241,7 +241,7 @@ systemReserved: {cpu: 100m}
   void valuesAreNotPrinted() throws IOException {
     String all =
         translate(INIT_FILE, INIT).flags().stream()
-            .map(TranslatedConfig.Flag::toString)
+            .map(FlagsFromKubeadmConfig.Flag::toString)
             .collect(Collectors.joining());
     assertThat(all).contains("--token").doesNotContain("abcdef");
   }

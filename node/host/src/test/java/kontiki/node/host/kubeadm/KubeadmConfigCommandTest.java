@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests configuration files and phases, as far as possible without changing the host. */
-class ConfigCommandTest {
+class KubeadmConfigCommandTest {
   private final StringWriter out = new StringWriter();
 
   @TempDir Path directory;

@@ -10,7 +10,7 @@ import java.util.List;
  * @param ignored kubeadm fields that Kontiki ignores
  * @param unknown fields that kubeadm does not have either
  */
-public record TranslatedConfig(List<Flag> flags, List<String> ignored, List<String> unknown) {
+public record FlagsFromKubeadmConfig(List<Flag> flags, List<String> ignored, List<String> unknown) {
   /**
    * A command-line flag.
    *
@@ -33,7 +33,7 @@ public record TranslatedConfig(List<Flag> flags, List<String> ignored, List<Stri
     }
   }
 
-  TranslatedConfig() {
+  FlagsFromKubeadmConfig() {
     this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
   }
 }

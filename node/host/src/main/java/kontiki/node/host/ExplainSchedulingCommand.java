@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl why pod/web-6d4cf56db6-7x2lp",
       "  kontiki ctl why pod web-0 -n shop -o json"
     })
-public final class WhyCommand implements Callable<Integer> {
+public final class ExplainSchedulingCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
@@ -60,7 +60,7 @@ public final class WhyCommand implements Callable<Integer> {
   @Parameters(arity = "1..2", paramLabel = "pod/NAME", description = "The pod.")
   private List<String> arguments = List.of();
 
-  public WhyCommand() {}
+  public ExplainSchedulingCommand() {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {

@@ -11,14 +11,14 @@ import kontiki.orchestrator.api.value.IpAddresses;
  * Validates the addresses, CIDRs and names in a configuration file, without inspecting the host.
  * Pure.
  */
-public final class ConfigValueValidator {
+public final class KubeadmConfigValueValidator {
   private static final String DNS_NAME = "[A-Za-z0-9]([-A-Za-z0-9.]{0,251}[A-Za-z0-9])?";
   private static final int MAX_PORT = 65535;
 
-  private ConfigValueValidator() {}
+  private KubeadmConfigValueValidator() {}
 
   /** Returns a message for the first invalid value. */
-  public static Optional<String> problem(TranslatedConfig translation) {
+  public static Optional<String> problem(FlagsFromKubeadmConfig translation) {
     return translation.flags().stream()
         .flatMap(flag ->
             Stream.of(flag.value().split(",", -1))
@@ -49,7 +49,7 @@ public final class ConfigValueValidator {
   }
 
   /** Builds a network spec, with valid placeholders for values that the file leaves to the host. */
-  private static NetworkSpec networkSpec(TranslatedConfig translation) {
+  private static NetworkSpec networkSpec(FlagsFromKubeadmConfig translation) {
     return new NetworkSpec(
         value(translation, "--node-name", "node"),
         value(translation, "--apiserver-advertise-address", "127.0.0.1"),
@@ -60,10 +60,11 @@ public final class ConfigValueValidator {
         ClusterNetworkDefaults.DOMAIN);
   }
 
-  private static String value(TranslatedConfig translation, String name, String defaultValue) {
+  private static String value(
+      FlagsFromKubeadmConfig translation, String name, String defaultValue) {
     return translation.flags().stream()
         .filter(flag -> flag.name().equals(name))
-        .map(TranslatedConfig.Flag::value)
+        .map(FlagsFromKubeadmConfig.Flag::value)
         .findFirst()
         .orElse(defaultValue);
   }

@@ -12,10 +12,10 @@ import kontiki.node.host.CommandTable;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ProgramName;
-import kontiki.node.host.configuration.ConfigValueValidator;
+import kontiki.node.host.configuration.FlagsFromKubeadmConfig;
+import kontiki.node.host.configuration.KubeadmConfigValueValidator;
 import kontiki.node.host.configuration.KubeadmFile;
 import kontiki.node.host.configuration.KubeadmKind;
-import kontiki.node.host.configuration.TranslatedConfig;
 import kontiki.node.host.machine.NodeAddressDetector;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     name = "config",
     mixinStandardHelpOptions = true,
     description = "Print and validate configuration files for 'init' and 'join'.",
-    subcommands = {ConfigCommand.Print.class, ConfigCommand.Validate.class},
+    subcommands = {KubeadmConfigCommand.Print.class, KubeadmConfigCommand.Validate.class},
     footer = {
       "",
       "Examples:",
@@ -42,13 +42,13 @@ import picocli.CommandLine.Spec;
       "  " + ProgramName.IN_HELP + " config validate --config cluster.yaml",
       "  sudo " + ProgramName.IN_HELP + " init --config cluster.yaml"
     })
-public final class ConfigCommand extends GroupCommand {
+public final class KubeadmConfigCommand extends GroupCommand {
   /** The document kinds that each command reads. */
   static final Map<String, Set<KubeadmKind>> KINDS_BY_COMMAND =
       Map.of(
           "init", Set.of(KubeadmKind.INIT, KubeadmKind.CLUSTER), "join", Set.of(KubeadmKind.JOIN));
 
-  public ConfigCommand() {}
+  public KubeadmConfigCommand() {}
 
   /** {@code kontiki config print}. */
   @Command(
@@ -151,7 +151,8 @@ public final class ConfigCommand extends GroupCommand {
       KubeadmFile kubeadmFile = KubeadmFile.read(file);
       boolean isValid = true;
       for (String command : List.of("init", "join")) {
-        Set<KubeadmKind> kinds = ConfigCommand.KINDS_BY_COMMAND.getOrDefault(command, Set.of());
+        Set<KubeadmKind> kinds =
+            KubeadmConfigCommand.KINDS_BY_COMMAND.getOrDefault(command, Set.of());
         if (kubeadmFile.documents().keySet().stream().anyMatch(kinds::contains)) {
           isValid &= check(command, kubeadmFile.translate(kinds));
         }
@@ -159,7 +160,7 @@ public final class ConfigCommand extends GroupCommand {
       return isValid ? 0 : Main.FAILED;
     }
 
-    private boolean check(String command, TranslatedConfig translation) {
+    private boolean check(String command, FlagsFromKubeadmConfig translation) {
       Optional<String> error = problem(command, translation);
       if (error.isPresent()) {
         spec.commandLine().getErr().println("error: " + error.get());
@@ -182,7 +183,8 @@ public final class ConfigCommand extends GroupCommand {
     /**
      * Returns the required arguments that the file lacks, which must be given on the command line.
      */
-    private static List<String> missingArguments(String command, TranslatedConfig translation) {
+    private static List<String> missingArguments(
+        String command, FlagsFromKubeadmConfig translation) {
       List<String> missing =
           new ArrayList<>(command.equals("join") ? JoinCommand.REQUIRED_ARGUMENTS : List.of());
       missing.removeIf(word ->
@@ -191,7 +193,7 @@ public final class ConfigCommand extends GroupCommand {
       return missing;
     }
 
-    private Optional<String> problem(String command, TranslatedConfig translation) {
+    private Optional<String> problem(String command, FlagsFromKubeadmConfig translation) {
       if (!translation.unknown().isEmpty()) {
         return Optional.of(ConfigFileRunner.unknownFieldsMessage(file, translation));
       }
@@ -209,7 +211,8 @@ public final class ConfigCommand extends GroupCommand {
           default ->
               throw new IllegalStateException(command + " does not read a configuration file");
         }
-        return ConfigValueValidator.problem(translation).map(problem -> file + ": " + problem);
+        return KubeadmConfigValueValidator.problem(translation)
+            .map(problem -> file + ": " + problem);
       } catch (ParameterException | IllegalArgumentException invalid) {
         return Optional.of(file + ": " + invalid.getMessage());
       }
