@@ -2,7 +2,7 @@ package kontiki.node.kubelet;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import kontiki.node.kubelet.manifest.MirrorPodManager;
-import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodCheckpointStore;
 import kontiki.node.kubelet.pod.PodWorkers;
 import kontiki.orchestrator.client.EventRecorder;
@@ -15,7 +15,7 @@ record ApiPodSource(
     implements ResourceHandler<Pod> {
   @Override
   public void added(Pod pod) {
-    if (PodTypes.isMirror(pod)) {
+    if (StaticMirrorCriticalPods.isMirror(pod)) {
       mirrors.mirrorUpdated(pod);
       return;
     }
@@ -26,7 +26,7 @@ record ApiPodSource(
   @Override
   public void updated(Pod old, Pod pod) {
     if (!old.getMetadata().getUid().equals(pod.getMetadata().getUid())
-        || PodTypes.isMirror(old) != PodTypes.isMirror(pod)) {
+        || StaticMirrorCriticalPods.isMirror(old) != StaticMirrorCriticalPods.isMirror(pod)) {
       deleted(old);
     }
     added(pod);
@@ -42,7 +42,7 @@ record ApiPodSource(
 
   @Override
   public void deleted(Pod pod) {
-    if (PodTypes.isMirror(pod)) {
+    if (StaticMirrorCriticalPods.isMirror(pod)) {
       mirrors.mirrorDeleted(pod);
       return;
     }

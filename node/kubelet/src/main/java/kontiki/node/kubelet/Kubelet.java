@@ -19,17 +19,17 @@ import kontiki.node.kubelet.credential.CredentialProviderPlugins;
 import kontiki.node.kubelet.csi.CsiManager;
 import kontiki.node.kubelet.manifest.MirrorPodManager;
 import kontiki.node.kubelet.manifest.StaticPodSource;
+import kontiki.node.kubelet.node.KubeletResolvConfReader;
 import kontiki.node.kubelet.node.MachineInfo;
 import kontiki.node.kubelet.node.NodeLeaseController;
 import kontiki.node.kubelet.node.NodePredicateAdmitHandler;
 import kontiki.node.kubelet.node.NodePressureState;
 import kontiki.node.kubelet.node.NodeStatusReporter;
-import kontiki.node.kubelet.node.ResolvConf;
 import kontiki.node.kubelet.plan.PodStatusInputs;
-import kontiki.node.kubelet.pod.CachingClusterObjects;
 import kontiki.node.kubelet.pod.ContainerLogRotator;
 import kontiki.node.kubelet.pod.ImageGarbageCollector;
 import kontiki.node.kubelet.pod.ImagePullManager;
+import kontiki.node.kubelet.pod.KubeletApiObjectCache;
 import kontiki.node.kubelet.pod.PodCheckpointStore;
 import kontiki.node.kubelet.pod.PodEventRecorder;
 import kontiki.node.kubelet.pod.PodKillRequest;
@@ -45,7 +45,7 @@ import kontiki.node.kubelet.server.ContainerLogsHandler;
 import kontiki.node.kubelet.server.KubeletAuthorizer;
 import kontiki.node.kubelet.server.KubeletServer;
 import kontiki.node.kubelet.server.StreamingHandler;
-import kontiki.node.kubelet.settings.NodeLimits;
+import kontiki.node.kubelet.settings.PidLogImageLimits;
 import kontiki.node.kubelet.shutdown.HostShutdownDetector;
 import kontiki.node.kubelet.shutdown.NodeShutdownManager;
 import kontiki.node.kubelet.stats.EvictionStatsProvider;
@@ -130,8 +130,8 @@ public final class Kubelet implements AutoCloseable {
     statuses = new PodStatusManager(client, new PodEventRecorder(events));
     mirrors = new MirrorPodManager(client, statuses, this::activePods, this::registeredNode);
     checkpoints = new PodCheckpointStore(config.rootDir().resolve("told"), deps.mounts());
-    CachingClusterObjects objects =
-        new CachingClusterObjects(client, serviceInformer, checkpoints, clock);
+    KubeletApiObjectCache objects =
+        new KubeletApiObjectCache(client, serviceInformer, checkpoints, clock);
     NodeDiskDriver disks = NodeDiskDriver.open(paths.disks(), deps.mounts());
     drivers =
         new CsiManager(
@@ -152,7 +152,7 @@ public final class Kubelet implements AutoCloseable {
                 deps.cgroups(),
                 deps.mounts(),
                 drivers.volumes(),
-                ResolvConf.of(config.settings().resolvConf()),
+                KubeletResolvConfReader.of(config.settings().resolvConf()),
                 new PodEventRecorder(events),
                 mirrors,
                 nodeAdmitter,
@@ -171,7 +171,7 @@ public final class Kubelet implements AutoCloseable {
                 ListOptions.fields("spec.nodeName=" + config.nodeName()))
             .within(ObjectBudget.OF_PROCESS)
             .handler(podSource);
-    NodeLimits limits = config.settings().limits();
+    PidLogImageLimits limits = config.settings().limits();
     logs = new ContainerLogRotator(deps.runtime(), limits, clock);
     images =
         new ImageGarbageCollector(deps.runtime(), config.pauseImage(), limits, pods::pods, clock);

@@ -10,7 +10,7 @@ import kontiki.node.cri.CriClient;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.settings.KubeletConfigFlags;
-import kontiki.node.kubelet.settings.SettingResolver;
+import kontiki.node.kubelet.settings.KubeletSettingResolver;
 import kontiki.node.kubelet.shutdown.HostShutdownDetector;
 import kontiki.node.kubelet.volume.LinuxMounter;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -156,8 +156,8 @@ public final class KubeletCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Path root = rootDir.toAbsolutePath().normalize();
     JsonObject file = settings.loadFiles();
-    SettingResolver resolver =
-        new SettingResolver(spec.commandLine().getParseResult()::hasMatchedOption, file);
+    KubeletSettingResolver resolver =
+        new KubeletSettingResolver(spec.commandLine().getParseResult()::hasMatchedOption, file);
     String logs =
         resolver.text("--pod-logs-dir", logDir == null ? "" : logDir.toString(), "podLogsDir");
     Path clientCaFile =
@@ -210,7 +210,8 @@ public final class KubeletCommand implements Callable<Integer> {
     }
   }
 
-  private Path requiredPath(SettingResolver resolver, String flag, String value, String... field) {
+  private Path requiredPath(
+      KubeletSettingResolver resolver, String flag, String value, String... field) {
     String path = resolver.text(flag, value, field);
     if (path.isEmpty()) {
       throw new ParameterException(

@@ -30,25 +30,25 @@ import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.ContainerSpecHash;
+import kontiki.node.kubelet.plan.KubeletPodSpecLimits;
 import kontiki.node.kubelet.plan.PodActionPlanner;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodAdmissionChecks;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.plan.PodRuntimeState;
-import kontiki.node.kubelet.plan.PodSizeLimits;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.PodStatusGenerator;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.ProbeResults;
 import kontiki.node.kubelet.plan.SandboxInstance;
 import kontiki.node.kubelet.pod.PullSecretCredentials;
-import kontiki.node.kubelet.runtime.ApiObjectLookup;
 import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
 import kontiki.node.kubelet.runtime.HostsFile;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
+import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator;
 import kontiki.node.kubelet.runtime.PodPaths;
-import kontiki.node.kubelet.runtime.PodResources;
 import kontiki.node.kubelet.runtime.ProbeCommandExpander;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.node.kubelet.runtime.SubPathAccessor;
@@ -207,7 +207,8 @@ class KubeletIsolationTest extends NamespaceIsolationProperty {
                       admitted,
                       needs.effectiveAllocatable(PodResourceRequests.amounts(ALLOCATABLE))));
       // The shared loops also see rejected pods.
-      List<Object> results = new ArrayList<>(List.of(PodResources.qos(pod.getSpec()), limits(pod)));
+      List<Object> results =
+          new ArrayList<>(List.of(PodCgroupResourceCalculator.qos(pod.getSpec()), limits(pod)));
       results.add(status(pod, PodRuntimeState.NONE, Map.of(), refusal));
       if (refusal.isEmpty()) {
         admitted.add(needs);
@@ -221,15 +222,15 @@ class KubeletIsolationTest extends NamespaceIsolationProperty {
     return bystander;
   }
 
-  private static PodResources.PodLimits limits(Pod pod) {
-    PodResources.PodLimits limits = PodResources.ofPod(pod.getSpec());
+  private static PodCgroupResourceCalculator.PodLimits limits(Pod pod) {
+    PodCgroupResourceCalculator.PodLimits limits = PodCgroupResourceCalculator.ofPod(pod.getSpec());
     assertThat(new Long[] {limits.cpuShares(), limits.cpuQuotaMicros(), limits.memoryBytes()})
         .allMatch(one -> one == null || one > 0);
     return limits;
   }
 
   /** Adds the sandbox, the containers and the last status to the results. */
-  private void run(Pod pod, ApiObjectLookup objects, List<Object> results) {
+  private void run(Pod pod, KubeletApiObjectLookup objects, List<Object> results) {
     KubeletConfig config =
         new KubeletConfig(
             "n1",
@@ -257,7 +258,7 @@ class KubeletIsolationTest extends NamespaceIsolationProperty {
                 .clearPortMappings()
                 .build()
                 .getSerializedSize())
-        .isLessThan(2 * PodSizeLimits.MAX_METADATA_BYTES);
+        .isLessThan(2 * KubeletPodSpecLimits.MAX_METADATA_BYTES);
     results.add(sandbox);
     results.add(HostsFile.of(pod, POD_IPS, "", config.clusterDomain()));
     ContainerConfigBuilder spec =
@@ -368,7 +369,7 @@ class KubeletIsolationTest extends NamespaceIsolationProperty {
     return status;
   }
 
-  private record StoredObjects(Snapshot all) implements ApiObjectLookup {
+  private record StoredObjects(Snapshot all) implements KubeletApiObjectLookup {
     private <T extends HasMetadata> Optional<T> find(Class<T> kind, String namespace, String name) {
       List<JsonObject> named =
           all.all().stream()

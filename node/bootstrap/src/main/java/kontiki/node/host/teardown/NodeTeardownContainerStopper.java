@@ -18,8 +18,8 @@ import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.ContainerState;
-import kontiki.node.kubelet.probe.HandlerResult;
-import kontiki.node.kubelet.probe.HandlerRunner;
+import kontiki.node.kubelet.probe.ProbeAndHookRunner;
+import kontiki.node.kubelet.probe.ProbeOrHookResult;
 import kontiki.node.kubelet.runtime.CriLabels;
 import kontiki.orchestrator.client.Json;
 import org.slf4j.Logger;
@@ -122,12 +122,12 @@ final class NodeTeardownContainerStopper {
     LifecycleHandler hook =
         Json.read(text.getBytes(StandardCharsets.UTF_8), LifecycleHandler.class);
     // The kubelet has already replaced a port's name by its number, so no container spec is needed.
-    HandlerRunner.Target target =
-        new HandlerRunner.Target(
+    ProbeAndHookRunner.Target target =
+        new ProbeAndHookRunner.Target(
             new ContainerBuilder().build(), container.getId(), podIp(container));
-    HandlerResult result =
-        new HandlerRunner(runtime).runHook(hook, target, Duration.ofSeconds(seconds));
-    if (!result.equals(HandlerResult.SUCCESS)) {
+    ProbeOrHookResult result =
+        new ProbeAndHookRunner(runtime).runHook(hook, target, Duration.ofSeconds(seconds));
+    if (!result.equals(ProbeOrHookResult.SUCCESS)) {
       LOG.warn("preStop hook failed: id={} result={}", container.getId(), result);
     }
   }

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import kontiki.node.kubelet.runtime.ApiObjectLookup;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ListOptions;
@@ -30,7 +30,7 @@ import kontiki.orchestrator.client.ListOptions;
  *
  * @param objects the source of objects that pods reference
  */
-record CsiApiClient(ApiClient client, ApiObjectLookup objects) {
+record CsiApiClient(ApiClient client, KubeletApiObjectLookup objects) {
   private static final Set<String> RESIZE_CONDITIONS =
       Set.of("Resizing", "FileSystemResizePending");
 

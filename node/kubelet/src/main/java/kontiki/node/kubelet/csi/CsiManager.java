@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 import kontiki.node.csi.CsiNodeService;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.PeriodicTask;
-import kontiki.node.kubelet.runtime.ApiObjectLookup;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.node.kubelet.volume.Mounter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -36,7 +36,7 @@ public final class CsiManager implements AutoCloseable {
   private final Supplier<Optional<Node>> node;
   private final CsiNodeInfoManager nodeInfo;
   private final CsiPluginWatcher pluginWatcher;
-  private final VolumeAttachmentTracker attachments;
+  private final VolumesInUseTracker attachments;
   private final CsiVolumeManager volumes;
   private final CsiVolumeStatsProvider stats;
   private final PeriodicTask loop = new PeriodicTask("storage-drivers", this::sync);
@@ -51,7 +51,7 @@ public final class CsiManager implements AutoCloseable {
    */
   public record Dependencies(
       ApiClient client,
-      ApiObjectLookup objects,
+      KubeletApiObjectLookup objects,
       Mounter mounts,
       CsiNodeService disk,
       Supplier<Optional<Node>> node,
@@ -63,7 +63,7 @@ public final class CsiManager implements AutoCloseable {
     Files.createDirectories(rootDir.plugins());
     makeShared(deps.mounts(), config.rootDir());
     CsiDirectoryLayout layout = new CsiDirectoryLayout(config.rootDir());
-    CsiConditionPoller poller = new CsiConditionPoller(deps.clock(), WAIT_TIMEOUT);
+    CsiRetryPoller poller = new CsiRetryPoller(deps.clock(), WAIT_TIMEOUT);
     CsiPluginStore drivers = new CsiPluginStore(poller);
     drivers.put(
         new CsiPlugin(
@@ -75,7 +75,7 @@ public final class CsiManager implements AutoCloseable {
     this.node = deps.node();
     this.nodeInfo = new CsiNodeInfoManager(deps.client());
     this.pluginWatcher = new CsiPluginWatcher(rootDir, drivers, nodeInfo, objects);
-    this.attachments = new VolumeAttachmentTracker(config.nodeName(), objects, layout, poller);
+    this.attachments = new VolumesInUseTracker(config.nodeName(), objects, layout, poller);
     this.volumes =
         new CsiVolumeManager(
             new CsiVolumeManager.Dependencies(

@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The CSI drivers currently registered on this node. Thread-safe. */
 final class CsiPluginStore {
   private final Map<String, CsiPlugin> byName = new ConcurrentHashMap<>();
-  private final CsiConditionPoller poller;
+  private final CsiRetryPoller poller;
 
-  CsiPluginStore(CsiConditionPoller poller) {
+  CsiPluginStore(CsiRetryPoller poller) {
     this.poller = poller;
   }
 

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import kontiki.node.csi.pb.NodeServiceCapability.RPC.Type;
 import kontiki.node.csi.pb.VolumeCapability;
 import kontiki.node.csi.pb.VolumeCapability.AccessMode.Mode;
-import kontiki.node.kubelet.runtime.ApiObjectLookup;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.orchestrator.client.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +82,8 @@ final class CsiRequestFields {
   }
 
   /** Returns the service account tokens that the driver requests, by audience, or an empty map. */
-  static Map<String, String> tokens(CsiDriverPolicy policy, Pod pod, ApiObjectLookup objects) {
+  static Map<String, String> tokens(
+      CsiDriverPolicy policy, Pod pod, KubeletApiObjectLookup objects) {
     if (policy.tokenRequests().isEmpty()) {
       return Map.of();
     }
@@ -91,7 +92,7 @@ final class CsiRequestFields {
       String audience = Objects.requireNonNullElse(request.getAudience(), "");
       String token =
           objects.serviceAccountToken(
-              new ApiObjectLookup.PodRef(
+              new KubeletApiObjectLookup.PodRef(
                   pod.getMetadata().getNamespace(),
                   pod.getMetadata().getName(),
                   pod.getMetadata().getUid()),

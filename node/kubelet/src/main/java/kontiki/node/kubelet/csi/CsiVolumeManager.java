@@ -52,7 +52,7 @@ public final class CsiVolumeManager {
       CsiDirectoryLayout layout,
       CsiPluginStore drivers,
       CsiApiClient objects,
-      VolumeAttachmentTracker attachments,
+      VolumesInUseTracker attachments,
       ExclusiveVolumeGuard exclusiveAccess,
       Mounter mounts) {}
 

@@ -13,7 +13,7 @@ import java.util.Set;
  * ReadWriteOncePod volume is never mounted for a second pod. Thread-safe.
  */
 record ExclusiveVolumeGuard(
-    String node, CsiDirectoryLayout layout, CsiApiClient objects, CsiConditionPoller poller) {
+    String node, CsiDirectoryLayout layout, CsiApiClient objects, CsiRetryPoller poller) {
   /**
    * Waits until no conflicting pod uses the volume.
    *

@@ -28,8 +28,8 @@ public final class ConfinedPath {
   private final Path volume;
   private final PathHandle root;
   private final IfMissing ifMissing;
-  private final Deque<FileName> remaining = new ArrayDeque<>();
-  private final List<FileName> resolved = new ArrayList<>();
+  private final Deque<RawFileNameBytes> remaining = new ArrayDeque<>();
+  private final List<RawFileNameBytes> resolved = new ArrayList<>();
   private PathHandle current;
   private int steps;
 
@@ -52,7 +52,7 @@ public final class ConfinedPath {
       ConfinedPath path = new ConfinedPath(real, root, ifMissing);
       boolean found = false;
       try {
-        path.prepend(FileName.of(relative).elements());
+        path.prepend(RawFileNameBytes.of(relative).elements());
         found = path.resolve();
         return found ? path.current : null;
       } finally {
@@ -65,8 +65,8 @@ public final class ConfinedPath {
 
   private boolean resolve() throws IOException {
     while (!remaining.isEmpty()) {
-      FileName name = remaining.removeFirst();
-      if (name.equals(FileName.PARENT)) {
+      RawFileNameBytes name = remaining.removeFirst();
+      if (name.equals(RawFileNameBytes.PARENT)) {
         if (resolved.isEmpty()) {
           throw leavesVolume();
         }
@@ -89,7 +89,7 @@ public final class ConfinedPath {
     return true;
   }
 
-  private @Nullable PathHandle child(FileName name) throws IOException {
+  private @Nullable PathHandle child(RawFileNameBytes name) throws IOException {
     PathHandle child = current.child(name);
     if (child != null || ifMissing == IfMissing.RETURN_NULL) {
       return child;
@@ -100,11 +100,11 @@ public final class ConfinedPath {
     return current.subdirectory(name, root.status().permissions(), root.status().gid());
   }
 
-  private void follow(FileName target) throws IOException {
-    List<FileName> elements = target.elements();
+  private void follow(RawFileNameBytes target) throws IOException {
+    List<RawFileNameBytes> elements = target.elements();
     if (!target.isAbsolute()) {
       prepend(elements);
-    } else if (target.isIn(FileName.of(volume))) {
+    } else if (target.isIn(RawFileNameBytes.of(volume))) {
       restartAt(elements.subList(volume.getNameCount(), elements.size()));
     } else {
       throw leavesVolume();
@@ -115,13 +115,13 @@ public final class ConfinedPath {
    * Resolves again from the root, because the kernel's {@code ..} is wrong after a directory is
    * moved.
    */
-  private void restartAt(List<FileName> path) throws IOException {
+  private void restartAt(List<RawFileNameBytes> path) throws IOException {
     moveTo(root.duplicate());
     resolved.clear();
     prepend(path);
   }
 
-  private void prepend(List<FileName> elements) throws IOException {
+  private void prepend(List<RawFileNameBytes> elements) throws IOException {
     steps += elements.size() + 1;
     if (steps > MAX_STEPS) {
       throw new IOException("the path has too many elements or symbolic links");

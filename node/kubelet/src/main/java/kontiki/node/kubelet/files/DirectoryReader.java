@@ -36,7 +36,8 @@ public final class DirectoryReader implements AutoCloseable {
   DirectoryReader(PathHandle directory, long position) throws IOException {
     try {
       this.descriptor =
-          SystemCall.OPENAT.call(directory.descriptor(), new FileName("."), PathHandle.O_CLOEXEC);
+          SystemCall.OPENAT.call(
+              directory.descriptor(), new RawFileNameBytes("."), PathHandle.O_CLOEXEC);
     } catch (IOException failure) {
       arena.close();
       throw failure;
@@ -45,11 +46,11 @@ public final class DirectoryReader implements AutoCloseable {
   }
 
   /** Returns the next entry, in no particular order, or null after the last one. */
-  public @Nullable FileName next() throws IOException {
+  public @Nullable RawFileNameBytes next() throws IOException {
     VirtualThreadYielder.maybeYield();
     while (offset < filled || fill()) {
-      FileName name =
-          new FileName(buffer.getString(offset + (long) NAME, StandardCharsets.ISO_8859_1));
+      RawFileNameBytes name =
+          new RawFileNameBytes(buffer.getString(offset + (long) NAME, StandardCharsets.ISO_8859_1));
       position = buffer.get(ValueLayout.JAVA_LONG, offset + (long) NEXT_POSITION);
       offset += buffer.get(ValueLayout.JAVA_SHORT, offset + (long) LENGTH);
       if (name.isEntry()) {

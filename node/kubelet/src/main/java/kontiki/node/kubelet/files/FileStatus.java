@@ -29,7 +29,11 @@ public record FileStatus(
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment struct = arena.allocate(STRUCT_BYTES, Long.BYTES);
       SystemCall.STATX.call(
-          descriptor, new FileName(""), AT_EMPTY_PATH, STATX_BASIC_STATS | STATX_MNT_ID, struct);
+          descriptor,
+          new RawFileNameBytes(""),
+          AT_EMPTY_PATH,
+          STATX_BASIC_STATS | STATX_MNT_ID,
+          struct);
       boolean hasMountId = (struct.get(ValueLayout.JAVA_INT, 0) & STATX_MNT_ID) != 0;
       return new FileStatus(
           Short.toUnsignedInt(struct.get(ValueLayout.JAVA_SHORT, 28)),

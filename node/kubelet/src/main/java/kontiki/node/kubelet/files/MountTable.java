@@ -30,7 +30,8 @@ public final class MountTable {
    * @param shared whether mounts below it propagate to its peers
    * @param seLinuxLabels whether its file system supports SELinux labels
    */
-  public record Entry(FileName point, boolean readOnly, boolean shared, boolean seLinuxLabels) {}
+  public record Entry(
+      RawFileNameBytes point, boolean readOnly, boolean shared, boolean seLinuxLabels) {}
 
   /**
    * Returns the mounts in kernel order. Of two on the same mount point, the later one is visible.
@@ -67,7 +68,7 @@ public final class MountTable {
             .replaceAll(octal ->
                 Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))));
     return new Entry(
-        new FileName(point),
+        new RawFileNameBytes(point),
         hasOption(fields.get(5), "ro"),
         fields.subList(6, fields.indexOf("-")).stream().anyMatch(tag -> tag.startsWith("shared:")),
         hasOption(fields.getLast(), "seclabel"));
@@ -78,7 +79,7 @@ public final class MountTable {
   }
 
   /** Returns the mount that contains a path, which must have no symbolic links. */
-  public static Optional<Entry> containing(List<Entry> entries, FileName path) {
+  public static Optional<Entry> containing(List<Entry> entries, RawFileNameBytes path) {
     return entries.stream()
         .filter(entry -> path.isIn(entry.point))
         .reduce((one, later) -> later.point.isIn(one.point) ? later : one);

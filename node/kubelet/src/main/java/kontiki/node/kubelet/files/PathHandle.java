@@ -46,7 +46,7 @@ public final class PathHandle implements AutoCloseable {
    * @throws IOException also if its last element is a symbolic link
    */
   public static PathHandle of(Path path) throws IOException {
-    PathHandle opened = open(AT_FDCWD, FileName.of(path), O_PATH | O_NOFOLLOW);
+    PathHandle opened = open(AT_FDCWD, RawFileNameBytes.of(path), O_PATH | O_NOFOLLOW);
     if (opened.status.isLink()) {
       opened.close();
       throw new IOException(path.getFileName() + " is a symbolic link");
@@ -56,10 +56,11 @@ public final class PathHandle implements AutoCloseable {
 
   /** Opens a kubelet-owned directory for reading, as ioctl(2) requires. */
   public static PathHandle openForReading(Path directory) throws IOException {
-    return open(AT_FDCWD, FileName.of(directory), 0);
+    return open(AT_FDCWD, RawFileNameBytes.of(directory), 0);
   }
 
-  private static PathHandle open(int directory, FileName name, int flags) throws IOException {
+  private static PathHandle open(int directory, RawFileNameBytes name, int flags)
+      throws IOException {
     int descriptor = SystemCall.OPENAT.call(directory, name, flags | O_CLOEXEC);
     try {
       return new PathHandle(descriptor, FileStatus.of(descriptor));
@@ -73,7 +74,7 @@ public final class PathHandle implements AutoCloseable {
    * Opens an entry of this directory, which may itself be a link. Returns null if it does not
    * exist.
    */
-  public @Nullable PathHandle child(FileName name) throws IOException {
+  public @Nullable PathHandle child(RawFileNameBytes name) throws IOException {
     try {
       return open(descriptor, requireEntry(name), O_PATH | O_NOFOLLOW);
     } catch (NoSuchFileException missing) {
@@ -82,7 +83,8 @@ public final class PathHandle implements AutoCloseable {
   }
 
   /** Opens a subdirectory, which is created with these permissions and group if it is missing. */
-  public PathHandle subdirectory(FileName name, int permissions, int gid) throws IOException {
+  public PathHandle subdirectory(RawFileNameBytes name, int permissions, int gid)
+      throws IOException {
     boolean created = true;
     try {
       Files.createDirectory(entry(name));
@@ -102,18 +104,18 @@ public final class PathHandle implements AutoCloseable {
   }
 
   /** Creates an empty file with no permissions in this directory. The name must not exist yet. */
-  public PathHandle createFile(FileName name) throws IOException {
+  public PathHandle createFile(RawFileNameBytes name) throws IOException {
     return open(descriptor, requireEntry(name), O_CREAT_EXCL);
   }
 
   /** Opens this directory again. */
   public PathHandle duplicate() throws IOException {
-    return open(descriptor, new FileName("."), O_PATH);
+    return open(descriptor, new RawFileNameBytes("."), O_PATH);
   }
 
   /** Opens the current parent directory. The caller must verify that it is the expected one. */
   public PathHandle parent() throws IOException {
-    return open(descriptor, FileName.PARENT, O_PATH);
+    return open(descriptor, RawFileNameBytes.PARENT, O_PATH);
   }
 
   /** Returns the file's status at the time the handle was opened. */
@@ -134,11 +136,11 @@ public final class PathHandle implements AutoCloseable {
    * Returns a short path for an entry of this directory. Use it only to create, rename or delete
    * the entry: other operations would follow a link.
    */
-  public Path entry(FileName name) throws IOException {
+  public Path entry(RawFileNameBytes name) throws IOException {
     return path().resolve(requireEntry(name).toPath());
   }
 
-  private static FileName requireEntry(FileName name) throws IOException {
+  private static RawFileNameBytes requireEntry(RawFileNameBytes name) throws IOException {
     if (!name.isEntry()) {
       throw new IOException("\"" + name + "\" is not a valid file name");
     }
@@ -162,21 +164,21 @@ public final class PathHandle implements AutoCloseable {
   }
 
   /** Returns the target of this symbolic link. */
-  public FileName linkTarget() throws IOException {
+  public RawFileNameBytes linkTarget() throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment buffer = arena.allocate(PATH_MAX + 1);
-      SystemCall.READLINKAT.call(descriptor, new FileName(""), buffer, PATH_MAX);
-      return new FileName(buffer.getString(0, StandardCharsets.ISO_8859_1));
+      SystemCall.READLINKAT.call(descriptor, new RawFileNameBytes(""), buffer, PATH_MAX);
+      return new RawFileNameBytes(buffer.getString(0, StandardCharsets.ISO_8859_1));
     }
   }
 
   /** Creates a symbolic link in this directory. */
-  public void createLink(FileName name, FileName target) throws IOException {
+  public void createLink(RawFileNameBytes name, RawFileNameBytes target) throws IOException {
     SystemCall.SYMLINKAT.call(target, descriptor, requireEntry(name));
   }
 
   /** Creates a FIFO, socket or device in this directory. */
-  public void createNode(FileName name, int mode, long device) throws IOException {
+  public void createNode(RawFileNameBytes name, int mode, long device) throws IOException {
     SystemCall.MKNODAT.call(descriptor, requireEntry(name), mode, device);
   }
 
@@ -216,7 +218,7 @@ public final class PathHandle implements AutoCloseable {
     if (!status.isRegularFile()) {
       throw new IOException("not a regular file");
     }
-    return open(AT_FDCWD, FileName.of(path()), flags | O_NONBLOCK);
+    return open(AT_FDCWD, RawFileNameBytes.of(path()), flags | O_NONBLOCK);
   }
 
   @Override

@@ -69,7 +69,7 @@ enum SystemCall {
   /**
    * Invokes the system call.
    *
-   * @param arguments numbers, {@link FileName}s and native memory segments
+   * @param arguments numbers, {@link RawFileNameBytes}s and native memory segments
    * @return the lower 32 bits of the result
    * @throws NoSuchFileException for ENOENT
    */
@@ -87,7 +87,7 @@ enum SystemCall {
       int errno = state.get(ValueLayout.JAVA_INT, ERRNO);
       String names =
           Arrays.stream(arguments)
-              .filter(FileName.class::isInstance)
+              .filter(RawFileNameBytes.class::isInstance)
               .map(Object::toString)
               .collect(Collectors.joining(" "));
       throw errno == ENOENT
@@ -99,9 +99,10 @@ enum SystemCall {
 
   private static long word(Object argument, Arena arena) throws IOException {
     return switch (argument) {
-      case FileName name when name.bytes().indexOf(0) >= 0 ->
+      case RawFileNameBytes name when name.bytes().indexOf(0) >= 0 ->
           throw new IOException("a file name must not contain a null character");
-      case FileName name -> arena.allocateFrom(name.bytes(), StandardCharsets.ISO_8859_1).address();
+      case RawFileNameBytes name ->
+          arena.allocateFrom(name.bytes(), StandardCharsets.ISO_8859_1).address();
       case MemorySegment memory -> memory.address();
       default -> ((Number) argument).longValue();
     };

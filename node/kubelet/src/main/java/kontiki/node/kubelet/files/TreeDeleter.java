@@ -30,7 +30,7 @@ public final class TreeDeleter {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       try (PathHandle parent =
           PathHandle.of(path.toAbsolutePath().resolveSibling("").toRealPath())) {
-        delete(parent, FileName.of(path.getFileName()));
+        delete(parent, RawFileNameBytes.of(path.getFileName()));
       }
     } else {
       Files.deleteIfExists(path);
@@ -38,7 +38,7 @@ public final class TreeDeleter {
   }
 
   /** Deletes an entry of a directory with everything below it, if it exists. */
-  public static void delete(PathHandle parent, FileName name) throws IOException {
+  public static void delete(PathHandle parent, RawFileNameBytes name) throws IOException {
     try (PathHandle entry = parent.child(name)) {
       if (entry != null && entry.status().isDirectory()) {
         requireSameMount(parent, name, entry);
@@ -65,7 +65,7 @@ public final class TreeDeleter {
   private boolean deleteEntries(PathHandle directory, int depth) throws IOException {
     boolean found = false;
     try (DirectoryReader entries = new DirectoryReader(directory)) {
-      for (FileName name = entries.next(); name != null; name = entries.next()) {
+      for (RawFileNameBytes name = entries.next(); name != null; name = entries.next()) {
         found = true;
         deleteEntry(directory, name, depth);
       }
@@ -73,12 +73,13 @@ public final class TreeDeleter {
     return found;
   }
 
-  private void deleteEntry(PathHandle directory, FileName name, int depth) throws IOException {
+  private void deleteEntry(PathHandle directory, RawFileNameBytes name, int depth)
+      throws IOException {
     try (PathHandle entry = directory.child(name)) {
       if (entry != null && entry.status().isDirectory()) {
         requireSameMount(top, name, entry);
         if (depth == TreeWalker.OPEN_LEVELS) {
-          Path moved = top.entry(FileName.of(UUID.randomUUID().toString()));
+          Path moved = top.entry(RawFileNameBytes.of(UUID.randomUUID().toString()));
           Files.move(directory.entry(name), moved, StandardCopyOption.ATOMIC_MOVE);
           movedUp = true;
           return;
@@ -91,7 +92,7 @@ public final class TreeDeleter {
     }
   }
 
-  private static void requireSameMount(PathHandle parent, FileName name, PathHandle entry)
+  private static void requireSameMount(PathHandle parent, RawFileNameBytes name, PathHandle entry)
       throws IOException {
     if (entry.status().mount() != parent.status().mount()) {
       throw new IOException("cannot delete " + name + ": a file system is mounted on it");

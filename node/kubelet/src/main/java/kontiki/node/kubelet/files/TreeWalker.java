@@ -21,7 +21,7 @@ public final class TreeWalker {
   /** Receives the entries below the root. A handle is valid only during the call. */
   public interface Visitor {
     /** Called for every entry; for a directory, before its entries. */
-    void visit(FileName name, PathHandle entry) throws IOException;
+    void visit(RawFileNameBytes name, PathHandle entry) throws IOException;
 
     /** Called after the entries of a directory, also for the root. */
     default void leave(PathHandle directory) throws IOException {}
@@ -89,7 +89,7 @@ public final class TreeWalker {
   }
 
   private void step(OpenLevel current) throws IOException {
-    FileName name = current.entries.next();
+    RawFileNameBytes name = current.entries.next();
     if (name == null) {
       visitor.leave(current.directory);
       ascend();

@@ -160,7 +160,7 @@ public record ImageArchive(String name, byte[] tar) {
             .directory("bin", 0755)
             .file("bin/busybox", 0755, binary);
     COMMANDS.forEach(command -> layer.link("bin/" + command, "busybox"));
-    for (Path library : SharedLibraries.of(busybox)) {
+    for (Path library : SharedLibraryFinder.of(busybox)) {
       layer.file(library.toString().substring(1), 0755, Files.readAllBytes(library));
     }
     layer

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import kontiki.node.kubelet.PeriodicTask;
-import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodStatusSink;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -94,7 +94,7 @@ public final class MirrorPodManager implements PodStatusSink, AutoCloseable {
 
   @Override
   public synchronized void report(Pod pod, PodStatus status) {
-    if (!PodTypes.isStatic(pod)) {
+    if (!StaticMirrorCriticalPods.isStatic(pod)) {
       statuses.report(pod, status);
       return;
     }
@@ -174,7 +174,7 @@ public final class MirrorPodManager implements PodStatusSink, AutoCloseable {
   static Changes decide(List<Pod> activePods, List<Pod> mirrors) {
     Map<String, Pod> pods = new LinkedHashMap<>();
     activePods.stream()
-        .filter(PodTypes::isStatic)
+        .filter(StaticMirrorCriticalPods::isStatic)
         .forEach(pod -> pods.put(StaticPodParser.fullName(pod), pod));
     List<Pod> deletions = new ArrayList<>();
     for (Pod mirror : mirrors) {
@@ -193,7 +193,7 @@ public final class MirrorPodManager implements PodStatusSink, AutoCloseable {
     return new PodBuilder(pod)
         .editMetadata()
         .withUid(null)
-        .addToAnnotations(PodTypes.MIRROR_ANNOTATION, StaticPodParser.hash(pod))
+        .addToAnnotations(StaticMirrorCriticalPods.MIRROR_ANNOTATION, StaticPodParser.hash(pod))
         .withOwnerReferences(
             new OwnerReferenceBuilder()
                 .withApiVersion("v1")

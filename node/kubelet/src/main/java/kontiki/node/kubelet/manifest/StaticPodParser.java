@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.orchestrator.api.defaults.Defaults;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
@@ -118,8 +118,9 @@ final class StaticPodParser {
     metadata.put("uid", hash);
     metadata.remove("resourceVersion");
     JsonObject annotations = metadata.ensureObject("annotations");
-    annotations.remove(PodTypes.MIRROR_ANNOTATION);
-    annotations.put(PodTypes.SOURCE_ANNOTATION, PodTypes.FILE_SOURCE);
+    annotations.remove(StaticMirrorCriticalPods.MIRROR_ANNOTATION);
+    annotations.put(
+        StaticMirrorCriticalPods.SOURCE_ANNOTATION, StaticMirrorCriticalPods.FILE_SOURCE);
     annotations.put(HASH_ANNOTATION, hash);
     // Tolerate all NoExecute taints, because a static pod cannot be recreated on another node.
     spec.ensureList("tolerations").add(JsonObject.of("operator", "Exists", "effect", "NoExecute"));

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.kubelet.PeriodicTask;
-import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodWorkers;
 
 /**
@@ -74,7 +74,7 @@ public final class StaticPodSource implements AutoCloseable {
     desired.forEach(pod -> byName.putIfAbsent(StaticPodParser.fullName(pod), pod));
     List<String> stops = new ArrayList<>();
     for (Pod pod : activePods) {
-      if (PodTypes.isStatic(pod)) {
+      if (StaticMirrorCriticalPods.isStatic(pod)) {
         Pod replacement = byName.remove(StaticPodParser.fullName(pod));
         String uid = pod.getMetadata().getUid();
         if (replacement == null || !replacement.getMetadata().getUid().equals(uid)) {

@@ -14,7 +14,7 @@ import kontiki.node.cri.pb.VersionResponse;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.plan.PodResourceRequests;
-import kontiki.node.kubelet.runtime.PodResources.PodLimits;
+import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
 import kontiki.node.kubelet.settings.ReservedResources;
 import kontiki.orchestrator.api.quota.Amounts;
 

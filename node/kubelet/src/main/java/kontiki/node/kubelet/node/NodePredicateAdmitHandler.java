@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import kontiki.node.kubelet.plan.PodAdmissionChecks;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
-import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodAdmitHandler;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.client.ApiClient;
@@ -99,7 +99,7 @@ public final class NodePredicateAdmitHandler implements PodAdmitHandler, AutoClo
    */
   private Optional<Node> latestNode(Pod pod) {
     try {
-      return PodTypes.isStatic(pod) ? informer.store().get(name) : nodes.find(name);
+      return StaticMirrorCriticalPods.isStatic(pod) ? informer.store().get(name) : nodes.find(name);
     } catch (ApiException failure) {
       LOG.warn(
           "node={} pod={} event=node-predicates-skipped error={}",

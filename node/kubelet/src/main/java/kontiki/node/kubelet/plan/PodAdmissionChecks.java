@@ -70,7 +70,7 @@ public final class PodAdmissionChecks {
 
   /** Returns why the pod is rejected, or empty if it is admitted. */
   public static Optional<StatusReason> check(Pod pod, NodeFeatures node) {
-    return PodSizeLimits.checkLimits(pod)
+    return KubeletPodSpecLimits.checkLimits(pod)
         .map(message -> new StatusReason("PodTooLarge", message))
         .or(() -> check(pod.getSpec(), node))
         .or(() ->
@@ -151,7 +151,7 @@ public final class PodAdmissionChecks {
               "NodeAffinity",
               "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"));
     }
-    if (PodTypes.isStatic(pod) || node.getSpec() == null) {
+    if (StaticMirrorCriticalPods.isStatic(pod) || node.getSpec() == null) {
       return Optional.empty();
     }
     return node.getSpec().getTaints().stream()

@@ -32,7 +32,7 @@ public final class PodSpecContainers {
     return spec.getEphemeralContainers() == null
         ? List.of()
         : spec.getEphemeralContainers().stream()
-            .limit(PodSizeLimits.MAX_EPHEMERAL_CONTAINERS)
+            .limit(KubeletPodSpecLimits.MAX_EPHEMERAL_CONTAINERS)
             .map(PodSpecContainers::container)
             .toList();
   }
@@ -46,7 +46,7 @@ public final class PodSpecContainers {
       return null;
     }
     return spec.getEphemeralContainers().stream()
-        .limit(PodSizeLimits.MAX_EPHEMERAL_CONTAINERS)
+        .limit(KubeletPodSpecLimits.MAX_EPHEMERAL_CONTAINERS)
         .filter(container -> container.getName().equals(name))
         .map(EphemeralContainer::getTargetContainerName)
         .filter(target -> target != null && !target.isEmpty())

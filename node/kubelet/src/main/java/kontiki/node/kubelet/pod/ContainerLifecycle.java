@@ -20,8 +20,8 @@ import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodSpecContainers;
-import kontiki.node.kubelet.probe.HandlerResult;
-import kontiki.node.kubelet.probe.HandlerRunner;
+import kontiki.node.kubelet.probe.ProbeAndHookRunner;
+import kontiki.node.kubelet.probe.ProbeOrHookResult;
 
 /**
  * Runs lifecycle hooks and stops containers (docs: "Termination of Pods"). A tenant's container can
@@ -39,12 +39,12 @@ final class ContainerLifecycle {
   private static final CountDownLatch NO_WAIT = new CountDownLatch(0);
 
   private final CriRuntime runtime;
-  private final HandlerRunner handlers;
+  private final ProbeAndHookRunner handlers;
   private final PodEventSink events;
   private final InstantSource clock;
 
   ContainerLifecycle(
-      CriRuntime runtime, HandlerRunner handlers, PodEventSink events, InstantSource clock) {
+      CriRuntime runtime, ProbeAndHookRunner handlers, PodEventSink events, InstantSource clock) {
     this.runtime = runtime;
     this.handlers = handlers;
     this.events = events;
@@ -69,9 +69,9 @@ final class ContainerLifecycle {
    *
    * @throws PodRuntimeManager.StartFailure if the hook failed; the container has then been stopped
    */
-  void postStart(Pod pod, HandlerRunner.Target target) {
+  void postStart(Pod pod, ProbeAndHookRunner.Target target) {
     String name = target.container().getName();
-    HandlerResult result =
+    ProbeOrHookResult result =
         handlers.runHook(target.container().getLifecycle().getPostStart(), target);
     PodRuntimeManager.checkInterrupted("running the postStart hook of " + name);
     if (!result.isSuccess()) {
@@ -104,7 +104,7 @@ final class ContainerLifecycle {
     Instant startedAt = clock.instant();
     Container container = PodSpecContainers.named(pod.getSpec(), kill.name());
     if (container != null && grace > 0) {
-      preStop(pod, new HandlerRunner.Target(container, kill.containerId(), podIp), grace);
+      preStop(pod, new ProbeAndHookRunner.Target(container, kill.containerId(), podIp), grace);
     }
     try {
       predecessors.await(grace - secondsSince(startedAt), TimeUnit.SECONDS);
@@ -120,12 +120,12 @@ final class ContainerLifecycle {
     return Duration.between(time, clock.instant()).toSeconds();
   }
 
-  private void preStop(Pod pod, HandlerRunner.Target target, long graceSeconds) {
+  private void preStop(Pod pod, ProbeAndHookRunner.Target target, long graceSeconds) {
     Container container = target.container();
     if (container.getLifecycle() == null || container.getLifecycle().getPreStop() == null) {
       return;
     }
-    HandlerResult result =
+    ProbeOrHookResult result =
         handlers.runHook(
             container.getLifecycle().getPreStop(), target, Duration.ofSeconds(graceSeconds));
     PodRuntimeManager.checkInterrupted("running the preStop hook of " + container.getName());

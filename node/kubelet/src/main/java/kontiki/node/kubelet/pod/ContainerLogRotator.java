@@ -22,15 +22,15 @@ import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.ContainerState;
 import kontiki.node.cri.pb.ContainerStateValue;
 import kontiki.node.kubelet.PeriodicTask;
-import kontiki.node.kubelet.settings.NodeLimits;
+import kontiki.node.kubelet.settings.PidLogImageLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Rotates the logs of running containers (docs: "Log rotation"). A log larger than {@link
- * NodeLimits#logBytes} is renamed and the runtime opens a new one. {@link NodeLimits#logFiles}
- * files are kept per container instance, all but the two newest compressed. Runs every {@link
- * #PERIOD} on one virtual thread.
+ * PidLogImageLimits#logBytes} is renamed and the runtime opens a new one. {@link
+ * PidLogImageLimits#logFiles} files are kept per container instance, all but the two newest
+ * compressed. Runs every {@link #PERIOD} on one virtual thread.
  */
 public final class ContainerLogRotator implements AutoCloseable {
 
@@ -41,7 +41,7 @@ public final class ContainerLogRotator implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerLogRotator.class);
 
   private final CriRuntime runtime;
-  private final NodeLimits limits;
+  private final PidLogImageLimits limits;
   private final InstantSource clock;
   private final PeriodicTask loop = new PeriodicTask("log-rotation", this::runOnce);
 
@@ -49,10 +49,10 @@ public final class ContainerLogRotator implements AutoCloseable {
   private Map<String, Path> logs = Map.of();
 
   public ContainerLogRotator(CriRuntime runtime, InstantSource clock) {
-    this(runtime, NodeLimits.DEFAULT, clock);
+    this(runtime, PidLogImageLimits.DEFAULT, clock);
   }
 
-  public ContainerLogRotator(CriRuntime runtime, NodeLimits limits, InstantSource clock) {
+  public ContainerLogRotator(CriRuntime runtime, PidLogImageLimits limits, InstantSource clock) {
     this.limits = limits;
     this.runtime = runtime;
     this.clock = clock;

@@ -17,7 +17,7 @@ import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.SandboxInstance;
-import kontiki.node.kubelet.probe.HandlerRunner;
+import kontiki.node.kubelet.probe.ProbeAndHookRunner;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
 import kontiki.node.kubelet.volume.VolumeException;
 import org.jspecify.annotations.Nullable;
@@ -245,7 +245,8 @@ final class ContainerStarter implements AutoCloseable {
                       container, start, context.sandbox, image, context.fields, context.volumes));
       waiting.remove(start.name());
       if (container.getLifecycle() != null && container.getLifecycle().getPostStart() != null) {
-        HandlerRunner.Target target = new HandlerRunner.Target(container, id, context.podIp);
+        ProbeAndHookRunner.Target target =
+            new ProbeAndHookRunner.Target(container, id, context.podIp);
         awaitingHookIds.add(id);
         hooks.start(
             new StartedContainer(start.name(), id),

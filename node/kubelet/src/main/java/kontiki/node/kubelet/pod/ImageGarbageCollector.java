@@ -28,15 +28,15 @@ import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.kubelet.PeriodicTask;
 import kontiki.node.kubelet.plan.PodPhase;
-import kontiki.node.kubelet.settings.NodeLimits;
+import kontiki.node.kubelet.settings.PidLogImageLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Garbage collects images (docs: "Container image lifecycle"). When disk usage exceeds the
- * threshold in {@link NodeLimits}, images that no container or volume uses are removed, least
- * recently used first. Imported images are kept, because they cannot be pulled again. Runs every
- * {@link #PERIOD} on one virtual thread.
+ * threshold in {@link PidLogImageLimits}, images that no container or volume uses are removed,
+ * least recently used first. Imported images are kept, because they cannot be pulled again. Runs
+ * every {@link #PERIOD} on one virtual thread.
  */
 public final class ImageGarbageCollector implements AutoCloseable {
 
@@ -46,7 +46,7 @@ public final class ImageGarbageCollector implements AutoCloseable {
 
   private final CriRuntime runtime;
   private final String pauseImage;
-  private final NodeLimits limits;
+  private final PidLogImageLimits limits;
   private final Supplier<List<Pod>> pods;
   private final InstantSource clock;
   private final PeriodicTask loop = new PeriodicTask("image-collection", this::runOnce);
@@ -55,7 +55,7 @@ public final class ImageGarbageCollector implements AutoCloseable {
   private Map<String, Instant> lastUsed = Map.of();
 
   public ImageGarbageCollector(CriRuntime runtime, String pauseImage, InstantSource clock) {
-    this(runtime, pauseImage, NodeLimits.DEFAULT, List::of, clock);
+    this(runtime, pauseImage, PidLogImageLimits.DEFAULT, List::of, clock);
   }
 
   /**
@@ -67,7 +67,7 @@ public final class ImageGarbageCollector implements AutoCloseable {
   public ImageGarbageCollector(
       CriRuntime runtime,
       String pauseImage,
-      NodeLimits limits,
+      PidLogImageLimits limits,
       Supplier<List<Pod>> pods,
       InstantSource clock) {
     this.limits = limits;
@@ -155,7 +155,7 @@ public final class ImageGarbageCollector implements AutoCloseable {
   }
 
   /** Returns how many bytes to free, or 0 if usage is below the high threshold. */
-  static long bytesToFree(NodeLimits limits, long capacity, long available) {
+  static long bytesToFree(PidLogImageLimits limits, long capacity, long available) {
     long usedBytes = capacity - available;
     long high = limits.imagesHighPercent();
     return high == 100 || usedBytes * 100 < capacity * high

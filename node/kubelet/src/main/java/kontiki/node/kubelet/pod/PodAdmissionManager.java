@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import kontiki.node.kubelet.plan.KubeletPodSpecLimits;
 import kontiki.node.kubelet.plan.PodAdmissionChecks;
 import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodResizePlanner;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.plan.PodRuntimeState;
-import kontiki.node.kubelet.plan.PodSizeLimits;
 import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
 import kontiki.orchestrator.api.quota.Amounts;
 import org.jspecify.annotations.Nullable;
@@ -141,13 +141,14 @@ final class PodAdmissionManager {
           "seLinuxOptions have no effect: SELinux is not enabled on the host or in its container"
               + " runtime");
     }
-    if (pod.getSpec().getEphemeralContainers().size() > PodSizeLimits.MAX_EPHEMERAL_CONTAINERS) {
+    if (pod.getSpec().getEphemeralContainers().size()
+        > KubeletPodSpecLimits.MAX_EPHEMERAL_CONTAINERS) {
       events.warning(
           pod,
           null,
           "PodTooLarge",
           "Only the first %d ephemeral containers of a pod are started; recreate the pod to add more"
-              .formatted(PodSizeLimits.MAX_EPHEMERAL_CONTAINERS));
+              .formatted(KubeletPodSpecLimits.MAX_EPHEMERAL_CONTAINERS));
     }
   }
 

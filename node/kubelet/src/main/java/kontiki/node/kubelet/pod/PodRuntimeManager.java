@@ -14,22 +14,22 @@ import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.kubelet.plan.ContainerInstance;
+import kontiki.node.kubelet.plan.KubeletPodSpecLimits;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodAdmissionChecks;
 import kontiki.node.kubelet.plan.PodRuntimeState;
-import kontiki.node.kubelet.plan.PodSizeLimits;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.SandboxInstance;
-import kontiki.node.kubelet.runtime.ApiObjectLookup;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
+import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator;
 import kontiki.node.kubelet.runtime.PodPaths;
-import kontiki.node.kubelet.runtime.PodResources;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
-import kontiki.node.kubelet.settings.NodeLimits;
+import kontiki.node.kubelet.settings.PidLogImageLimits;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +48,7 @@ final class PodRuntimeManager {
   private final CgroupManager cgroups;
 
   private final PodPaths paths;
-  private final ApiObjectLookup objects;
+  private final KubeletApiObjectLookup objects;
   private final PodEventSink events;
 
   /** The dependencies. */
@@ -59,7 +59,7 @@ final class PodRuntimeManager {
       ContainerConfigBuilder containers,
       CgroupManager cgroups,
       PodPaths paths,
-      ApiObjectLookup objects,
+      KubeletApiObjectLookup objects,
       PodEventSink events) {}
 
   PodRuntimeManager(Dependencies deps) {
@@ -90,10 +90,10 @@ final class PodRuntimeManager {
   }
 
   /** Creates the pod's cgroup, log directory and sandbox. */
-  void createSandbox(Pod pod, int attempt, NodeLimits limits) {
+  void createSandbox(Pod pod, int attempt, PidLogImageLimits limits) {
     try {
-      cgroups.create(sandboxes.cgroupParent(pod), PodResources.ofPod(pod.getSpec()));
-      for (String resource : PodResources.limitedByPod(pod.getSpec())) {
+      cgroups.create(sandboxes.cgroupParent(pod), PodCgroupResourceCalculator.ofPod(pod.getSpec()));
+      for (String resource : PodCgroupResourceCalculator.limitedByPod(pod.getSpec())) {
         cgroups.requireController(sandboxes.cgroupParent(pod), resource);
       }
       if (limits.podPidsLimit() > 0) {
@@ -112,7 +112,7 @@ final class PodRuntimeManager {
         .forEach(message -> events.warning(pod, null, "DNSConfigForming", message));
     try {
       // Labels and annotations may have grown since the pod was admitted.
-      PodSizeLimits.checkLimits(pod)
+      KubeletPodSpecLimits.checkLimits(pod)
           .ifPresent(detail -> {
             throw new IllegalArgumentException(detail);
           });
@@ -159,7 +159,7 @@ final class PodRuntimeManager {
     Optional<String> rejection =
         PodAdmissionChecks.check(pod, container, features::detect)
             .map(PodStatusInputs.StatusReason::message)
-            .or(() -> ephemeral ? PodSizeLimits.checkLimits(pod) : Optional.empty());
+            .or(() -> ephemeral ? KubeletPodSpecLimits.checkLimits(pod) : Optional.empty());
     if (rejection.isPresent()) {
       throw startFailure(pod, name, "CreateContainerConfigError", rejection.get());
     }
@@ -230,11 +230,11 @@ final class PodRuntimeManager {
   void resize(Pod pod, Container container, ContainerInstance run) {
     String cgroup = sandboxes.cgroupParent(pod);
     try {
-      cgroups.create(cgroup, PodResources.ofPod(pod.getSpec()).withoutLimits());
+      cgroups.create(cgroup, PodCgroupResourceCalculator.ofPod(pod.getSpec()).withoutLimits());
       try {
         runtime.updateContainerResources(run.id(), containers.resources(pod, container));
       } finally {
-        cgroups.create(cgroup, PodResources.ofPod(pod.getSpec()));
+        cgroups.create(cgroup, PodCgroupResourceCalculator.ofPod(pod.getSpec()));
       }
     } catch (IOException failure) {
       throw new UncheckedIOException("cannot change " + cgroup + ": " + failure, failure);
@@ -248,7 +248,7 @@ final class PodRuntimeManager {
     runs.containers().forEach(run -> runtime.removeContainer(run.id()));
     runs.sandboxes().forEach(sandbox -> runtime.removePodSandbox(sandbox.id()));
     try {
-      for (PodResources.Qos qos : PodResources.Qos.values()) {
+      for (PodCgroupResourceCalculator.Qos qos : PodCgroupResourceCalculator.Qos.values()) {
         cgroups.remove(sandboxes.cgroupParent(qos, pod.getMetadata().getUid()));
       }
     } catch (IOException busy) {

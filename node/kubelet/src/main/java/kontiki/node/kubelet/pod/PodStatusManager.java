@@ -254,7 +254,7 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
     } catch (RuntimeException failure) {
       int code = failure instanceof ApiException apiError ? apiError.code() : 500;
       LOG.atWarn()
-          .setCause(UnexpectedErrors.filter(failure))
+          .setCause(KubeletErrorClassifier.filter(failure))
           .log(
               "pod={} event=status-not-sent code={} error={}",
               PodRuntimeManager.name(work.pod),
@@ -293,7 +293,7 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
       return true;
     } catch (RuntimeException failure) {
       LOG.atWarn()
-          .setCause(UnexpectedErrors.filter(failure))
+          .setCause(KubeletErrorClassifier.filter(failure))
           .log(
               "pod={} event=not-deleted error={}",
               PodRuntimeManager.name(pod),

@@ -149,7 +149,7 @@ final class PodWorker implements AutoCloseable {
   private Instant retryAfter(Throwable failure) {
     Instant now = services.clock().instant();
     Duration retry = backoff.recordFailure(now);
-    Throwable unexpected = UnexpectedErrors.filter(failure);
+    Throwable unexpected = KubeletErrorClassifier.filter(failure);
     if (unexpected != null) {
       services.events().warning(pod(), null, "FailedSync", "Error syncing pod: " + failure);
     }

@@ -5,15 +5,15 @@ import java.time.InstantSource;
 import java.util.Map;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.kubelet.csi.CsiVolumeManager;
-import kontiki.node.kubelet.runtime.ApiObjectLookup;
 import kontiki.node.kubelet.runtime.CgroupManager;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.node.kubelet.volume.Mounter;
 
 /** The dependencies that the kubelet passes to its pod workers. All are thread-safe. */
 public record PodWorkerDependencies(
     CriRuntime runtime,
-    ApiObjectLookup objects,
+    KubeletApiObjectLookup objects,
     ImagePullManager.Credentials credentials,
     CgroupManager cgroups,
     Mounter mounts,

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,10 @@ final class PodWorkerMailbox {
      * force-deleted and gets none.
      */
     long graceSeconds() {
-      long podGrace = removed && !PodTypes.isStatic(pod) ? 0 : ContainerLifecycle.gracePeriod(pod);
+      long podGrace =
+          removed && !StaticMirrorCriticalPods.isStatic(pod)
+              ? 0
+              : ContainerLifecycle.gracePeriod(pod);
       return killRequest == null ? podGrace : Math.min(podGrace, killRequest.maxGraceSeconds());
     }
   }

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.files.TreeDeleter;
-import kontiki.node.kubelet.probe.HandlerRunner;
+import kontiki.node.kubelet.probe.ProbeAndHookRunner;
 import kontiki.node.kubelet.probe.ProbeMetrics;
-import kontiki.node.kubelet.runtime.ApiObjectLookup;
 import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
 import kontiki.node.kubelet.runtime.HostsFile;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.RuntimeStateReader;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
@@ -34,14 +34,14 @@ record PodWorkerServices(
     PodRuntimeManager executor,
     ContainerLifecycle lifecycle,
     PodAdmissionManager admissions,
-    HandlerRunner handlers,
+    ProbeAndHookRunner handlers,
     ProbeMetrics probeCounts,
     ImagePullManager pulls,
     VolumeManager volumes,
     TerminationMessageReader terminationMessages,
     PodEventSink events,
     PodStatusSink statuses,
-    ApiObjectLookup objects,
+    KubeletApiObjectLookup objects,
     String runtimeName,
     Map<String, Quantity> nodeAllocatable,
     InstantSource clock) {
@@ -50,7 +50,7 @@ record PodWorkerServices(
 
   static PodWorkerServices of(KubeletConfig config, PodWorkerDependencies deps) {
     PodPaths paths = new PodPaths(config.rootDir(), config.logDir());
-    HandlerRunner handlers = new HandlerRunner(deps.runtime());
+    ProbeAndHookRunner handlers = new ProbeAndHookRunner(deps.runtime());
     RuntimeFeatureDetector features = new RuntimeFeatureDetector(deps.runtime());
     PodRuntimeManager executor =
         new PodRuntimeManager(

@@ -267,7 +267,7 @@ public final class PodWorkers implements AutoCloseable {
             services.removeLogs(pod.getMetadata());
           } catch (RuntimeException | IOException failure) {
             LOG.atWarn()
-                .setCause(UnexpectedErrors.filter(failure))
+                .setCause(KubeletErrorClassifier.filter(failure))
                 .log(
                     "pod={}/{} event=orphan-not-removed error={}",
                     orphan.namespace(),
@@ -318,7 +318,7 @@ public final class PodWorkers implements AutoCloseable {
             services.volumes().remove(uid);
           } catch (RuntimeException | IOException failure) {
             LOG.atWarn()
-                .setCause(UnexpectedErrors.filter(failure))
+                .setCause(KubeletErrorClassifier.filter(failure))
                 .log("uid={} event=volumes-not-removed error={}", uid, failure.toString());
           } finally {
             synchronized (orphans) {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import kontiki.node.cri.pb.AuthConfig;
-import kontiki.node.kubelet.runtime.ApiObjectLookup;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Json;
@@ -39,18 +39,18 @@ public final class PullSecretCredentials implements ImagePullManager.Credentials
 
   static final int MAX_CREDENTIAL_BYTES = 64 << 10;
 
-  private final ApiObjectLookup objects;
+  private final KubeletApiObjectLookup objects;
   private final PodEventSink events;
 
   /** A registry pattern and its credentials. */
   private record Entry(RegistryPattern registry, AuthConfig auth) {}
 
   /** Creates a lookup that records no events. */
-  public PullSecretCredentials(ApiObjectLookup objects) {
+  public PullSecretCredentials(KubeletApiObjectLookup objects) {
     this(objects, (pod, container, kind, reason, message) -> {});
   }
 
-  public PullSecretCredentials(ApiObjectLookup objects, PodEventSink events) {
+  public PullSecretCredentials(KubeletApiObjectLookup objects, PodEventSink events) {
     this.events = events;
     this.objects = objects;
   }

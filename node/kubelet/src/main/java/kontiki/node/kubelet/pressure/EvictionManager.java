@@ -18,11 +18,11 @@ import java.util.stream.Collectors;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.PeriodicTask;
 import kontiki.node.kubelet.plan.PodStatusInputs;
-import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodAdmitHandler;
 import kontiki.node.kubelet.pod.PodKillRequest;
 import kontiki.node.kubelet.pressure.PressureState.ThresholdBreach;
-import kontiki.node.kubelet.runtime.PodResources;
+import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -117,12 +117,13 @@ public final class EvictionManager implements PodAdmitHandler, AutoCloseable {
   @Override
   public Optional<PodStatusInputs.StatusReason> admissionFailure(Pod pod) {
     Set<PressureCondition> now = pressures();
-    if (now.isEmpty() || PodTypes.isCritical(pod)) {
+    if (now.isEmpty() || StaticMirrorCriticalPods.isCritical(pod)) {
       return Optional.empty();
     }
     boolean onlyMemory = now.equals(EnumSet.of(PressureCondition.MEMORY));
     if (onlyMemory
-        && (PodResources.qos(pod.getSpec()) != PodResources.Qos.BEST_EFFORT
+        && (PodCgroupResourceCalculator.qos(pod.getSpec())
+                != PodCgroupResourceCalculator.Qos.BEST_EFFORT
             || toleratesMemoryPressure(pod))) {
       return Optional.empty();
     }
@@ -218,7 +219,8 @@ public final class EvictionManager implements PodAdmitHandler, AutoCloseable {
    */
   private boolean evictPodsOverLimit() {
     List<PodUsage> limited =
-        stats.pods(pod -> EphemeralStorageLimits.hasLimits(pod) && !PodTypes.isCritical(pod));
+        stats.pods(pod ->
+            EphemeralStorageLimits.hasLimits(pod) && !StaticMirrorCriticalPods.isCritical(pod));
     evictedOverLimit.retainAll(limited.stream().map(EvictionManager::uid).toList());
     boolean any = false;
     for (PodUsage usage : limited) {

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import kontiki.node.kubelet.plan.PodSpecContainers;
-import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pressure.PressureState.ThresholdBreach;
 import kontiki.orchestrator.api.value.Quantity;
 
@@ -19,7 +19,8 @@ final class EvictionRanking {
   static List<PodUsage> rank(EvictionSignal signal, List<PodUsage> pods) {
     Comparator<PodUsage> withinRequestLast =
         Comparator.comparing(usage -> usageAboveRequest(usage, signal) <= 0);
-    Comparator<PodUsage> priority = Comparator.comparing(usage -> PodTypes.priority(usage.pod()));
+    Comparator<PodUsage> priority =
+        Comparator.comparing(usage -> StaticMirrorCriticalPods.priority(usage.pod()));
     Comparator<PodUsage> largestExcessFirst =
         Comparator.comparing(usage -> -usageAboveRequest(usage, signal));
     boolean requestable =
@@ -27,7 +28,7 @@ final class EvictionRanking {
             || signal == EvictionSignal.NODE_DISK
             || signal == EvictionSignal.IMAGE_DISK;
     return pods.stream()
-        .filter(usage -> !PodTypes.isCritical(usage.pod()))
+        .filter(usage -> !StaticMirrorCriticalPods.isCritical(usage.pod()))
         .sorted(
             (requestable ? withinRequestLast.thenComparing(priority) : priority)
                 .thenComparing(largestExcessFirst))

@@ -41,7 +41,7 @@ final class GrpcProber {
 
   private GrpcProber() {}
 
-  static HandlerResult check(
+  static ProbeOrHookResult check(
       String host, int port, String service, String userAgent, Duration timeout) {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral(host), port))
@@ -58,13 +58,13 @@ final class GrpcProber {
               CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
               service);
       return status == SERVING
-          ? HandlerResult.SUCCESS
-          : HandlerResult.failure(
+          ? ProbeOrHookResult.SUCCESS
+          : ProbeOrHookResult.failure(
               "service unhealthy (responded with \"%s\")"
                   .formatted(
                       status >= 0 && status < STATUSES.size() ? STATUSES.get(status) : status));
     } catch (StatusRuntimeException failure) {
-      return HandlerResult.failure(
+      return ProbeOrHookResult.failure(
           "rpc error: code = %s desc = %s"
               .formatted(failure.getStatus().getCode(), failure.getStatus().getDescription()));
     } finally {

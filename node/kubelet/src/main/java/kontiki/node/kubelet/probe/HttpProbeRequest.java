@@ -106,11 +106,11 @@ record HttpProbeRequest(
    *
    * @param statusToResult maps the status code of the final response to the result
    */
-  HandlerResult run(Duration timeout, IntFunction<HandlerResult> statusToResult) {
+  ProbeOrHookResult run(Duration timeout, IntFunction<ProbeOrHookResult> statusToResult) {
     for (Map.Entry<String, List<String>> header : headers.entrySet()) {
       if (hasControlCharacter(header.getKey())
           || header.getValue().stream().anyMatch(HttpProbeRequest::hasControlCharacter)) {
-        return HandlerResult.unknown(
+        return ProbeOrHookResult.unknown(
             "header \""
                 + header.getKey()
                 + "\" has a control character: remove it from httpHeaders");
@@ -127,14 +127,14 @@ record HttpProbeRequest(
         }
         current = next;
       }
-      return HandlerResult.failure(
+      return ProbeOrHookResult.failure(
           current.errorMessage("stopped after " + MAX_REDIRECTS + " redirects"));
     } catch (ProbeSocket.LookupTimeoutException slow) {
-      return HandlerResult.unknown(current.errorMessage(slow.getMessage()));
+      return ProbeOrHookResult.unknown(current.errorMessage(slow.getMessage()));
     } catch (EOFException early) {
-      return HandlerResult.failure(current.errorMessage("EOF"));
+      return ProbeOrHookResult.failure(current.errorMessage("EOF"));
     } catch (IOException | GeneralSecurityException | IllegalArgumentException failure) {
-      return HandlerResult.failure(current.errorMessage(failure.getMessage()));
+      return ProbeOrHookResult.failure(current.errorMessage(failure.getMessage()));
     }
   }
 

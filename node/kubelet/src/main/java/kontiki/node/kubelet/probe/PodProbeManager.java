@@ -51,7 +51,7 @@ public final class PodProbeManager implements AutoCloseable {
 
   private record Key(String containerId, Kind kind) {}
 
-  private final HandlerRunner handlers;
+  private final ProbeAndHookRunner handlers;
   private final Runnable onChange;
   private final Consumer<ProbeEvent> eventSink;
   private final ProbeMetrics metrics;
@@ -70,7 +70,7 @@ public final class PodProbeManager implements AutoCloseable {
    * @param metrics records every result under the pod's name
    */
   public PodProbeManager(
-      HandlerRunner handlers,
+      ProbeAndHookRunner handlers,
       Runnable onChange,
       Consumer<ProbeEvent> eventSink,
       ProbeMetrics metrics,
@@ -95,7 +95,8 @@ public final class PodProbeManager implements AutoCloseable {
       ContainerInstance run = runs.newest(container.getName());
       if (run != null && run.running()) {
         running.add(run.id());
-        HandlerRunner.Target target = new HandlerRunner.Target(container, run.id(), podIp);
+        ProbeAndHookRunner.Target target =
+            new ProbeAndHookRunner.Target(container, run.id(), podIp);
         Optional<ContainerStatus> before = statusOf(run, previousStatus);
         boolean ready = before.map(ContainerStatus::getReady).orElse(false);
         Key startup = new Key(run.id(), Kind.STARTUP);
@@ -172,7 +173,7 @@ public final class PodProbeManager implements AutoCloseable {
   private void start(
       Kind kind,
       @Nullable Probe probe,
-      HandlerRunner.Target target,
+      ProbeAndHookRunner.Target target,
       ContainerInstance run,
       boolean initial) {
     Key key = new Key(run.id(), kind);
@@ -190,13 +191,14 @@ public final class PodProbeManager implements AutoCloseable {
   }
 
   /** Probes until the container stops or, for a startup probe, until a threshold is reached. */
-  private void loop(Key key, Probe probe, HandlerRunner.Target target, ContainerInstance run) {
+  private void loop(Key key, Probe probe, ProbeAndHookRunner.Target target, ContainerInstance run) {
     Instant startedAt = run.startedAt() == null ? run.createdAt() : run.startedAt();
     Duration period =
-        Duration.ofSeconds(Math.max(1, HandlerRunner.orElse(probe.getPeriodSeconds(), 10)));
-    Instant first = startedAt.plusSeconds(HandlerRunner.orElse(probe.getInitialDelaySeconds(), 0));
-    int failureThreshold = Math.max(1, HandlerRunner.orElse(probe.getFailureThreshold(), 3));
-    int successThreshold = Math.max(1, HandlerRunner.orElse(probe.getSuccessThreshold(), 1));
+        Duration.ofSeconds(Math.max(1, ProbeAndHookRunner.orElse(probe.getPeriodSeconds(), 10)));
+    Instant first =
+        startedAt.plusSeconds(ProbeAndHookRunner.orElse(probe.getInitialDelaySeconds(), 0));
+    int failureThreshold = Math.max(1, ProbeAndHookRunner.orElse(probe.getFailureThreshold(), 3));
+    int successThreshold = Math.max(1, ProbeAndHookRunner.orElse(probe.getSuccessThreshold(), 1));
     long streak = 0;
     boolean streakSuccessful = false;
     try {
@@ -206,8 +208,8 @@ public final class PodProbeManager implements AutoCloseable {
       }
       while (true) {
         long began = System.nanoTime();
-        HandlerResult result = check(key, probe, target);
-        if (result.outcome() != HandlerResult.Outcome.UNKNOWN) {
+        ProbeOrHookResult result = check(key, probe, target);
+        if (result.outcome() != ProbeOrHookResult.Outcome.UNKNOWN) {
           streak = result.isSuccess() == streakSuccessful ? streak + 1 : 1;
           streakSuccessful = result.isSuccess();
           if (streak >= (result.isSuccess() ? successThreshold : failureThreshold)
@@ -223,11 +225,11 @@ public final class PodProbeManager implements AutoCloseable {
   }
 
   /** Runs the probe once, and records its metrics and its event. */
-  private HandlerResult check(Key key, Probe probe, HandlerRunner.Target target)
+  private ProbeOrHookResult check(Key key, Probe probe, ProbeAndHookRunner.Target target)
       throws InterruptedException {
     checks.acquire();
     long began = System.nanoTime();
-    HandlerResult result;
+    ProbeOrHookResult result;
     try {
       result = handlers.runProbe(probe, target);
     } finally {

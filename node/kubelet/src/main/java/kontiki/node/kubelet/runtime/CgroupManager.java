@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.node.kubelet.runtime.PodResources.PodLimits;
+import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the CRI configuration for a container's next run. */
 public final class ContainerConfigBuilder {
   private final PodPaths paths;
-  private final ApiObjectLookup objects;
+  private final KubeletApiObjectLookup objects;
   private final SubPathAccessor volumeAccess;
   private final NodeInfo node;
   private final SeLinuxRelabelPolicy relabeling;
@@ -59,14 +59,14 @@ public final class ContainerConfigBuilder {
       BooleanSupplier recursiveReadOnly) {}
 
   public ContainerConfigBuilder(
-      PodPaths paths, ApiObjectLookup objects, SubPathAccessor volumeAccess, NodeInfo node) {
+      PodPaths paths, KubeletApiObjectLookup objects, SubPathAccessor volumeAccess, NodeInfo node) {
     this(paths, objects, volumeAccess, node, Path.of("/"));
   }
 
   /** Reads the host's /sys and /proc under the given root. */
   ContainerConfigBuilder(
       PodPaths paths,
-      ApiObjectLookup objects,
+      KubeletApiObjectLookup objects,
       SubPathAccessor volumeAccess,
       NodeInfo node,
       Path root) {
@@ -88,14 +88,14 @@ public final class ContainerConfigBuilder {
    */
   public <T> T build(
       Pod pod, Container container, RunContext context, Function<ContainerConfig, T> consumer) {
-    return MemoryBudget.run(
+    return PodSetupHeapLimiter.run(
         pod.getMetadata().getNamespace(),
         "the container's environment",
         budget -> consumer.apply(of(pod, container, context, budget)));
   }
 
   private ContainerConfig of(
-      Pod pod, Container container, RunContext context, MemoryBudget budget) {
+      Pod pod, Container container, RunContext context, PodSetupHeapLimiter budget) {
     Map<String, String> variables =
         new ContainerEnvBuilder(
                 objects,
@@ -205,7 +205,7 @@ public final class ContainerConfigBuilder {
 
   /** Returns the container's resource limits in CRI form. */
   public LinuxContainerResources resources(Pod pod, Container container) {
-    return PodResources.of(pod.getSpec(), container, node);
+    return PodCgroupResourceCalculator.of(pod.getSpec(), container, node);
   }
 
   /** Returns the variables in a file of a volume, or none if the file does not exist. */
@@ -223,7 +223,7 @@ public final class ContainerConfigBuilder {
   }
 
   private static List<String> expanded(
-      @Nullable List<String> words, Map<String, String> variables, MemoryBudget budget) {
+      @Nullable List<String> words, Map<String, String> variables, PodSetupHeapLimiter budget) {
     List<String> expanded = new ArrayList<>();
     long length = 0;
     for (String word : Objects.requireNonNullElse(words, List.<String>of())) {

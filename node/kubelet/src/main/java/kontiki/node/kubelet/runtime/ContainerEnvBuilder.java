@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +34,10 @@ final class ContainerEnvBuilder {
   /** The heap overhead of a map entry, excluding its text. */
   private static final int ENTRY_BYTES = 128;
 
-  private final ApiObjectLookup objects;
+  private final KubeletApiObjectLookup objects;
   private final DownwardApiResolver fields;
   private final EnvFileReader files;
-  private final MemoryBudget budget;
+  private final PodSetupHeapLimiter budget;
   private final Map<String, String> variables = new LinkedHashMap<>();
   private long bytes;
 
@@ -50,10 +50,10 @@ final class ContainerEnvBuilder {
   }
 
   ContainerEnvBuilder(
-      ApiObjectLookup objects,
+      KubeletApiObjectLookup objects,
       DownwardApiResolver fields,
       EnvFileReader files,
-      MemoryBudget budget) {
+      PodSetupHeapLimiter budget) {
     this.objects = objects;
     this.fields = fields;
     this.files = files;
@@ -105,7 +105,7 @@ final class ContainerEnvBuilder {
     return sources.computeIfAbsent(
         key,
         _ -> {
-          budget.charge(MemoryBudget.LOOKUP_BYTES);
+          budget.charge(PodSetupHeapLimiter.LOOKUP_BYTES);
           Optional<Map<String, String>> data = read.get();
           data.orElse(Map.of())
               .forEach((name, value) ->
@@ -147,7 +147,7 @@ final class ContainerEnvBuilder {
     try {
       return objects.services(pod.getMetadata().getNamespace());
     } catch (ContainerConfigException unavailable) {
-      if (PodTypes.isStatic(pod)) {
+      if (StaticMirrorCriticalPods.isStatic(pod)) {
         return List.of();
       }
       throw unavailable;

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import kontiki.node.cri.pb.Device;
 import kontiki.node.cri.pb.Mount;
 import kontiki.node.cri.pb.MountPropagation;
-import kontiki.node.kubelet.files.FileName;
+import kontiki.node.kubelet.files.RawFileNameBytes;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.runtime.ContainerConfigBuilder.RunContext;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ final class ContainerMountBuilder {
   }
 
   /** Adds the container's volume mounts and, unless one of them replaces it, /etc/hosts. */
-  void addVolumes(Container container, Map<String, String> variables, MemoryBudget budget) {
+  void addVolumes(Container container, Map<String, String> variables, PodSetupHeapLimiter budget) {
     checkSubPathLimit();
     List<VolumeMount> requested = volumeMounts(container);
     for (int i = 0; i < requested.size(); i++) {
@@ -231,7 +231,7 @@ final class ContainerMountBuilder {
 
   /** Returns the mount's expanded subPath, or an empty string for the whole volume. */
   private static String subPath(
-      VolumeMount mount, Map<String, String> variables, MemoryBudget budget) {
+      VolumeMount mount, Map<String, String> variables, PodSetupHeapLimiter budget) {
     String path = nullToEmpty(mount.getSubPath());
     if (!nullToEmpty(mount.getSubPathExpr()).isEmpty()) {
       path =
@@ -239,10 +239,10 @@ final class ContainerMountBuilder {
               mount.getSubPathExpr(), name -> required(variables, name), budget);
     }
     // An expanded path can contain the value of a Secret, so messages do not quote it.
-    FileName name = FileName.of(path);
+    RawFileNameBytes name = RawFileNameBytes.of(path);
     if (path.length() > MAX_PATH_LENGTH
         || name.isAbsolute()
-        || name.elements().contains(FileName.PARENT)) {
+        || name.elements().contains(RawFileNameBytes.PARENT)) {
       throw new ContainerConfigException(
           "the subPath of volume \"%s\" must be a relative path of at most %d characters without \"..\""
               .formatted(mount.getName(), MAX_PATH_LENGTH));

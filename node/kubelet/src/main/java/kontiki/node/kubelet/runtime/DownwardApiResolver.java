@@ -77,8 +77,8 @@ public final class DownwardApiResolver {
     String[] parts = selector.getResource().split("\\.", 2);
     Quantity amount =
         switch (parts[0]) {
-          case "limits" -> PodResources.limit(container, parts[1]);
-          case "requests" -> PodResources.request(container, parts[1]);
+          case "limits" -> PodCgroupResourceCalculator.limit(container, parts[1]);
+          case "requests" -> PodCgroupResourceCalculator.request(container, parts[1]);
           default ->
               throw new ContainerConfigException(
                   "resource \"" + selector.getResource() + "\" is not supported");

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.nio.file.Path;
 import java.util.Optional;
-import kontiki.node.kubelet.files.FileName;
+import kontiki.node.kubelet.files.RawFileNameBytes;
 
 /** The layout of pod files and directories on the node. */
 public record PodPaths(Path rootDir, Path logRoot) {
@@ -87,9 +87,9 @@ public record PodPaths(Path rootDir, Path logRoot) {
 
   /** Checks that a name from an API object is at most one path element. */
   public static String element(String name) {
-    if (!name.isEmpty() && !FileName.of(name).isEntry()) {
+    if (!name.isEmpty() && !RawFileNameBytes.of(name).isEntry()) {
       throw new ContainerConfigException(
-          "\"" + FileName.of(name) + "\" is not a valid directory name");
+          "\"" + RawFileNameBytes.of(name) + "\" is not a valid directory name");
     }
     return name;
   }

@@ -30,7 +30,7 @@ public final class ProbeCommandExpander {
     container
         .getEnv()
         .forEach(one -> values.put(one.getName(), Objects.requireNonNullElse(one.getValue(), "")));
-    return MemoryBudget.runSmall(
+    return PodSetupHeapLimiter.runSmall(
         TOO_LONG,
         budget -> {
           List<String> expanded = new ArrayList<>();

@@ -4,8 +4,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.util.List;
 import kontiki.node.kubelet.plan.PodPhase;
-import kontiki.node.kubelet.runtime.PodResources.PodLimits;
-import kontiki.node.kubelet.runtime.PodResources.Qos;
+import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
+import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.Qos;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +33,8 @@ public final class QosCgroupManager {
         pods.stream()
             .filter(pod -> !PodPhase.hasTerminalPhase(pod))
             .map(Pod::getSpec)
-            .filter(spec -> PodResources.qos(spec) == Qos.BURSTABLE)
-            .mapToLong(PodResources::cpuRequestMillis)
+            .filter(spec -> PodCgroupResourceCalculator.qos(spec) == Qos.BURSTABLE)
+            .mapToLong(PodCgroupResourceCalculator::cpuRequestMillis)
             .sum();
     if (millis == appliedMillis && !failing) {
       return;
@@ -54,6 +54,7 @@ public final class QosCgroupManager {
 
   private void setWeight(Qos qos, long cpuMillis) throws IOException {
     cgroups.create(
-        parent + qos.cgroup(), new PodLimits(PodResources.shares(cpuMillis), null, null));
+        parent + qos.cgroup(),
+        new PodLimits(PodCgroupResourceCalculator.shares(cpuMillis), null, null));
   }
 }

@@ -16,7 +16,7 @@ import kontiki.node.cri.pb.PodSandboxMetadata;
 import kontiki.node.cri.pb.PortMapping;
 import kontiki.node.cri.pb.Protocol;
 import kontiki.node.kubelet.KubeletConfig;
-import kontiki.node.kubelet.plan.PodSizeLimits;
+import kontiki.node.kubelet.plan.KubeletPodSpecLimits;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 
 /** Builds the CRI configuration of a pod's sandbox. */
@@ -72,7 +72,7 @@ public final class SandboxConfigBuilder {
             .putLabels(CriLabels.POD_NAME, pod.getMetadata().getName())
             .putLabels(CriLabels.POD_NAMESPACE, pod.getMetadata().getNamespace())
             .putLabels(CriLabels.POD_UID, uid)
-            .putAllAnnotations(PodSizeLimits.runtimeAnnotations(pod))
+            .putAllAnnotations(KubeletPodSpecLimits.runtimeAnnotations(pod))
             .putAnnotations(CriLabels.HOST_NETWORK, Boolean.toString(hostNetwork))
             .setLinux(
                 LinuxPodSandboxConfig.newBuilder()
@@ -92,7 +92,8 @@ public final class SandboxConfigBuilder {
 
   /** Returns a pod's cgroup path, under the cgroup root. */
   public static String cgroupParent(KubeletConfig config, Pod pod) {
-    return cgroupParent(config, PodResources.qos(pod.getSpec()), pod.getMetadata().getUid());
+    return cgroupParent(
+        config, PodCgroupResourceCalculator.qos(pod.getSpec()), pod.getMetadata().getUid());
   }
 
   /** Returns the parent cgroup of all pods. */
@@ -101,11 +102,12 @@ public final class SandboxConfigBuilder {
   }
 
   /** Returns the cgroup path of a pod in the given QoS class. */
-  public String cgroupParent(PodResources.Qos qos, String uid) {
+  public String cgroupParent(PodCgroupResourceCalculator.Qos qos, String uid) {
     return cgroupParent(config, qos, uid);
   }
 
-  private static String cgroupParent(KubeletConfig config, PodResources.Qos qos, String uid) {
+  private static String cgroupParent(
+      KubeletConfig config, PodCgroupResourceCalculator.Qos qos, String uid) {
     return kubepodsCgroup(config) + qos.cgroup() + "/pod" + uid;
   }
 

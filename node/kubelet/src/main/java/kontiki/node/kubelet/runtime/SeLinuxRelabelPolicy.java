@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
-import kontiki.node.kubelet.files.FileName;
 import kontiki.node.kubelet.files.MountTable;
+import kontiki.node.kubelet.files.RawFileNameBytes;
 import kontiki.orchestrator.client.volume.Claims;
 
 /**
@@ -20,7 +20,7 @@ import kontiki.orchestrator.client.volume.Claims;
  *
  * @param root the root of the host's file system
  */
-public record SeLinuxRelabelPolicy(Path root, ApiObjectLookup objects) {
+public record SeLinuxRelabelPolicy(Path root, KubeletApiObjectLookup objects) {
   /** Returns whether SELinux is enabled, enforcing or permissive, on the host with this root. */
   public static boolean isEnabled(Path root) {
     return Files.exists(root.resolve("sys/fs/selinux/enforce"));
@@ -70,7 +70,7 @@ public record SeLinuxRelabelPolicy(Path root, ApiObjectLookup objects) {
    */
   private boolean supportsLabels(Path mountPoint) {
     try {
-      FileName point = FileName.of(mountPoint.toRealPath());
+      RawFileNameBytes point = RawFileNameBytes.of(mountPoint.toRealPath());
       return MountTable.containing(MountTable.read(root.resolve("proc/self/mountinfo")), point)
           .filter(
               mount -> mount.point().equals(point) && !mount.readOnly() && mount.seLinuxLabels())

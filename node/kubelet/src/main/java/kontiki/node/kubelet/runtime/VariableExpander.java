@@ -22,7 +22,7 @@ final class VariableExpander {
    * @param values returns null for an unknown name
    */
   static String expand(
-      String text, Function<String, @Nullable String> values, MemoryBudget budget) {
+      String text, Function<String, @Nullable String> values, PodSetupHeapLimiter budget) {
     budget.charge(text.length());
     StringBuilder out = new StringBuilder();
     int lastClose = text.lastIndexOf(')');

@@ -52,7 +52,7 @@ final class ContainerLogFile implements AutoCloseable {
       linesToSkip = Math.max(0, total - lines);
       return total - linesToSkip;
     }
-    ByteBuffer buffer = ByteBuffer.allocate(CriLogPrinter.BUFFER_BYTES);
+    ByteBuffer buffer = ByteBuffer.allocate(CriLogDecoder.BUFFER_BYTES);
     long newlines = 0;
     for (long end = channel.size(); end > 0; end -= buffer.capacity()) {
       long start = Math.max(0, end - buffer.capacity());
@@ -69,7 +69,7 @@ final class ContainerLogFile implements AutoCloseable {
 
   private long countLines() throws IOException {
     long lines = 0;
-    byte[] buffer = new byte[CriLogPrinter.BUFFER_BYTES];
+    byte[] buffer = new byte[CriLogDecoder.BUFFER_BYTES];
     try (InputStream in = stream()) {
       for (int length = in.read(buffer); length > 0; length = in.read(buffer)) {
         for (int i = 0; i < length; i++) {
@@ -100,7 +100,7 @@ final class ContainerLogFile implements AutoCloseable {
           public void close() {}
         };
     return compressed && channel.position() == 0
-        ? new GZIPInputStream(raw, CriLogPrinter.BUFFER_BYTES)
+        ? new GZIPInputStream(raw, CriLogDecoder.BUFFER_BYTES)
         : raw;
   }
 

@@ -35,7 +35,7 @@ final class ContainerLogStreamer {
 
   private final Options options;
   private final OutputStream out;
-  private final CriLogPrinter printer;
+  private final CriLogDecoder printer;
 
   /** The open files, oldest first. */
   private final List<ContainerLogFile> files = new ArrayList<>();
@@ -43,7 +43,7 @@ final class ContainerLogStreamer {
   private ContainerLogStreamer(Options options, OutputStream out) {
     this.options = options;
     this.out = out;
-    this.printer = new CriLogPrinter(options, out);
+    this.printer = new CriLogDecoder(options, out);
   }
 
   /**

@@ -33,7 +33,7 @@ public final class KubeletAuthorizer {
   private final TokenReviewAuthenticator tokens;
   private final Map<AccessRequest, CachedDecision> cache = new ConcurrentHashMap<>();
 
-  private record AccessRequest(AuthenticatedUser authenticate, String verb, String subresource) {}
+  private record AccessRequest(KubeletRequestUser authenticate, String verb, String subresource) {}
 
   private record CachedDecision(boolean allowed, Instant expiresAt) {}
 
@@ -51,10 +51,10 @@ public final class KubeletAuthorizer {
    * @param certificates the verified chain
    * @param authorization the value of the Authorization header
    */
-  AuthenticatedUser authenticate(List<X509Certificate> certificates, String authorization) {
+  KubeletRequestUser authenticate(List<X509Certificate> certificates, String authorization) {
     if (!certificates.isEmpty()) {
       try {
-        return AuthenticatedUser.of(certificates.getFirst());
+        return KubeletRequestUser.of(certificates.getFirst());
       } catch (PkiException ambiguous) {
         throw new KubeletHttpException(
             401, "Unauthorized: client certificate: " + ambiguous.getMessage());
@@ -73,7 +73,7 @@ public final class KubeletAuthorizer {
    * @param method the HTTP method
    * @param endpoint the first path segment
    */
-  void authorize(AuthenticatedUser caller, String method, String endpoint) {
+  void authorize(KubeletRequestUser caller, String method, String endpoint) {
     String verb =
         switch (method) {
           case "GET" -> "get";

@@ -29,7 +29,7 @@ public final class KubeletServer implements AutoCloseable {
 
   private final PodWorkers pods;
   private final Routes routes;
-  private final StreamLimiter streamLimit = new StreamLimiter();
+  private final KubeletStreamingLimiter streamLimit = new KubeletStreamingLimiter();
   private final TlsServer server;
 
   /** The authorizer and the handlers that the server delegates to. */
@@ -73,7 +73,7 @@ public final class KubeletServer implements AutoCloseable {
     String[] path = exchange.path().substring(1).split("/", -1);
     try {
       KubeletAuthorizer access = routes.access();
-      AuthenticatedUser caller =
+      KubeletRequestUser caller =
           access.authenticate(
               exchange.peerCertificates(), exchange.header("authorization").orElse(""));
       boolean health = List.of("/healthz", "/livez", "/readyz").contains(exchange.path());

@@ -42,7 +42,7 @@ final class TokenReviewAuthenticator {
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT_REVIEWS);
   private final Map<String, CacheEntry> cache = new ConcurrentHashMap<>();
 
-  private record CacheEntry(AuthenticatedUser authenticate, Instant expiresAt) {}
+  private record CacheEntry(KubeletRequestUser authenticate, Instant expiresAt) {}
 
   TokenReviewAuthenticator(ApiClient client, InstantSource clock) {
     this.client = client;
@@ -50,7 +50,7 @@ final class TokenReviewAuthenticator {
   }
 
   /** Returns the token's user. Throws a 401 error if the token is invalid. */
-  AuthenticatedUser authenticate(String token) {
+  KubeletRequestUser authenticate(String token) {
     byte[] hash = Sha256.of(token.getBytes(StandardCharsets.UTF_8));
     String key = Base64.getEncoder().encodeToString(hash);
     CacheEntry cached = cache.get(key);
@@ -60,7 +60,7 @@ final class TokenReviewAuthenticator {
     if (!permits.tryAcquire()) {
       throw new KubeletHttpException(503, "too many concurrent token reviews: try again");
     }
-    AuthenticatedUser caller;
+    KubeletRequestUser caller;
     try {
       caller = reviewToken(token);
     } finally {
@@ -73,7 +73,7 @@ final class TokenReviewAuthenticator {
     return caller;
   }
 
-  private AuthenticatedUser reviewToken(String token) {
+  private KubeletRequestUser reviewToken(String token) {
     Map<String, Object> review =
         Map.of(
             "apiVersion",
@@ -97,7 +97,7 @@ final class TokenReviewAuthenticator {
     JsonNode user = status.path("user");
     Map<String, List<String>> extra = new LinkedHashMap<>();
     user.path("extra").forEachEntry((name, values) -> extra.put(name, strings(values)));
-    return new AuthenticatedUser(
+    return new KubeletRequestUser(
         user.path("username").asString(""),
         user.path("uid").asString(""),
         strings(user.path("groups")),

@@ -24,7 +24,7 @@ public record KubeletSettings(
     ReservedResources reserved,
     ShutdownSettings shutdown,
     Optional<CredentialProviderPlugins.PluginPaths> credentialProviders,
-    NodeLimits limits,
+    PidLogImageLimits limits,
     Optional<String> resolvConf) {
   public static final KubeletSettings DEFAULT = of(new JsonObject());
 
@@ -35,7 +35,7 @@ public record KubeletSettings(
       ReservedResources reserved,
       ShutdownSettings shutdown,
       Optional<CredentialProviderPlugins.PluginPaths> credentialProviders,
-      NodeLimits limits) {
+      PidLogImageLimits limits) {
     this(staticPods, pressure, reserved, shutdown, credentialProviders, limits, Optional.empty());
   }
 
@@ -46,7 +46,7 @@ public record KubeletSettings(
       ReservedResources reserved,
       ShutdownSettings shutdown,
       Optional<CredentialProviderPlugins.PluginPaths> credentialProviders) {
-    this(staticPods, pressure, reserved, shutdown, credentialProviders, NodeLimits.DEFAULT);
+    this(staticPods, pressure, reserved, shutdown, credentialProviders, PidLogImageLimits.DEFAULT);
   }
 
   /**
@@ -61,7 +61,7 @@ public record KubeletSettings(
         ReservedResources.of(fields),
         ShutdownSettings.of(fields),
         Optional.empty(),
-        NodeLimits.of(fields),
+        PidLogImageLimits.of(fields),
         Optional.ofNullable(fields.remove("resolvConf")).map(Object::toString));
   }
 

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodStatusInputs;
-import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodAdmitHandler;
 import kontiki.node.kubelet.pod.PodKillRequest;
 import kontiki.node.kubelet.pod.PodWorkers;
@@ -74,7 +74,8 @@ public final class NodeShutdownManager implements PodAdmitHandler {
           await(
               () ->
                   pods.pods().stream()
-                      .allMatch(pod -> PodTypes.isStatic(pod) || PodPhase.hasTerminalPhase(pod)),
+                      .allMatch(pod ->
+                          StaticMirrorCriticalPods.isStatic(pod) || PodPhase.hasTerminalPhase(pod)),
               STATUS_REPORT_TIMEOUT);
       LOG.info("event=shutdown-done statusReported={}", reported);
     } catch (CriException failure) {

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.GoDuration;
 
@@ -78,9 +78,9 @@ public record ShutdownSettings(List<PriorityGroup> groups) {
     groups.forEach(group -> grouped.put(group, new ArrayList<>()));
     for (Pod pod : pods) {
       int priority =
-          PodTypes.isCritical(pod)
-              ? Math.max(CRITICAL_PRIORITY, PodTypes.priority(pod))
-              : PodTypes.priority(pod);
+          StaticMirrorCriticalPods.isCritical(pod)
+              ? Math.max(CRITICAL_PRIORITY, StaticMirrorCriticalPods.priority(pod))
+              : StaticMirrorCriticalPods.priority(pod);
       PriorityGroup podGroup =
           groups.reversed().stream()
               .filter(group -> group.priority <= priority)

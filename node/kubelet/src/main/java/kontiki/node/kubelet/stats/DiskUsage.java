@@ -5,9 +5,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.function.Predicate;
-import kontiki.node.kubelet.files.FileName;
 import kontiki.node.kubelet.files.FileStatus;
 import kontiki.node.kubelet.files.PathHandle;
+import kontiki.node.kubelet.files.RawFileNameBytes;
 import kontiki.node.kubelet.files.TreeWalker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +71,7 @@ record DiskUsage(long bytes, long inodes) {
     }
 
     @Override
-    public void visit(FileName name, PathHandle entry) throws StoppedException {
+    public void visit(RawFileNameBytes name, PathHandle entry) throws StoppedException {
       add(entry.status());
       if (!shouldContinue.test(new DiskUsage(bytes, inodes))) {
         throw new StoppedException();

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import kontiki.node.kubelet.files.DirectoryReader;
-import kontiki.node.kubelet.files.FileName;
 import kontiki.node.kubelet.files.FileStatus;
 import kontiki.node.kubelet.files.PathHandle;
+import kontiki.node.kubelet.files.RawFileNameBytes;
 import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.files.TreeWalker;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class AtomicWriter {
   private static final String HIDDEN = "..";
-  private static final FileName DATA = new FileName("..data");
-  private static final FileName NEXT_DATA = new FileName("..data_tmp");
+  private static final RawFileNameBytes DATA = new RawFileNameBytes("..data");
+  private static final RawFileNameBytes NEXT_DATA = new RawFileNameBytes("..data_tmp");
   private static final int DIRECTORY_MODE = 0755;
 
   /**
@@ -45,7 +45,7 @@ final class AtomicWriter {
   }
 
   private final PathHandle volume;
-  private final Map<List<FileName>, FileProjection> files = new LinkedHashMap<>();
+  private final Map<List<RawFileNameBytes>, FileProjection> files = new LinkedHashMap<>();
   private final int gid;
 
   private AtomicWriter(PathHandle volume, Map<String, FileProjection> files, @Nullable Long group)
@@ -53,9 +53,10 @@ final class AtomicWriter {
     this.volume = volume;
     this.gid = group == null ? volume.status().gid() : group.intValue();
     for (Map.Entry<String, FileProjection> file : files.entrySet()) {
-      List<FileName> path = FileName.of(file.getKey()).elements();
-      if (path.isEmpty() || isHidden(path.getFirst()) || path.contains(FileName.PARENT)) {
-        throw new IOException("the path \"" + FileName.of(file.getKey()) + "\" leaves its volume");
+      List<RawFileNameBytes> path = RawFileNameBytes.of(file.getKey()).elements();
+      if (path.isEmpty() || isHidden(path.getFirst()) || path.contains(RawFileNameBytes.PARENT)) {
+        throw new IOException(
+            "the path \"" + RawFileNameBytes.of(file.getKey()) + "\" leaves its volume");
       }
       this.files.put(path, file.getValue());
     }
@@ -79,10 +80,10 @@ final class AtomicWriter {
   }
 
   private void write() throws IOException {
-    FileName current = linkTarget(DATA);
+    RawFileNameBytes current = linkTarget(DATA);
     if (current == null || !isUpToDate(current)) {
       boolean replacesLink = current != null;
-      current = new FileName(HIDDEN + UUID.randomUUID());
+      current = new RawFileNameBytes(HIDDEN + UUID.randomUUID());
       create(current);
       TreeDeleter.delete(volume, NEXT_DATA);
       volume.createLink(NEXT_DATA, current);
@@ -94,9 +95,9 @@ final class AtomicWriter {
     updateVisibleLinks(current);
   }
 
-  private void create(FileName name) throws IOException {
+  private void create(RawFileNameBytes name) throws IOException {
     try (PathHandle data = volume.subdirectory(name, DIRECTORY_MODE, gid)) {
-      for (Map.Entry<List<FileName>, FileProjection> file : files.entrySet()) {
+      for (Map.Entry<List<RawFileNameBytes>, FileProjection> file : files.entrySet()) {
         create(data, file.getKey(), file.getValue());
       }
     } catch (IOException failure) {
@@ -105,11 +106,11 @@ final class AtomicWriter {
     }
   }
 
-  private void create(PathHandle data, List<FileName> path, FileProjection content)
+  private void create(PathHandle data, List<RawFileNameBytes> path, FileProjection content)
       throws IOException {
     PathHandle directory = data.duplicate();
     try {
-      for (FileName name : path.subList(0, path.size() - 1)) {
+      for (RawFileNameBytes name : path.subList(0, path.size() - 1)) {
         try (PathHandle parent = directory) {
           directory = parent.subdirectory(name, DIRECTORY_MODE, gid);
         }
@@ -132,15 +133,15 @@ final class AtomicWriter {
    * Adds and removes symlinks. Other visible entries are kept, because they are mount points of
    * other volumes.
    */
-  private void updateVisibleLinks(FileName current) throws IOException {
-    Set<FileName> missing = new HashSet<>();
+  private void updateVisibleLinks(RawFileNameBytes current) throws IOException {
+    Set<RawFileNameBytes> missing = new HashSet<>();
     files.keySet().forEach(path -> missing.add(path.getFirst()));
     try (DirectoryReader entries = new DirectoryReader(volume)) {
-      for (FileName name = entries.next(); name != null; name = entries.next()) {
+      for (RawFileNameBytes name = entries.next(); name != null; name = entries.next()) {
         if (name.equals(DATA) || name.equals(current)) {
           continue;
         }
-        FileName target = linkTarget(name);
+        RawFileNameBytes target = linkTarget(name);
         boolean wanted = missing.contains(name) && dataLinkTarget(name).equals(target);
         if (isHidden(name) || (target != null && !wanted)) {
           TreeDeleter.delete(volume, name);
@@ -149,32 +150,32 @@ final class AtomicWriter {
         }
       }
     }
-    for (FileName name : missing) {
+    for (RawFileNameBytes name : missing) {
       volume.createLink(name, dataLinkTarget(name));
     }
   }
 
-  private static FileName dataLinkTarget(FileName name) {
-    return new FileName(DATA.bytes() + "/" + name.bytes());
+  private static RawFileNameBytes dataLinkTarget(RawFileNameBytes name) {
+    return new RawFileNameBytes(DATA.bytes() + "/" + name.bytes());
   }
 
-  private static boolean isHidden(FileName name) {
+  private static boolean isHidden(RawFileNameBytes name) {
     return name.bytes().startsWith(HIDDEN);
   }
 
-  private @Nullable FileName linkTarget(FileName name) throws IOException {
+  private @Nullable RawFileNameBytes linkTarget(RawFileNameBytes name) throws IOException {
     try (PathHandle link = volume.child(name)) {
       return link != null && link.status().isLink() ? link.linkTarget() : null;
     }
   }
 
-  private boolean isUpToDate(FileName name) throws IOException {
+  private boolean isUpToDate(RawFileNameBytes name) throws IOException {
     try (PathHandle data = name.isEntry() && isHidden(name) ? volume.child(name) : null) {
       if (data == null || !data.status().isDirectory()) {
         return false;
       }
       long expected = 0;
-      for (Map.Entry<List<FileName>, FileProjection> file : files.entrySet()) {
+      for (Map.Entry<List<RawFileNameBytes>, FileProjection> file : files.entrySet()) {
         FileProjection content = file.getValue();
         if (!matches(data, file.getKey(), content)) {
           return false;
@@ -187,10 +188,10 @@ final class AtomicWriter {
     }
   }
 
-  private static boolean matches(PathHandle data, List<FileName> path, FileProjection content)
-      throws IOException {
+  private static boolean matches(
+      PathHandle data, List<RawFileNameBytes> path, FileProjection content) throws IOException {
     PathHandle entry = data.duplicate();
-    for (FileName name : path) {
+    for (RawFileNameBytes name : path) {
       try (PathHandle parent = entry) {
         entry = parent.status().isDirectory() ? parent.child(name) : null;
       }

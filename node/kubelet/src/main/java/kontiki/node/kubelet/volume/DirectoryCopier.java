@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import java.util.UUID;
-import kontiki.node.kubelet.files.FileName;
 import kontiki.node.kubelet.files.FileStatus;
 import kontiki.node.kubelet.files.PathHandle;
+import kontiki.node.kubelet.files.RawFileNameBytes;
 import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.files.TreeWalker;
 
@@ -49,7 +49,7 @@ final class DirectoryCopier implements TreeWalker.Visitor {
   }
 
   @Override
-  public void visit(FileName name, PathHandle entry) throws IOException {
+  public void visit(RawFileNameBytes name, PathHandle entry) throws IOException {
     FileStatus status = entry.status();
     if (status.isRegularFile()) {
       copyFile(name, entry);
@@ -84,7 +84,7 @@ final class DirectoryCopier implements TreeWalker.Visitor {
   }
 
   /** The JDK's copy would open a FIFO or device, and might wait forever. */
-  private void copyLinkOrNode(FileName name, PathHandle entry) throws IOException {
+  private void copyLinkOrNode(RawFileNameBytes name, PathHandle entry) throws IOException {
     FileStatus status = entry.status();
     if (status.isLink()) {
       target.createLink(name, entry.linkTarget());
@@ -100,7 +100,7 @@ final class DirectoryCopier implements TreeWalker.Visitor {
     }
   }
 
-  private void copyFile(FileName name, PathHandle file) throws IOException {
+  private void copyFile(RawFileNameBytes name, PathHandle file) throws IOException {
     FileStatus status = file.status();
     Path copy = target.entry(name);
     Path firstCopy = hardLinks.resolve(Long.toString(status.inode()));

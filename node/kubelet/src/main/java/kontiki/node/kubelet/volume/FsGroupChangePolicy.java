@@ -23,8 +23,8 @@ enum FsGroupChangePolicy {
 
   /** Changes the volume's group according to this policy. Does nothing if the group is null. */
   void apply(Path volume, @Nullable Long group) throws IOException {
-    if (group != null && (this == ALWAYS || !VolumeOwnership.isOwnedByGroup(volume, group))) {
-      VolumeOwnership.setGroupRecursively(volume.toRealPath(), group);
+    if (group != null && (this == ALWAYS || !FileModeAndGroup.isOwnedByGroup(volume, group))) {
+      FileModeAndGroup.setGroupRecursively(volume.toRealPath(), group);
     }
   }
 }

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import kontiki.node.cri.ImageMount;
-import kontiki.node.kubelet.files.FileName;
 import kontiki.node.kubelet.files.MountTable;
+import kontiki.node.kubelet.files.RawFileNameBytes;
 import org.jspecify.annotations.Nullable;
 
 /** Calls mount(2) and umount2(2) through the C library. Thread-safe. */
@@ -114,13 +114,14 @@ public final class LinuxMounter implements Mounter {
   public boolean isMounted(Path target) throws IOException {
     // Does not access the mount point itself, which may belong to an unresponsive server.
     Path parent = Objects.requireNonNull(target.getParent());
-    return mountPoints().contains(FileName.of(realPath(parent).resolve(target.getFileName())));
+    return mountPoints()
+        .contains(RawFileNameBytes.of(realPath(parent).resolve(target.getFileName())));
   }
 
   @Override
   public void makeShared(Path unresolved) throws IOException {
     Path directory = realPath(unresolved);
-    FileName name = FileName.of(directory);
+    RawFileNameBytes name = RawFileNameBytes.of(directory);
     List<MountTable.Entry> all = MountTable.read(MountTable.SELF_MOUNTINFO);
     boolean shared = MountTable.containing(all, name).filter(MountTable.Entry::shared).isPresent();
     if (!shared && all.stream().noneMatch(entry -> entry.point().isIn(name))) {
@@ -158,13 +159,13 @@ public final class LinuxMounter implements Mounter {
 
   @Override
   public void unmountBelow(Path unresolved) throws IOException {
-    FileName directory = FileName.of(realPath(unresolved));
-    List<FileName> points =
+    RawFileNameBytes directory = RawFileNameBytes.of(realPath(unresolved));
+    List<RawFileNameBytes> points =
         mountPoints().stream()
             .filter(point -> point.isIn(directory))
-            .sorted(Comparator.comparing(FileName::bytes).reversed())
+            .sorted(Comparator.comparing(RawFileNameBytes::bytes).reversed())
             .toList();
-    for (FileName point : points) {
+    for (RawFileNameBytes point : points) {
       try (Arena arena = Arena.ofConfined()) {
         MemorySegment state = arena.allocate(STATE);
         MemorySegment path = arena.allocateFrom(point.bytes(), StandardCharsets.ISO_8859_1);
@@ -184,7 +185,7 @@ public final class LinuxMounter implements Mounter {
     return Files.exists(unresolved) ? unresolved.toRealPath() : unresolved;
   }
 
-  private static List<FileName> mountPoints() throws IOException {
+  private static List<RawFileNameBytes> mountPoints() throws IOException {
     return MountTable.read(MountTable.SELF_MOUNTINFO).stream()
         .map(MountTable.Entry::point)
         .toList();

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import kontiki.node.kubelet.files.FileName;
+import kontiki.node.kubelet.files.RawFileNameBytes;
 
 /**
  * The arguments of mount.nfs, validated so that no field can be interpreted as another.
@@ -55,6 +55,7 @@ record NfsExport(String source, List<String> options) {
   }
 
   private static IOException invalid(String field, String value, String expected) {
-    return new IOException("%s \"%s\" must be %s".formatted(field, FileName.of(value), expected));
+    return new IOException(
+        "%s \"%s\" must be %s".formatted(field, RawFileNameBytes.of(value), expected));
   }
 }

@@ -76,7 +76,7 @@ public final class NodeDiskDriver implements CsiNodeService {
         staging -> {
           Files.createDirectory(staging);
           ProjectQuotas.assignProject(staging, handle);
-          VolumeOwnership.mode(staging, Integer.parseInt(mode, 8));
+          FileModeAndGroup.mode(staging, Integer.parseInt(mode, 8));
         });
   }
 

@@ -8,10 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import kontiki.node.kubelet.runtime.ApiObjectLookup;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
-import kontiki.node.kubelet.runtime.MemoryBudget;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.runtime.PodSetupHeapLimiter;
 import kontiki.node.kubelet.volume.AtomicWriter.FileProjection;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ final class ObjectVolumeWriter {
 
   private final PodPaths paths;
   private final Mounter mounts;
-  private final ApiObjectLookup objects;
+  private final KubeletApiObjectLookup objects;
   private final Pod pod;
   private final DownwardApiResolver fields;
   private long podBytes;
@@ -33,7 +33,7 @@ final class ObjectVolumeWriter {
   ObjectVolumeWriter(
       PodPaths paths,
       Mounter mounts,
-      ApiObjectLookup objects,
+      KubeletApiObjectLookup objects,
       Pod pod,
       DownwardApiResolver fields) {
     this.paths = paths;
@@ -58,7 +58,7 @@ final class ObjectVolumeWriter {
     }
     try {
       return Optional.of(
-          MemoryBudget.run(
+          PodSetupHeapLimiter.run(
               pod.getMetadata().getNamespace(),
               "the volume",
               budget -> write(volume, directory.get(), group, budget)));
@@ -67,7 +67,8 @@ final class ObjectVolumeWriter {
     }
   }
 
-  private Path write(Volume volume, Path directory, @Nullable Long group, MemoryBudget budget) {
+  private Path write(
+      Volume volume, Path directory, @Nullable Long group, PodSetupHeapLimiter budget) {
     Map<String, FileProjection> files =
         new VolumePayloadBuilder(objects, pod, fields, budget).build(volume);
     podBytes += budget.used();

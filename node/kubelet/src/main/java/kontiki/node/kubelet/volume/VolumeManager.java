@@ -25,11 +25,11 @@ import kontiki.node.kubelet.csi.CsiVolumeManager;
 import kontiki.node.kubelet.csi.CsiVolumeSpec;
 import kontiki.node.kubelet.csi.KubeletRootDir;
 import kontiki.node.kubelet.files.TreeDeleter;
-import kontiki.node.kubelet.runtime.ApiObjectLookup;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
+import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator;
 import kontiki.node.kubelet.runtime.PodPaths;
-import kontiki.node.kubelet.runtime.PodResources;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.volume.Claims;
@@ -50,7 +50,7 @@ public final class VolumeManager {
       Set.of("capacity", "claimRef", "nodeAffinity");
 
   private final PodPaths paths;
-  private final ApiObjectLookup objects;
+  private final KubeletApiObjectLookup objects;
   private final Mounter mounts;
   private final CsiVolumeManager drivers;
   private final ImageVolumes images;
@@ -59,7 +59,7 @@ public final class VolumeManager {
 
   public VolumeManager(
       PodPaths paths,
-      ApiObjectLookup objects,
+      KubeletApiObjectLookup objects,
       Mounter mounts,
       CsiVolumeManager drivers,
       ImageVolumes images) {
@@ -293,7 +293,7 @@ public final class VolumeManager {
     }
     if (created) {
       // Writable by any container user.
-      VolumeOwnership.mode(directory, 0777);
+      FileModeAndGroup.mode(directory, 0777);
       FsGroupChangePolicy.ALWAYS.apply(directory, fsGroup(pod));
     }
   }
@@ -310,7 +310,8 @@ public final class VolumeManager {
     Quantity own = source.getSizeLimit();
     return Stream.of(
             own == null ? 0L : DownwardApiResolver.amount(own).longValue(),
-            Objects.requireNonNullElse(PodResources.ofPod(pod.getSpec()).memoryBytes(), 0L),
+            Objects.requireNonNullElse(
+                PodCgroupResourceCalculator.ofPod(pod.getSpec()).memoryBytes(), 0L),
             Long.parseLong(node))
         .filter(bytes -> bytes > 0)
         .min(Long::compare)

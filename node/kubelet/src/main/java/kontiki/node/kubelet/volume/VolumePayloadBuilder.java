@@ -17,10 +17,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import kontiki.node.kubelet.plan.PodSpecContainers;
-import kontiki.node.kubelet.runtime.ApiObjectLookup;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
-import kontiki.node.kubelet.runtime.MemoryBudget;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
+import kontiki.node.kubelet.runtime.PodSetupHeapLimiter;
 import kontiki.node.kubelet.volume.AtomicWriter.FileProjection;
 import org.jspecify.annotations.Nullable;
 
@@ -32,15 +32,18 @@ final class VolumePayloadBuilder {
   /** The cost of each file and directory besides its content. */
   private static final int ENTRY_BYTES = 1024;
 
-  private final ApiObjectLookup objects;
+  private final KubeletApiObjectLookup objects;
   private final Pod pod;
   private final DownwardApiResolver fields;
-  private final MemoryBudget budget;
+  private final PodSetupHeapLimiter budget;
   private final Map<String, FileProjection> files = new LinkedHashMap<>();
 
   /** Creates a builder for one volume. */
   VolumePayloadBuilder(
-      ApiObjectLookup objects, Pod pod, DownwardApiResolver fields, MemoryBudget budget) {
+      KubeletApiObjectLookup objects,
+      Pod pod,
+      DownwardApiResolver fields,
+      PodSetupHeapLimiter budget) {
     this.objects = objects;
     this.pod = pod;
     this.fields = fields;
@@ -102,10 +105,10 @@ final class VolumePayloadBuilder {
    * one user.
    */
   private void token(ServiceAccountTokenProjection projection, int mode) {
-    budget.charge(MemoryBudget.LOOKUP_BYTES);
+    budget.charge(PodSetupHeapLimiter.LOOKUP_BYTES);
     String token =
         objects.serviceAccountToken(
-            new ApiObjectLookup.PodRef(
+            new KubeletApiObjectLookup.PodRef(
                 pod.getMetadata().getNamespace(),
                 pod.getMetadata().getName(),
                 pod.getMetadata().getUid()),
@@ -138,7 +141,7 @@ final class VolumePayloadBuilder {
 
   private void configMap(
       String name, @Nullable List<KeyToPath> items, @Nullable Boolean optional, int mode) {
-    budget.charge(MemoryBudget.LOOKUP_BYTES);
+    budget.charge(PodSetupHeapLimiter.LOOKUP_BYTES);
     objects
         .configMap(pod.getMetadata().getNamespace(), name)
         .ifPresentOrElse(
@@ -153,7 +156,7 @@ final class VolumePayloadBuilder {
 
   private void secret(
       String name, @Nullable List<KeyToPath> items, @Nullable Boolean optional, int mode) {
-    budget.charge(MemoryBudget.LOOKUP_BYTES);
+    budget.charge(PodSetupHeapLimiter.LOOKUP_BYTES);
     objects
         .secret(pod.getMetadata().getNamespace(), name)
         .ifPresentOrElse(

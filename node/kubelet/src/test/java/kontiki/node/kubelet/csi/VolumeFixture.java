@@ -25,7 +25,7 @@ import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.csi.pb.NodeServiceCapability.RPC.Type;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.pod.CachingClusterObjects;
+import kontiki.node.kubelet.pod.KubeletApiObjectCache;
 import kontiki.node.kubelet.pod.PodCheckpointStore;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
 import kontiki.node.kubelet.runtime.PodPaths;
@@ -60,7 +60,7 @@ public final class VolumeFixture implements AutoCloseable {
     this.directory = directory;
     Node node = client.resource(Node.class).create(read("{'metadata':{'name':'n1'}}", Node.class));
     var objects =
-        new CachingClusterObjects(
+        new KubeletApiObjectCache(
             client,
             Informer.of(client.resource(Service.class)),
             new PodCheckpointStore(directory.resolve("told"), new NoOpMounts()),

@@ -15,8 +15,9 @@ public final class DeepTree {
     PathHandle directory = PathHandle.of(root);
     for (int i = 0; i < levels; i++) {
       try (PathHandle parent = directory) {
-        Files.write(parent.entry(FileName.of("f")), new byte[1]);
-        directory = parent.subdirectory(FileName.of("d".repeat(200)), 0755, parent.status().gid());
+        Files.write(parent.entry(RawFileNameBytes.of("f")), new byte[1]);
+        directory =
+            parent.subdirectory(RawFileNameBytes.of("d".repeat(200)), 0755, parent.status().gid());
       }
     }
     directory.close();

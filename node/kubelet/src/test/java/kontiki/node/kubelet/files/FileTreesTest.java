@@ -74,12 +74,12 @@ class FileTreesTest {
   @Test
   void handlesLinksFifosAndNonUtf8Names() throws IOException {
     try (PathHandle root = PathHandle.of(volume)) {
-      root.createLink(new FileName("link\377"), FileName.of(outside));
-      root.createNode(FileName.of("fifo"), 0010600, 0);
+      root.createLink(new RawFileNameBytes("link\377"), RawFileNameBytes.of(outside));
+      root.createNode(RawFileNameBytes.of("fifo"), 0010600, 0);
       try (PathHandle odd =
-              root.subdirectory(new FileName("\376?%41+ \n"), 0700, root.status().gid());
-          PathHandle fifo = root.child(FileName.of("fifo"))) {
-        odd.createFile(FileName.of("\u00e9")).close();
+              root.subdirectory(new RawFileNameBytes("\376?%41+ \n"), 0700, root.status().gid());
+          PathHandle fifo = root.child(RawFileNameBytes.of("fifo"))) {
+        odd.createFile(RawFileNameBytes.of("\u00e9")).close();
         assertThatThrownBy(() -> fifo.readLast(1)).hasMessage("not a regular file");
       }
     }
@@ -100,8 +100,8 @@ class FileTreesTest {
           root,
           new TreeWalker.Visitor() {
             @Override
-            public void visit(FileName name, PathHandle entry) throws IOException {
-              if (name.equals(FileName.of("trigger")) && Files.exists(deep)) {
+            public void visit(RawFileNameBytes name, PathHandle entry) throws IOException {
+              if (name.equals(RawFileNameBytes.of("trigger")) && Files.exists(deep)) {
                 Files.move(deep, volume.resolve("moved"));
               }
             }
@@ -157,9 +157,10 @@ class FileTreesTest {
     Files.writeString(
         Files.createDirectories(volume.resolve("a/b")).resolveSibling("file"), "inside");
     try (PathHandle root = PathHandle.of(volume)) {
-      root.createLink(FileName.of("relative"), FileName.of("a//b/../"));
+      root.createLink(RawFileNameBytes.of("relative"), RawFileNameBytes.of("a//b/../"));
       root.createLink(
-          FileName.of("absolute"), FileName.of(volume.toRealPath().resolve("relative")));
+          RawFileNameBytes.of("absolute"),
+          RawFileNameBytes.of(volume.toRealPath().resolve("relative")));
     }
     try (PathHandle file =
         ConfinedPath.open(volume, "absolute/file", ConfinedPath.IfMissing.RETURN_NULL)) {

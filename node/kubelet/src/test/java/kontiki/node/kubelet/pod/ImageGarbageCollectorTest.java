@@ -15,7 +15,7 @@ import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.kubelet.settings.KubeletSettings;
-import kontiki.node.kubelet.settings.NodeLimits;
+import kontiki.node.kubelet.settings.PidLogImageLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
@@ -34,9 +34,11 @@ class ImageGarbageCollectorTest {
 
   @Test
   void freesDiskDownToLowThreshold() {
-    assertThat(ImageGarbageCollector.bytesToFree(NodeLimits.DEFAULT, 1000, 151)).isZero();
-    assertThat(ImageGarbageCollector.bytesToFree(NodeLimits.DEFAULT, 1000, 150)).isEqualTo(50);
-    assertThat(ImageGarbageCollector.bytesToFree(NodeLimits.DEFAULT, 1000, 0)).isEqualTo(200);
+    assertThat(ImageGarbageCollector.bytesToFree(PidLogImageLimits.DEFAULT, 1000, 151)).isZero();
+    assertThat(ImageGarbageCollector.bytesToFree(PidLogImageLimits.DEFAULT, 1000, 150))
+        .isEqualTo(50);
+    assertThat(ImageGarbageCollector.bytesToFree(PidLogImageLimits.DEFAULT, 1000, 0))
+        .isEqualTo(200);
   }
 
   @Test
@@ -60,13 +62,13 @@ class ImageGarbageCollectorTest {
         .containsExactly("older", "old");
   }
 
-  private static NodeLimits limits(Object... fields) {
+  private static PidLogImageLimits limits(Object... fields) {
     return KubeletSettings.of(JsonObject.of(fields)).limits();
   }
 
   @Test
   void thresholdsAreConfigurable() {
-    NodeLimits early =
+    PidLogImageLimits early =
         limits("imageGCHighThresholdPercent", 50L, "imageGCLowThresholdPercent", 20L);
     assertThat(ImageGarbageCollector.bytesToFree(early, 1000, 500)).isEqualTo(300);
     assertThat(

@@ -24,7 +24,7 @@ import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.RuntimeCallRecorder;
-import kontiki.node.kubelet.plan.PodTypes;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.AfterAll;
@@ -272,7 +272,7 @@ class PodLifecycleTest {
 
     Pod pod = kubelet.await("pretender", "ready", KubeletUnderTest::ready);
 
-    assertThat(PodTypes.isCritical(pod)).isFalse();
+    assertThat(StaticMirrorCriticalPods.isCritical(pod)).isFalse();
   }
 
   @Test

@@ -15,7 +15,7 @@ import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.node.kubelet.settings.KubeletSettings;
-import kontiki.node.kubelet.settings.NodeLimits;
+import kontiki.node.kubelet.settings.PidLogImageLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
@@ -53,7 +53,7 @@ class PodLimitsTest {
             .setImage(ImageSpec.newBuilder().setImage("i"))
             .build();
     runtime.startContainer(runtime.createContainer(runtime.runPodSandbox(pod, ""), container, pod));
-    NodeLimits limits =
+    PidLogImageLimits limits =
         KubeletSettings.of(JsonObject.of("containerLogMaxSize", "4", "containerLogMaxFiles", 3L))
             .limits();
 

@@ -23,7 +23,7 @@ import kontiki.node.cri.pb.LinuxContainerSecurityContext;
 import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.plan.PodSizeLimits;
+import kontiki.node.kubelet.plan.KubeletPodSpecLimits;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.ListOptions;
@@ -155,12 +155,15 @@ class PodRestrictionsTest {
   @Test
   void rejectsPodWithTooManyContainersOrAnnotations() {
     List<Container> containers =
-        IntStream.rangeClosed(0, PodSizeLimits.MAX_CONTAINERS)
+        IntStream.rangeClosed(0, KubeletPodSpecLimits.MAX_CONTAINERS)
             .mapToObj(i -> FakeNode.container().withName("c" + i).build())
             .toList();
     kubelet.create("crowd", new PodSpecBuilder().withContainers(containers).build());
     create(
-        "notes", Map.of("io.example/a", "x".repeat(PodSizeLimits.MAX_METADATA_BYTES)), null, null);
+        "notes",
+        Map.of("io.example/a", "x".repeat(KubeletPodSpecLimits.MAX_METADATA_BYTES)),
+        null,
+        null);
 
     awaitWarning("crowd", "101 containers");
     awaitWarning("notes", "bytes of labels, annotations");
@@ -193,14 +196,14 @@ class PodRestrictionsTest {
 
     addEphemeral(
         "inspected",
-        IntStream.rangeClosed(0, PodSizeLimits.MAX_EPHEMERAL_CONTAINERS)
+        IntStream.rangeClosed(0, KubeletPodSpecLimits.MAX_EPHEMERAL_CONTAINERS)
             .mapToObj(i -> "e" + i)
             .toList());
 
     awaitWarning("inspected", "Only the first 32 ephemeral containers");
     kubelet.await(
         "inspected", "reported", pod -> !pod.getStatus().getEphemeralContainerStatuses().isEmpty());
-    assertThat(created("inspected")).hasSize(1 + PodSizeLimits.MAX_EPHEMERAL_CONTAINERS);
+    assertThat(created("inspected")).hasSize(1 + KubeletPodSpecLimits.MAX_EPHEMERAL_CONTAINERS);
   }
 
   @Test

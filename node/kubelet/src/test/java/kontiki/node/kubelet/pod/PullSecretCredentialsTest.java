@@ -46,7 +46,7 @@ class PullSecretCredentialsTest {
 
   private PullSecretCredentials secrets() {
     return new PullSecretCredentials(
-        new CachingClusterObjects(
+        new KubeletApiObjectCache(
             client,
             Informer.of(client.resource(Service.class)),
             new PodCheckpointStore(directory, new NoOpMounts()),

@@ -51,12 +51,12 @@ class PvcVolumesTest {
       client.resource(PersistentVolumeClaim.class).inNamespace("default");
   @TempDir private Path directory;
   private final SymlinkMounts mounts = new SymlinkMounts();
-  private CachingClusterObjects objects;
+  private KubeletApiObjectCache objects;
 
   @BeforeEach
   void setUp() {
     objects =
-        new CachingClusterObjects(
+        new KubeletApiObjectCache(
             client,
             Informer.of(client.resource(Service.class)),
             new PodCheckpointStore(directory.resolve("told"), new NoOpMounts()),

@@ -47,7 +47,7 @@ class PodProbeManagerTest {
   private final Queue<PodProbeManager.ProbeEvent> events = new ConcurrentLinkedQueue<>();
   private final PodProbeManager probes =
       new PodProbeManager(
-          new HandlerRunner(calls.runtime()),
+          new ProbeAndHookRunner(calls.runtime()),
           () -> {},
           events::add,
           new ProbeMetrics(),

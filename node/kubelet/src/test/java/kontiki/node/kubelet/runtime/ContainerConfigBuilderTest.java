@@ -23,7 +23,7 @@ import kontiki.node.cri.pb.ContainerConfig;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.Mount;
 import kontiki.node.cri.pb.SecurityProfile;
-import kontiki.node.kubelet.pod.CachingClusterObjects;
+import kontiki.node.kubelet.pod.KubeletApiObjectCache;
 import kontiki.node.kubelet.pod.PodCheckpointStore;
 import kontiki.node.kubelet.volume.NoOpMounts;
 import kontiki.node.kubelet.volume.SubPathMounter;
@@ -148,7 +148,7 @@ class ContainerConfigBuilderTest {
     }
     PodCheckpointStore reported =
         new PodCheckpointStore(directory.resolve("told"), new NoOpMounts());
-    CachingClusterObjects objects = new CachingClusterObjects(client, services, reported, clock);
+    KubeletApiObjectCache objects = new KubeletApiObjectCache(client, services, reported, clock);
     PodPaths paths = new PodPaths(directory, directory.resolve("logs"));
     Pod pod =
         new PodBuilder()

@@ -22,7 +22,7 @@ import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.Mount;
 import kontiki.node.kubelet.KubeletConfig;
-import kontiki.node.kubelet.pod.CachingClusterObjects;
+import kontiki.node.kubelet.pod.KubeletApiObjectCache;
 import kontiki.node.kubelet.pod.PodCheckpointStore;
 import kontiki.node.kubelet.volume.NoOpMounts;
 import kontiki.node.kubelet.volume.SubPathMounter;
@@ -87,7 +87,7 @@ class ContainerInputsTest {
     }
     return new ContainerConfigBuilder(
             new PodPaths(directory, directory.resolve("logs")),
-            new CachingClusterObjects(
+            new KubeletApiObjectCache(
                 client,
                 services,
                 new PodCheckpointStore(directory.resolve("told"), new NoOpMounts()),

@@ -144,14 +144,17 @@ class ContainerLogStreamerTest {
 
   @Test
   void oneNamespaceCannotExhaustLogRequests() {
-    StreamLimiter requests = new StreamLimiter();
-    IntStream.range(0, StreamLimiter.MAX_PER_NAMESPACE).forEach(_ -> requests.acquire("a"));
+    KubeletStreamingLimiter requests = new KubeletStreamingLimiter();
+    IntStream.range(0, KubeletStreamingLimiter.MAX_PER_NAMESPACE)
+        .forEach(_ -> requests.acquire("a"));
     assertThatThrownBy(() -> requests.acquire("a")).hasMessageContaining("too many concurrent");
-    IntStream.range(StreamLimiter.MAX_PER_NAMESPACE, StreamLimiter.MAX_PER_NODE)
+    IntStream.range(KubeletStreamingLimiter.MAX_PER_NAMESPACE, KubeletStreamingLimiter.MAX_PER_NODE)
         .forEach(i -> requests.acquire("n" + i));
-    IntStream.range(0, StreamLimiter.RESERVED_PER_NAMESPACE).forEach(_ -> requests.acquire("b"));
+    IntStream.range(0, KubeletStreamingLimiter.RESERVED_PER_NAMESPACE)
+        .forEach(_ -> requests.acquire("b"));
     assertThatThrownBy(() -> requests.acquire("b")).hasMessageContaining("too many concurrent");
-    IntStream.range(0, StreamLimiter.RESERVED_PER_NAMESPACE).forEach(_ -> requests.release("b"));
+    IntStream.range(0, KubeletStreamingLimiter.RESERVED_PER_NAMESPACE)
+        .forEach(_ -> requests.release("b"));
     requests.release("a");
     requests.acquire("a");
   }

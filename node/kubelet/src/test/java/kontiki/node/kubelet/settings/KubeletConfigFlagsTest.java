@@ -84,7 +84,7 @@ class KubeletConfigFlagsTest {
   @Test
   void flagOverridesMatchingField() throws IOException {
     JsonObject fields = flags("--config=" + file, "--config-dir=" + directory).loadFiles();
-    SettingResolver choice = new SettingResolver("--cluster-dns"::equals, fields);
+    KubeletSettingResolver choice = new KubeletSettingResolver("--cluster-dns"::equals, fields);
     assertThat(choice.text("--cluster-domain", "cluster.local", "clusterDomain"))
         .isEqualTo("one.local");
     assertThat(choice.texts("--cluster-dns", List.of("1.1.1.1"), "clusterDNS"))
@@ -112,10 +112,10 @@ class KubeletConfigFlagsTest {
   @Test
   void readsLimitsFromDefaultsFieldsAndFlags() throws IOException {
     assertThat(read().limits())
-        .isEqualTo(new NodeLimits(-1, 10 << 20, 5, 85, 80, Duration.ofMinutes(2)));
+        .isEqualTo(new PidLogImageLimits(-1, 10 << 20, 5, 85, 80, Duration.ofMinutes(2)));
     Files.writeString(file, HEAD + "podPidsLimit: 7\nimageMinimumGCAge: 0s\n");
     assertThat(read("--config=" + file).limits())
-        .isEqualTo(new NodeLimits(7, 10 << 20, 5, 85, 80, Duration.ofMinutes(2)));
+        .isEqualTo(new PidLogImageLimits(7, 10 << 20, 5, 85, 80, Duration.ofMinutes(2)));
     KubeletSettings output =
         read(
             "--pod-max-pids=9",
@@ -124,7 +124,8 @@ class KubeletConfigFlagsTest {
             "--image-gc-high-threshold=60",
             "--image-gc-low-threshold=40",
             "--minimum-image-ttl-duration=1h");
-    assertThat(output.limits()).isEqualTo(new NodeLimits(9, 1024, 2, 60, 40, Duration.ofHours(1)));
+    assertThat(output.limits())
+        .isEqualTo(new PidLogImageLimits(9, 1024, 2, 60, 40, Duration.ofHours(1)));
   }
 
   @ParameterizedTest

@@ -57,7 +57,7 @@ class BuiltInVolumesTest {
   void restoresModeAndLimitAfterReboot() throws IOException {
     Pod pod = inMemory("1Mi", null);
     Path place = node.prepare(pod);
-    VolumeOwnership.mode(place, 0750);
+    FileModeAndGroup.mode(place, 0750);
     assertThat(ownership(node.prepare(pod))).as("the value set by the pod").isEqualTo("0:7 750");
     new LinuxMounter().unmountBelow(place);
     assertThat(ownership(node.prepare(pod))).isEqualTo("0:7 2777");

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import kontiki.node.kubelet.runtime.CgroupManager;
-import kontiki.node.kubelet.runtime.PodResources.PodLimits;
+import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
 
 /**
  * The cgroups of a cluster's pods in every hierarchy: cgroup v1, cgroup v2, and the {@code unified}

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
-import kontiki.node.kubelet.files.FileName;
 import kontiki.node.kubelet.files.MountTable;
+import kontiki.node.kubelet.files.RawFileNameBytes;
 import kontiki.node.proxy.program.CommandRunner;
 
 /** Lists and detaches this host's mounts, using proc_pid_mountinfo(5). */
@@ -17,11 +17,11 @@ public final class HostMounts {
 
   /** Returns the mount points at or below a directory, deepest first. */
   public static List<String> below(Path path) throws IOException {
-    FileName directory = FileName.of(realPath(path));
+    RawFileNameBytes directory = RawFileNameBytes.of(realPath(path));
     return MountTable.read(MountTable.SELF_MOUNTINFO).stream()
         .map(MountTable.Entry::point)
         .filter(point -> point.isIn(directory))
-        .map(FileName::text)
+        .map(RawFileNameBytes::text)
         .sorted(Comparator.reverseOrder())
         .toList();
   }

@@ -9,8 +9,8 @@ import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /** Distinguishes expected operational failures from those that indicate a bug. */
-final class UnexpectedErrors {
-  private UnexpectedErrors() {}
+final class KubeletErrorClassifier {
+  private KubeletErrorClassifier() {}
 
   /**
    * Returns the failure if it is unexpected and its stack trace should be logged, otherwise null.

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Identifies static, mirror and critical pods. */
-public final class PodTypes {
+public final class StaticMirrorCriticalPods {
   /** The annotation that names a pod's source. */
   public static final String SOURCE_ANNOTATION = "kubernetes.io/config.source";
 
@@ -18,7 +18,7 @@ public final class PodTypes {
   /** The priority of {@code system-cluster-critical}, the lowest that counts as critical. */
   private static final int SYSTEM_CRITICAL_PRIORITY = 2_000_000_000;
 
-  private PodTypes() {}
+  private StaticMirrorCriticalPods() {}
 
   /**
    * Returns whether the pod is a static pod. Any user can set the annotation, but a pod from the

@@ -7,7 +7,7 @@ import java.util.Map;
  * Limits concurrent logs, exec, attach and port-forward requests, each of which holds buffers for a
  * slow reader. Thread-safe.
  */
-final class StreamLimiter {
+final class KubeletStreamingLimiter {
   /** Enough for a log collector that follows 110 pods with a sidecar each. */
   static final int MAX_PER_NAMESPACE = 256;
 

@@ -16,7 +16,7 @@ import kontiki.node.cri.pb.LinuxContainerResources;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class PodResourcesTest {
+class PodCgroupResourceCalculatorTest {
   private static final long MIB = 1 << 20;
 
   private static final ContainerConfigBuilder.NodeInfo NODE =
@@ -50,20 +50,20 @@ class PodResourcesTest {
   void hugeQuantitiesDoNotOverflow() {
     PodSpec huge = pod(amounts("9e18", "9e18"), amounts("9223372036854775807", "1e30"));
 
-    assertThat(PodResources.ofPod(huge))
-        .isEqualTo(new PodResources.PodLimits(262_144, 100_000_000_000L, 1L << 50));
-    assertThat(PodResources.oomScore(huge, FREE, 1000 * MIB)).isEqualTo(3);
+    assertThat(PodCgroupResourceCalculator.ofPod(huge))
+        .isEqualTo(new PodCgroupResourceCalculator.PodLimits(262_144, 100_000_000_000L, 1L << 50));
+    assertThat(PodCgroupResourceCalculator.oomScore(huge, FREE, 1000 * MIB)).isEqualTo(3);
   }
 
   @Test
   void zeroLimitMeansUnlimitedAndOverheadIsAdded() {
-    assertThat(PodResources.ofPod(pod(Map.of(), amounts("0", "0"))))
-        .isEqualTo(new PodResources.PodLimits(2, null, null));
+    assertThat(PodCgroupResourceCalculator.ofPod(pod(Map.of(), amounts("0", "0"))))
+        .isEqualTo(new PodCgroupResourceCalculator.PodLimits(2, null, null));
 
     PodSpec sandboxed = pod(amounts("1", "100Mi"), amounts("1", "100Mi"));
     sandboxed.setOverhead(amounts("500m", "20Mi"));
-    assertThat(PodResources.ofPod(sandboxed))
-        .isEqualTo(new PodResources.PodLimits(1536, 150_000L, 120 * MIB));
+    assertThat(PodCgroupResourceCalculator.ofPod(sandboxed))
+        .isEqualTo(new PodCgroupResourceCalculator.PodLimits(1536, 150_000L, 120 * MIB));
   }
 
   @Test
@@ -72,7 +72,7 @@ class PodResourcesTest {
     Files.createFile(Files.createDirectory(root.resolve("pod")).resolve("cpu.max"));
     CgroupManager cgroups = new CgroupManager(root);
 
-    assertThat(PodResources.limitedByPod(pod(Map.of(), amounts("1", "1Gi"))))
+    assertThat(PodCgroupResourceCalculator.limitedByPod(pod(Map.of(), amounts("1", "1Gi"))))
         .containsExactly("cpu", "memory");
     cgroups.requireController("/pod", "cpu");
     assertThatThrownBy(() -> cgroups.requireController("/pod", "memory"))
@@ -82,28 +82,31 @@ class PodResourcesTest {
   @Test
   void podLevelResourcesOverrideContainerSum() {
     PodSpec equal = pod(amounts("1000m", "1Gi"), amounts("1", "1024Mi"));
-    assertThat(PodResources.qos(equal)).isEqualTo(PodResources.Qos.GUARANTEED);
-    assertThat(PodResources.ofPod(equal))
-        .isEqualTo(new PodResources.PodLimits(1024, 100_000L, 1024 * MIB));
+    assertThat(PodCgroupResourceCalculator.qos(equal))
+        .isEqualTo(PodCgroupResourceCalculator.Qos.GUARANTEED);
+    assertThat(PodCgroupResourceCalculator.ofPod(equal))
+        .isEqualTo(new PodCgroupResourceCalculator.PodLimits(1024, 100_000L, 1024 * MIB));
 
     PodSpec burst = pod(amounts("500m", "300Mi"), amounts("1", "1Gi"));
-    assertThat(PodResources.qos(burst)).isEqualTo(PodResources.Qos.BURSTABLE);
-    assertThat(PodResources.ofPod(burst).cpuShares()).isEqualTo(512);
+    assertThat(PodCgroupResourceCalculator.qos(burst))
+        .isEqualTo(PodCgroupResourceCalculator.Qos.BURSTABLE);
+    assertThat(PodCgroupResourceCalculator.ofPod(burst).cpuShares()).isEqualTo(512);
 
     PodSpec nothing = pod(Map.of(), Map.of());
-    assertThat(PodResources.ofPod(nothing)).isEqualTo(new PodResources.PodLimits(2, null, null));
+    assertThat(PodCgroupResourceCalculator.ofPod(nothing))
+        .isEqualTo(new PodCgroupResourceCalculator.PodLimits(2, null, null));
   }
 
   @Test
   void containerWithoutLimitInheritsPodLimit() {
     PodSpec spec = pod(amounts("500m", "300Mi"), amounts("1", "1Gi"));
-    LinuxContainerResources free = PodResources.of(spec, FREE, NODE);
+    LinuxContainerResources free = PodCgroupResourceCalculator.of(spec, FREE, NODE);
     assertThat(free.getMemoryLimitInBytes()).isEqualTo(1024 * MIB);
     assertThat(free.getCpuQuota()).isEqualTo(100_000);
     assertThat(free.getOomScoreAdj())
         .as("half of the 200 Mi that no container requests")
         .isEqualTo(900);
-    LinuxContainerResources modest = PodResources.of(spec, MODEST, NODE);
+    LinuxContainerResources modest = PodCgroupResourceCalculator.of(spec, MODEST, NODE);
     assertThat(modest.getMemoryLimitInBytes()).isEqualTo(200 * MIB);
     assertThat(modest.getOomScoreAdj()).isEqualTo(800);
   }
@@ -113,9 +116,9 @@ class PodResourcesTest {
     PodSpec spec = pod(Map.of(), Map.of());
     ContainerConfigBuilder.NodeInfo unified =
         new ContainerConfigBuilder.NodeInfo(Path.of("/"), 1000 * MIB, true);
-    assertThat(PodResources.of(spec, FREE, unified).getUnifiedMap())
+    assertThat(PodCgroupResourceCalculator.of(spec, FREE, unified).getUnifiedMap())
         .containsExactly(Map.entry("memory.oom.group", "1"));
-    assertThat(PodResources.of(spec, FREE, NODE).getUnifiedMap())
+    assertThat(PodCgroupResourceCalculator.of(spec, FREE, NODE).getUnifiedMap())
         .as("cgroup v1 has no such file")
         .isEmpty();
   }
@@ -133,9 +136,9 @@ class PodResourcesTest {
     Container app = requestingMemory("100");
     PodSpecBuilder spec = new PodSpecBuilder().withContainers(app).withPriority(2_000_000_000);
     spec.withPriorityClassName("system-cluster-critical");
-    assertThat(PodResources.oomScore(spec.build(), app, 1000)).isEqualTo(900);
+    assertThat(PodCgroupResourceCalculator.oomScore(spec.build(), app, 1000)).isEqualTo(900);
     spec.withPriorityClassName("system-node-critical");
-    assertThat(PodResources.oomScore(spec.build(), app, 1000)).isEqualTo(-997);
+    assertThat(PodCgroupResourceCalculator.oomScore(spec.build(), app, 1000)).isEqualTo(-997);
   }
 
   @Test
@@ -147,6 +150,6 @@ class PodResourcesTest {
             .withInitContainers(sidecar)
             .withContainers(requestingMemory("300"), requestingMemory("200"))
             .build();
-    assertThat(PodResources.oomScore(spec, sidecar, 1000)).isEqualTo(800);
+    assertThat(PodCgroupResourceCalculator.oomScore(spec, sidecar, 1000)).isEqualTo(800);
   }
 }

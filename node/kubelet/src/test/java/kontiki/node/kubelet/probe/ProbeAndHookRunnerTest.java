@@ -16,21 +16,21 @@ import java.util.List;
 import java.util.Map;
 import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.kubelet.RuntimeCallRecorder;
-import kontiki.node.kubelet.probe.HandlerResult.Outcome;
+import kontiki.node.kubelet.probe.ProbeOrHookResult.Outcome;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class HandlerRunnerTest {
+class ProbeAndHookRunnerTest {
   private static final String POD_IP = "127.0.0.1";
   private static final String OK = "HTTP/1.1 200 OK\r\n";
   private static final String CHUNKED = OK + "Transfer-Encoding: chunked\r\n\r\n";
 
   private final RuntimeCallRecorder calls =
       new RuntimeCallRecorder(new FakeRuntime(InstantSource.system()));
-  private final HandlerRunner handlers = new HandlerRunner(calls.runtime());
+  private final ProbeAndHookRunner handlers = new ProbeAndHookRunner(calls.runtime());
   private ScriptedServer otherHost;
   private ScriptedServer server;
 
@@ -90,7 +90,7 @@ class HandlerRunnerTest {
     "/not-http, FAILURE, malformed HTTP response"
   })
   void mapsHttpResponseToResult(String path, Outcome outcome, String message) {
-    HandlerResult result = probe(get(path));
+    ProbeOrHookResult result = probe(get(path));
 
     assertThat(result.outcome()).isEqualTo(outcome);
     assertThat(result.message()).contains(message);
@@ -160,7 +160,7 @@ class HandlerRunnerTest {
 
   @Test
   void doesNotSendLineBreakInHeader() {
-    HandlerResult result = probe(get("/ok").addNewHttpHeader("A", "token\r\nB: c"));
+    ProbeOrHookResult result = probe(get("/ok").addNewHttpHeader("A", "token\r\nB: c"));
 
     assertThat(result.isSuccess()).isFalse();
     assertThat(result.message()).contains("header \"A\"").doesNotContain("token");
@@ -221,7 +221,7 @@ class HandlerRunnerTest {
   @Test
   void execProbeExpandsLiteralVariablesUpToLimit() {
     handlers.runProbe(exec("$(MODE) $(OTHER) $$(MODE)"), target(POD_IP));
-    HandlerResult tooLong = handlers.runProbe(exec("$(MODE)".repeat(20_000)), target(POD_IP));
+    ProbeOrHookResult tooLong = handlers.runProbe(exec("$(MODE)".repeat(20_000)), target(POD_IP));
 
     assertThat(calls.of("execSync"))
         .extracting(arguments -> arguments.get(1))
@@ -239,7 +239,7 @@ class HandlerRunnerTest {
             .withTimeoutSeconds(10)
             .build();
 
-    HandlerResult result = handlers.runProbe(grpc, target(POD_IP));
+    ProbeOrHookResult result = handlers.runProbe(grpc, target(POD_IP));
 
     assertThat(result.outcome()).isEqualTo(Outcome.FAILURE);
     assertThat(result.message()).startsWith("rpc error: code = ");
@@ -253,17 +253,17 @@ class HandlerRunnerTest {
     return new HTTPGetActionBuilder().withPath(path).withNewPort("web");
   }
 
-  private HandlerResult probe(HTTPGetActionBuilder get) {
+  private ProbeOrHookResult probe(HTTPGetActionBuilder get) {
     return handlers.runProbe(
         new ProbeBuilder().withHttpGet(get.build()).withTimeoutSeconds(10).build(), target(POD_IP));
   }
 
-  private HandlerResult hook(HTTPGetActionBuilder get) {
+  private ProbeOrHookResult hook(HTTPGetActionBuilder get) {
     return handlers.runHook(
         new LifecycleHandlerBuilder().withHttpGet(get.build()).build(), target(POD_IP));
   }
 
-  private HandlerRunner.Target target(String podIp) {
+  private ProbeAndHookRunner.Target target(String podIp) {
     Container container =
         new ContainerBuilder()
             .withName("c")
@@ -276,6 +276,6 @@ class HandlerRunnerTest {
             .withContainerPort(server.port())
             .endPort()
             .build();
-    return new HandlerRunner.Target(container, "unknown-id", podIp);
+    return new ProbeAndHookRunner.Target(container, "unknown-id", podIp);
   }
 }

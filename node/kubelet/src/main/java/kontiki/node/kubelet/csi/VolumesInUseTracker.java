@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
  * list it as in use. A volume in both lists therefore stays attached until this node releases it.
  * Thread-safe.
  */
-final class VolumeAttachmentTracker {
+final class VolumesInUseTracker {
   private final String node;
   private final CsiApiClient objects;
   private final CsiDirectoryLayout layout;
-  private final CsiConditionPoller poller;
+  private final CsiRetryPoller poller;
   private @Nullable List<String> reported;
   private volatile boolean changed = true;
 
-  VolumeAttachmentTracker(
-      String node, CsiApiClient objects, CsiDirectoryLayout layout, CsiConditionPoller poller) {
+  VolumesInUseTracker(
+      String node, CsiApiClient objects, CsiDirectoryLayout layout, CsiRetryPoller poller) {
     this.node = node;
     this.objects = objects;
     this.layout = layout;

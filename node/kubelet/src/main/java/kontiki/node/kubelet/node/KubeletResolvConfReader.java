@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the node's resolver settings from a resolv.conf(5) file on each call. */
-public record ResolvConf(Path file) implements SandboxConfigBuilder.NodeDnsConfigSource {
-  private static final Logger LOG = LoggerFactory.getLogger(ResolvConf.class);
+public record KubeletResolvConfReader(Path file)
+    implements SandboxConfigBuilder.NodeDnsConfigSource {
+  private static final Logger LOG = LoggerFactory.getLogger(KubeletResolvConfReader.class);
 
   /** The addresses of the systemd-resolved stub. In a pod, they would be the pod's own loopback. */
   private static final List<String> STUBS = List.of("127.0.0.53", "127.0.0.54");
@@ -30,7 +31,7 @@ public record ResolvConf(Path file) implements SandboxConfigBuilder.NodeDnsConfi
     }
     return resolvConf.get().isEmpty()
         ? DNSConfig::getDefaultInstance
-        : new ResolvConf(Path.of(resolvConf.get()));
+        : new KubeletResolvConfReader(Path.of(resolvConf.get()));
   }
 
   /**
@@ -38,9 +39,11 @@ public record ResolvConf(Path file) implements SandboxConfigBuilder.NodeDnsConfi
    */
   static SandboxConfigBuilder.NodeDnsConfigSource ofHost(Path host, Path upstream) {
     return () -> {
-      DNSConfig config = new ResolvConf(host).read();
+      DNSConfig config = new KubeletResolvConfReader(host).read();
       boolean onlyStub = config.getServersCount() > 0 && STUBS.containsAll(config.getServersList());
-      return onlyStub && Files.isReadable(upstream) ? new ResolvConf(upstream).read() : config;
+      return onlyStub && Files.isReadable(upstream)
+          ? new KubeletResolvConfReader(upstream).read()
+          : config;
     };
   }
 

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import kontiki.node.kubelet.runtime.ApiObjectLookup;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Informer;
@@ -36,7 +36,7 @@ import kontiki.orchestrator.client.volume.VolumeMatch;
  * it is older than {@link #CACHE_TTL}; missing objects are not cached. Tokens are reused for 80% of
  * their lifetime. While the API server is unavailable, the last response is used. Thread-safe.
  */
-public final class CachingClusterObjects implements ApiObjectLookup {
+public final class KubeletApiObjectCache implements KubeletApiObjectLookup {
   static final Duration CACHE_TTL = Duration.ofSeconds(10);
 
   /** Bounds the memory of in-flight responses, each of which can exceed 1 MiB. */
@@ -60,7 +60,7 @@ public final class CachingClusterObjects implements ApiObjectLookup {
    *
    * @param checkpoints holds the responses cached before the kubelet restarted
    */
-  public CachingClusterObjects(
+  public KubeletApiObjectCache(
       ApiClient client,
       Informer<Service> services,
       PodCheckpointStore checkpoints,
@@ -143,7 +143,7 @@ public final class CachingClusterObjects implements ApiObjectLookup {
                 service.getMetadata().getNamespace().equals(namespace)
                     || service.getMetadata().getNamespace().equals("default")
                         && service.getMetadata().getName().equals("kubernetes"))
-            .map(CachingClusterObjects::addressOnly)
+            .map(KubeletApiObjectCache::addressOnly)
             .toList();
     lastServices.put(namespace, new ServiceListBuilder().withItems(now).build(), Instant.MIN);
     return now;

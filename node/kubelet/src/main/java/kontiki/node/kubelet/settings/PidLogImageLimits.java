@@ -16,7 +16,7 @@ import kontiki.orchestrator.api.value.Quantity;
  * @param imagesLowPercent the disk usage at which it stops
  * @param imageMinimumGcAge how long an image must be unused before it is removed
  */
-public record NodeLimits(
+public record PidLogImageLimits(
     long podPidsLimit,
     long logBytes,
     long logFiles,
@@ -27,10 +27,10 @@ public record NodeLimits(
   private static final long MAX_PIDS = 1 << 22;
 
   /** Kubernetes' defaults. */
-  public static final NodeLimits DEFAULT = of(new JsonObject());
+  public static final PidLogImageLimits DEFAULT = of(new JsonObject());
 
   /** Parses the limit fields of a KubeletConfiguration and removes them from it. */
-  static NodeLimits of(JsonObject fields) {
+  static PidLogImageLimits of(JsonObject fields) {
     long high = number(fields, "imageGCHighThresholdPercent", 85, 0, 100);
     long low = number(fields, "imageGCLowThresholdPercent", 80, 0, 100);
     if (low >= high) {
@@ -38,7 +38,7 @@ public record NodeLimits(
           "imageGCLowThresholdPercent: %d must be less than imageGCHighThresholdPercent, %d"
               .formatted(low, high));
     }
-    return new NodeLimits(
+    return new PidLogImageLimits(
         number(fields, "podPidsLimit", -1, -1, MAX_PIDS),
         logBytes(fields),
         number(fields, "containerLogMaxFiles", 5, 2, Integer.MAX_VALUE),

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param isFlagSet whether a flag was given on the command line
  * @param fields the fields of the files; each is removed when it is read
  */
-public record SettingResolver(Predicate<String> isFlagSet, JsonObject fields) {
+public record KubeletSettingResolver(Predicate<String> isFlagSet, JsonObject fields) {
   /**
    * Resolves a single value.
    *
@@ -45,7 +45,8 @@ public record SettingResolver(Predicate<String> isFlagSet, JsonObject fields) {
       return null;
     }
     Object value =
-        new SettingResolver(isFlagSet, inner).take(Arrays.copyOfRange(field, 1, field.length));
+        new KubeletSettingResolver(isFlagSet, inner)
+            .take(Arrays.copyOfRange(field, 1, field.length));
     if (inner.isEmpty()) {
       fields.remove(field[0]);
     }

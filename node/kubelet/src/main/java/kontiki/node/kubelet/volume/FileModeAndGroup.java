@@ -3,18 +3,18 @@ package kontiki.node.kubelet.volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import kontiki.node.kubelet.files.FileName;
 import kontiki.node.kubelet.files.PathHandle;
+import kontiki.node.kubelet.files.RawFileNameBytes;
 import kontiki.node.kubelet.files.TreeWalker;
 
 /**
  * Reads and sets numeric modes and groups, including the setgid bit, which Java's portable API
  * lacks.
  */
-final class VolumeOwnership {
+final class FileModeAndGroup {
   private static final int SET_GROUP_ID = 02000;
 
-  private VolumeOwnership() {}
+  private FileModeAndGroup() {}
 
   static void mode(Path path, int mode) throws IOException {
     Files.setAttribute(path, "unix:mode", mode);
@@ -48,7 +48,7 @@ final class VolumeOwnership {
 
   private record GroupChange(int gid) implements TreeWalker.Visitor {
     @Override
-    public void visit(FileName name, PathHandle entry) throws IOException {
+    public void visit(RawFileNameBytes name, PathHandle entry) throws IOException {
       if (!entry.status().isDirectory()) {
         applyGroup(entry, 0660);
       }

@@ -9,18 +9,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import kontiki.node.kubelet.KubeletUnderTest;
 import org.junit.jupiter.api.Test;
 
-class MemoryBudgetTest {
+class PodSetupHeapLimiterTest {
   private final CompletableFuture<String> end = new CompletableFuture<>();
   private final List<String> running = new CopyOnWriteArrayList<>();
 
   private Thread startLarge(String namespace) {
     Thread thread =
         Thread.startVirtualThread(() ->
-            MemoryBudget.run(
+            PodSetupHeapLimiter.run(
                 namespace,
                 "a task",
                 budget -> {
-                  budget.charge(MemoryBudget.MAX_BYTES);
+                  budget.charge(PodSetupHeapLimiter.MAX_BYTES);
                   running.add(namespace);
                   return end.join();
                 }));
@@ -35,7 +35,7 @@ class MemoryBudgetTest {
       List.of("a", "a", "b", "c").forEach(namespace -> threads.add(startLarge(namespace)));
       KubeletUnderTest.await(() -> "running: " + running, () -> running.size() >= 2);
       assertThat(running).hasSize(2).doesNotHaveDuplicates();
-      assertThat(MemoryBudget.<String>run("a", "a task", _ -> "small")).isEqualTo("small");
+      assertThat(PodSetupHeapLimiter.<String>run("a", "a task", _ -> "small")).isEqualTo("small");
     } finally {
       end.complete("done");
     }

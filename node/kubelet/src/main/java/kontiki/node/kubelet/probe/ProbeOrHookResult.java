@@ -4,13 +4,13 @@ package kontiki.node.kubelet.probe;
  * The result of a probe or lifecycle hook. The message explains any outcome other than a plain
  * success.
  */
-public record HandlerResult(Outcome outcome, String message) {
+public record ProbeOrHookResult(Outcome outcome, String message) {
   /**
    * Messages are truncated to this many characters, because the container controls their content.
    */
   static final int MAX_MESSAGE = 1024;
 
-  public static final HandlerResult SUCCESS = new HandlerResult(Outcome.SUCCESS, "");
+  public static final ProbeOrHookResult SUCCESS = new ProbeOrHookResult(Outcome.SUCCESS, "");
 
   /** The results of "Probe outcome" in the Pod lifecycle documentation. */
   public enum Outcome {
@@ -22,16 +22,16 @@ public record HandlerResult(Outcome outcome, String message) {
     UNKNOWN
   }
 
-  public HandlerResult {
+  public ProbeOrHookResult {
     message = message.substring(0, Math.min(message.length(), MAX_MESSAGE));
   }
 
-  public static HandlerResult failure(String message) {
-    return new HandlerResult(Outcome.FAILURE, message);
+  public static ProbeOrHookResult failure(String message) {
+    return new ProbeOrHookResult(Outcome.FAILURE, message);
   }
 
-  static HandlerResult unknown(String message) {
-    return new HandlerResult(Outcome.UNKNOWN, message);
+  static ProbeOrHookResult unknown(String message) {
+    return new ProbeOrHookResult(Outcome.UNKNOWN, message);
   }
 
   public boolean isSuccess() {

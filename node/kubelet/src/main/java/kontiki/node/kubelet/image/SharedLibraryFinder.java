@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Finds the host libraries that a dynamically linked program needs. */
-final class SharedLibraries {
+final class SharedLibraryFinder {
   private static final Pattern LIBRARY = Pattern.compile("(?m)(?:^\\s*|=> )(/\\S+) \\(0x");
 
-  private SharedLibraries() {}
+  private SharedLibraryFinder() {}
 
   /**
    * Returns the program's loader and libraries, sorted, or an empty list if it is statically

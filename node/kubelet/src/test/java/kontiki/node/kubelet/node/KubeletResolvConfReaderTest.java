@@ -14,14 +14,15 @@ import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ResolvConfTest {
+class KubeletResolvConfReaderTest {
   @TempDir Path directory;
 
   @Test
   void replacesSystemdResolvedStubWithUpstreamServers() throws IOException {
     Path host = Files.writeString(directory.resolve("stub"), "nameserver 127.0.0.53\nsearch .\n");
     Path upstream = directory.resolve("upstream");
-    SandboxConfigBuilder.NodeDnsConfigSource resolver = ResolvConf.ofHost(host, upstream);
+    SandboxConfigBuilder.NodeDnsConfigSource resolver =
+        KubeletResolvConfReader.ofHost(host, upstream);
     assertThat(resolver.read()).isEqualTo(DNSConfig.newBuilder().addServers("127.0.0.53").build());
 
     Files.writeString(upstream, "nameserver 192.0.2.1\n");
@@ -34,7 +35,8 @@ class ResolvConfTest {
   @Test
   void dropsCommentsTrailingDotsAndRootDomain() {
     DNSConfig config =
-        ResolvConf.parse("\uFEFFnameserver 192.0.2.1 # office\r\nsearch a.example. . b ; old\r\n");
+        KubeletResolvConfReader.parse(
+            "\uFEFFnameserver 192.0.2.1 # office\r\nsearch a.example. . b ; old\r\n");
     assertThat(config.getServersList()).containsExactly("192.0.2.1");
     assertThat(config.getSearchesList()).containsExactly("a.example", "b");
   }
@@ -47,7 +49,7 @@ class ResolvConfTest {
     for (int round = 0; round < 2000; round++) {
       StringBuilder text = new StringBuilder();
       random.ints(20, 0, parts.size()).forEach(part -> text.append(parts.get(part)));
-      DNSConfig config = ResolvConf.parse(text.toString());
+      DNSConfig config = KubeletResolvConfReader.parse(text.toString());
       assertThat(config.getSearchesList()).allMatch(domain -> domain.matches("\\S*[^.\\s]"));
       assertThat(config.getServersList()).allMatch(server -> server.matches("[^#;\\s]+"));
     }
@@ -55,7 +57,8 @@ class ResolvConfTest {
 
   @Test
   void emptyPathMeansNoSettings() {
-    assertThat(ResolvConf.of(Optional.of("")).read()).isEqualTo(DNSConfig.getDefaultInstance());
+    assertThat(KubeletResolvConfReader.of(Optional.of("")).read())
+        .isEqualTo(DNSConfig.getDefaultInstance());
   }
 
   @Test

@@ -12,7 +12,7 @@ import java.util.function.Function;
  * one of a few slots, and runs again with the full budget. A namespace holds at most one slot, and
  * small tasks never wait.
  */
-public final class MemoryBudget {
+public final class PodSetupHeapLimiter {
   public static final long MAX_BYTES = 16 << 20;
 
   /** The cost of looking up one object, which bounds the number of requests to the API server. */
@@ -31,7 +31,7 @@ public final class MemoryBudget {
   private final long limit;
   private long used;
 
-  private MemoryBudget(long limit) {
+  private PodSetupHeapLimiter(long limit) {
     this.limit = limit;
   }
 
@@ -45,24 +45,25 @@ public final class MemoryBudget {
    * @param subject what the task builds, for the error message
    * @throws ContainerConfigException if the task needs more than {@link #MAX_BYTES}
    */
-  public static <T> T run(String namespace, String subject, Function<MemoryBudget, T> task) {
+  public static <T> T run(String namespace, String subject, Function<PodSetupHeapLimiter, T> task) {
     try {
-      return task.apply(new MemoryBudget(SMALL_BYTES));
+      return task.apply(new PodSetupHeapLimiter(SMALL_BYTES));
     } catch (BudgetExceededException large) {
       return runLarge(namespace, subject, task);
     }
   }
 
   /** Runs a task that must not wait: it fails with this message if the small budget is exceeded. */
-  static <T> T runSmall(String tooLarge, Function<MemoryBudget, T> task) {
+  static <T> T runSmall(String tooLarge, Function<PodSetupHeapLimiter, T> task) {
     try {
-      return task.apply(new MemoryBudget(SMALL_BYTES));
+      return task.apply(new PodSetupHeapLimiter(SMALL_BYTES));
     } catch (BudgetExceededException exceeded) {
       throw new ContainerConfigException(tooLarge);
     }
   }
 
-  private static <T> T runLarge(String namespace, String subject, Function<MemoryBudget, T> task) {
+  private static <T> T runLarge(
+      String namespace, String subject, Function<PodSetupHeapLimiter, T> task) {
     try {
       acquireSlot(namespace);
     } catch (InterruptedException interrupted) {
@@ -70,7 +71,7 @@ public final class MemoryBudget {
       throw new ContainerConfigException("interrupted while waiting to build " + subject);
     }
     try {
-      return task.apply(new MemoryBudget(MAX_BYTES));
+      return task.apply(new PodSetupHeapLimiter(MAX_BYTES));
     } catch (BudgetExceededException tooLarge) {
       throw new ContainerConfigException(
           "%s needs more than %d MiB of data: refer to fewer or smaller objects"

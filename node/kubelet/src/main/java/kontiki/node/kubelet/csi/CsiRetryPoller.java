@@ -11,7 +11,7 @@ import java.util.Optional;
  * Polls briefly for a condition that is expected soon, before the pod worker fails the sync and
  * backs off.
  */
-record CsiConditionPoller(InstantSource clock, Duration timeout) {
+record CsiRetryPoller(InstantSource clock, Duration timeout) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   /** A condition that yields a value once it is met. */

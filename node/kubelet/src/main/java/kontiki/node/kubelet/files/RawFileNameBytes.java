@@ -13,20 +13,20 @@ import java.util.List;
  *
  * @param bytes one character for each byte
  */
-public record FileName(String bytes) {
-  public static final FileName PARENT = new FileName("..");
+public record RawFileNameBytes(String bytes) {
+  public static final RawFileNameBytes PARENT = new RawFileNameBytes("..");
 
   /** Encodes the text as UTF-8, whatever the locale of the process. */
-  public static FileName of(String text) {
-    return new FileName(
+  public static RawFileNameBytes of(String text) {
+    return new RawFileNameBytes(
         new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
   }
 
   /** Returns the raw bytes of a path, which only its URI preserves. */
-  public static FileName of(Path path) {
+  public static RawFileNameBytes of(Path path) {
     String text = path.toString();
     if (isAscii(text)) {
-      return new FileName(text);
+      return new RawFileNameBytes(text);
     }
     // Creating a URI looks the file up. Under a device path, the lookup fails without following any
     // link.
@@ -34,7 +34,8 @@ public record FileName(String bytes) {
     Path relative = path.isAbsolute() ? path.subpath(0, path.getNameCount()) : path;
     String encoded = device.resolve(relative).toUri().getRawPath().replace("+", "%2B");
     String bytes = URLDecoder.decode(encoded, StandardCharsets.ISO_8859_1);
-    return new FileName(bytes.substring(device.toString().length() + (path.isAbsolute() ? 0 : 1)));
+    return new RawFileNameBytes(
+        bytes.substring(device.toString().length() + (path.isAbsolute() ? 0 : 1)));
   }
 
   private static boolean isAscii(String text) {
@@ -42,10 +43,10 @@ public record FileName(String bytes) {
   }
 
   /** Returns the elements of the path, omitting empty ones and {@code .}. */
-  public List<FileName> elements() {
+  public List<RawFileNameBytes> elements() {
     return Arrays.stream(bytes.split("/", -1))
         .filter(element -> !element.isEmpty() && !element.equals("."))
-        .map(FileName::new)
+        .map(RawFileNameBytes::new)
         .toList();
   }
 
@@ -54,7 +55,7 @@ public record FileName(String bytes) {
   }
 
   /** Returns whether this path is the given directory or is below it. */
-  public boolean isIn(FileName directory) {
+  public boolean isIn(RawFileNameBytes directory) {
     return (bytes + "/")
         .startsWith(directory.bytes.endsWith("/") ? directory.bytes : directory.bytes + "/");
   }

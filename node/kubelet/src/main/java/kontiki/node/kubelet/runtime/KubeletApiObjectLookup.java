@@ -12,7 +12,7 @@ import java.util.Optional;
  * Looks up the API objects that pods reference. Results may be cached, and stay cached while the
  * API server is unreachable, so a pod keeps the objects it has already read. Thread-safe.
  */
-public interface ApiObjectLookup {
+public interface KubeletApiObjectLookup {
   /** Invalidates the cached objects of a namespace, so that a new pod reads current values. */
   void invalidate(String namespace);
 

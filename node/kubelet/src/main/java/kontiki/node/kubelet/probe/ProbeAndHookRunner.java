@@ -25,7 +25,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the actions of probes and hooks: exec, httpGet, tcpSocket, grpc. Blocks; thread-safe. */
-public final class HandlerRunner {
+public final class ProbeAndHookRunner {
   /** The Kubernetes version in the User-Agent header. */
   private static final String VERSION =
       KubeletConfig.VERSION.replaceFirst("^v(\\d+\\.\\d+).*", "$1");
@@ -38,11 +38,11 @@ public final class HandlerRunner {
   /** The container that a probe or hook runs against. */
   public record Target(Container container, String containerId, String podIp) {}
 
-  public HandlerRunner(CriRuntime runtime) {
+  public ProbeAndHookRunner(CriRuntime runtime) {
     this.runtime = runtime;
   }
 
-  public HandlerResult runProbe(Probe probe, Target target) {
+  public ProbeOrHookResult runProbe(Probe probe, Target target) {
     Duration timeout = Duration.ofSeconds(Math.max(1, orElse(probe.getTimeoutSeconds(), 1)));
     if (probe.getExec() != null) {
       try {
@@ -51,12 +51,16 @@ public final class HandlerRunner {
             target,
             timeout);
       } catch (ContainerConfigException tooLong) {
-        return HandlerResult.unknown(String.valueOf(tooLong.getMessage()));
+        return ProbeOrHookResult.unknown(String.valueOf(tooLong.getMessage()));
       }
     }
     if (probe.getHttpGet() != null) {
       return http(
-          probe.getHttpGet(), target, timeout, "kube-probe/" + VERSION, HandlerRunner::probeResult);
+          probe.getHttpGet(),
+          target,
+          timeout,
+          "kube-probe/" + VERSION,
+          ProbeAndHookRunner::probeResult);
     }
     if (probe.getTcpSocket() != null) {
       return tcp(probe.getTcpSocket(), target, timeout);
@@ -75,15 +79,15 @@ public final class HandlerRunner {
                   "kube-probe/" + VERSION,
                   timeout));
     }
-    return HandlerResult.failure("the probe has no action");
+    return ProbeOrHookResult.failure("the probe has no action");
   }
 
   /** Runs a hook and waits for it to finish. */
-  public HandlerResult runHook(LifecycleHandler hook, Target target) {
+  public ProbeOrHookResult runHook(LifecycleHandler hook, Target target) {
     return runHook(hook, target, HOOK_TIMEOUT);
   }
 
-  public HandlerResult runHook(LifecycleHandler hook, Target target, Duration timeout) {
+  public ProbeOrHookResult runHook(LifecycleHandler hook, Target target, Duration timeout) {
     if (hook.getExec() != null) {
       return exec(hook.getExec().getCommand(), target, timeout);
     }
@@ -94,59 +98,63 @@ public final class HandlerRunner {
           target,
           timeout,
           "kube-lifecycle/" + VERSION,
-          _ -> HandlerResult.SUCCESS);
+          _ -> ProbeOrHookResult.SUCCESS);
     }
     if (hook.getSleep() != null) {
       return sleep(Duration.ofSeconds(orElse(hook.getSleep().getSeconds(), 0L)), timeout);
     }
-    return HandlerResult.failure("a hook needs exec, httpGet or sleep; tcpSocket is not supported");
+    return ProbeOrHookResult.failure(
+        "a hook needs exec, httpGet or sleep; tcpSocket is not supported");
   }
 
-  private static HandlerResult sleep(Duration duration, Duration timeout) {
+  private static ProbeOrHookResult sleep(Duration duration, Duration timeout) {
     try {
       Thread.sleep(duration.compareTo(timeout) > 0 ? timeout : duration);
-      return HandlerResult.SUCCESS;
+      return ProbeOrHookResult.SUCCESS;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return HandlerResult.failure("interrupted");
+      return ProbeOrHookResult.failure("interrupted");
     }
   }
 
-  private HandlerResult exec(List<String> command, Target target, Duration timeout) {
+  private ProbeOrHookResult exec(List<String> command, Target target, Duration timeout) {
     try {
       ExecSyncResponse response =
           runtime.execSync(target.containerId(), command, Math.max(1, timeout.toSeconds()));
       if (response.getExitCode() == 0) {
-        return HandlerResult.SUCCESS;
+        return ProbeOrHookResult.SUCCESS;
       }
       ByteString output = response.getStdout().concat(response.getStderr());
       String text =
-          output.substring(0, Math.min(output.size(), HandlerResult.MAX_MESSAGE)).toStringUtf8();
-      return HandlerResult.failure(
+          output
+              .substring(0, Math.min(output.size(), ProbeOrHookResult.MAX_MESSAGE))
+              .toStringUtf8();
+      return ProbeOrHookResult.failure(
           text.isBlank() ? "command exited with " + response.getExitCode() : text);
     } catch (CriException failure) {
       return failure.reason() == CriException.Reason.DEADLINE_EXCEEDED
-          ? HandlerResult.failure("command timed out after " + timeout.toSeconds() + "s")
-          : HandlerResult.unknown(String.valueOf(failure.getMessage()));
+          ? ProbeOrHookResult.failure("command timed out after " + timeout.toSeconds() + "s")
+          : ProbeOrHookResult.unknown(String.valueOf(failure.getMessage()));
     }
   }
 
-  private static HandlerResult probeResult(int status) {
+  private static ProbeOrHookResult probeResult(int status) {
     if (status < 200 || status >= 400) {
-      return HandlerResult.failure("HTTP probe failed with statuscode: " + status);
+      return ProbeOrHookResult.failure("HTTP probe failed with statuscode: " + status);
     }
     return status < 300
-        ? HandlerResult.SUCCESS
-        : new HandlerResult(
-            HandlerResult.Outcome.WARNING, "Probe terminated redirects, status code: " + status);
+        ? ProbeOrHookResult.SUCCESS
+        : new ProbeOrHookResult(
+            ProbeOrHookResult.Outcome.WARNING,
+            "Probe terminated redirects, status code: " + status);
   }
 
-  private static HandlerResult http(
+  private static ProbeOrHookResult http(
       HTTPGetAction action,
       Target target,
       Duration timeout,
       String userAgent,
-      IntFunction<HandlerResult> statusToResult) {
+      IntFunction<ProbeOrHookResult> statusToResult) {
     return withAddress(
         action.getHost(),
         action.getPort(),
@@ -155,7 +163,7 @@ public final class HandlerRunner {
             HttpProbeRequest.of(action, host, port, userAgent).run(timeout, statusToResult));
   }
 
-  private static HandlerResult tcp(TCPSocketAction action, Target target, Duration timeout) {
+  private static ProbeOrHookResult tcp(TCPSocketAction action, Target target, Duration timeout) {
     return withAddress(
         action.getHost(),
         action.getPort(),
@@ -163,31 +171,31 @@ public final class HandlerRunner {
         (host, port) -> {
           try (ProbeSocket socket = new ProbeSocket(System.nanoTime() + timeout.toNanos())) {
             socket.connect(host, port);
-            return HandlerResult.SUCCESS;
+            return ProbeOrHookResult.SUCCESS;
           } catch (ProbeSocket.LookupTimeoutException slow) {
-            return HandlerResult.unknown(String.valueOf(slow.getMessage()));
+            return ProbeOrHookResult.unknown(String.valueOf(slow.getMessage()));
           } catch (IOException | IllegalArgumentException refused) {
-            return HandlerResult.failure(
+            return ProbeOrHookResult.failure(
                 "dial tcp " + IpAddresses.withPort(host, port) + ": " + refused.getMessage());
           }
         });
   }
 
   /** Resolves the action's host and port, and runs the check against them. */
-  private static HandlerResult withAddress(
+  private static ProbeOrHookResult withAddress(
       @Nullable String actionHost,
       IntOrString actionPort,
       Target target,
-      BiFunction<String, Integer, HandlerResult> check) {
+      BiFunction<String, Integer, ProbeOrHookResult> check) {
     String host = actionHost == null || actionHost.isEmpty() ? target.podIp() : actionHost;
     if (host.isEmpty()) {
       // An empty host name would mean the node's loopback address.
-      return HandlerResult.unknown("the pod has no IP address");
+      return ProbeOrHookResult.unknown("the pod has no IP address");
     }
     int port = port(actionPort, target.container());
     return port > 0
         ? check.apply(host, port)
-        : HandlerResult.unknown("the container has no port named " + actionPort.getStrVal());
+        : ProbeOrHookResult.unknown("the container has no port named " + actionPort.getStrVal());
   }
 
   /** Resolves a port to its number. A named port is looked up in the container's ports. */

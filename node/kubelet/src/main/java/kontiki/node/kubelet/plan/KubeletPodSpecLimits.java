@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Limits on the parts of a pod that consume kubelet memory and time, which all pods share. */
-public final class PodSizeLimits {
+public final class KubeletPodSpecLimits {
   /** Includes init containers. Each container has up to three probes. */
   public static final int MAX_CONTAINERS = 100;
 
@@ -41,7 +41,7 @@ public final class PodSizeLimits {
   /** The overhead of a map or list entry. */
   private static final int ENTRY_BYTES = 8;
 
-  private PodSizeLimits() {}
+  private KubeletPodSpecLimits() {}
 
   /** Returns a message about the limit that the pod exceeds, or empty if there is none. */
   public static Optional<String> checkLimits(Pod pod) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Converts the CRI log format to what the container wrote, in constant memory: only the header of a
  * line is buffered, and its text is passed through. Input may stop and continue at any byte.
  */
-final class CriLogPrinter {
+final class CriLogDecoder {
   static final int BUFFER_BYTES = 16 * 1024;
 
   /** A line is skipped if its timestamp, stream and tag are longer than this. */
@@ -34,7 +34,7 @@ final class CriLogPrinter {
   private long linesToSkip;
   private long written;
 
-  CriLogPrinter(ContainerLogStreamer.Options options, OutputStream out) {
+  CriLogDecoder(ContainerLogStreamer.Options options, OutputStream out) {
     this.options = options;
     this.out = out;
   }

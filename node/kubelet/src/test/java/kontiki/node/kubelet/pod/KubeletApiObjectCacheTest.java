@@ -24,24 +24,24 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class CachingClusterObjectsTest {
+class KubeletApiObjectCacheTest {
   private final SteppingClock clock = new SteppingClock();
   private final MemoryApi api = new MemoryApi(clock, new Random(1));
   private final ApiClient client = new ApiClient(api);
   private final Resource<ConfigMap> maps = client.resource(ConfigMap.class).inNamespace("default");
   private final Informer<Service> services = Informer.of(client.resource(Service.class));
   @TempDir private Path directory;
-  private CachingClusterObjects objects;
+  private KubeletApiObjectCache objects;
 
   /** Creates the cache as a restarted kubelet would, from the existing checkpoints. */
   @BeforeEach
   void restart() {
     objects =
-        new CachingClusterObjects(
+        new KubeletApiObjectCache(
             client, services, new PodCheckpointStore(directory, new NoOpMounts()), clock);
   }
 
-  CachingClusterObjectsTest() {
+  KubeletApiObjectCacheTest() {
     maps.create(
         new ConfigMapBuilder()
             .withNewMetadata()
@@ -94,8 +94,8 @@ class CachingClusterObjectsTest {
     assertThat(read()).isEqualTo("old");
     api.faults((method, path) -> MemoryApi.Fault.LOST_REQUEST);
     Informer<Service> unheard = Informer.of(client.resource(Service.class));
-    CachingClusterObjects next =
-        new CachingClusterObjects(
+    KubeletApiObjectCache next =
+        new KubeletApiObjectCache(
             client, unheard, new PodCheckpointStore(directory, new NoOpMounts()), clock);
     assertThat(next.configMap("default", "settings").orElseThrow().getData())
         .containsEntry("a", "old");

@@ -16,7 +16,7 @@ import kontiki.node.kubelet.plan.PodSpecContainers;
 import org.jspecify.annotations.Nullable;
 
 /** Computes cgroup values, QoS classes and OOM score adjustments from requests and limits. */
-public final class PodResources {
+public final class PodCgroupResourceCalculator {
   private static final long CPU_PERIOD_MICROS = 100_000;
   private static final long MIN_QUOTA_MICROS = 1_000;
   private static final long MIN_SHARES = 2;
@@ -71,7 +71,7 @@ public final class PodResources {
     }
   }
 
-  private PodResources() {}
+  private PodCgroupResourceCalculator() {}
 
   /**
    * Returns the QoS class. Pod-level resources take precedence over those of containers (KEP-2837).
@@ -82,7 +82,9 @@ public final class PodResources {
     List<ResourceRequirements> counted =
         hasPodLevelResources(spec)
             ? List.of(spec.getResources())
-            : PodSpecContainers.all(spec).stream().map(PodResources::requirements).toList();
+            : PodSpecContainers.all(spec).stream()
+                .map(PodCgroupResourceCalculator::requirements)
+                .toList();
     for (ResourceRequirements one : counted) {
       for (String resource : List.of("cpu", "memory")) {
         Quantity request = of(one.getRequests(), resource);
@@ -138,11 +140,11 @@ public final class PodResources {
    * a limit.
    */
   public static PodLimits ofPod(PodSpec spec) {
-    Long cpu = effectivePodLimit(spec, "cpu", PodResources::millis);
+    Long cpu = effectivePodLimit(spec, "cpu", PodCgroupResourceCalculator::millis);
     return new PodLimits(
         shares(cpuRequestMillis(spec)),
         cpu == null ? null : quota(cpu),
-        effectivePodLimit(spec, "memory", PodResources::bytes));
+        effectivePodLimit(spec, "memory", PodCgroupResourceCalculator::bytes));
   }
 
   /** Returns the CPU request of the whole pod. */

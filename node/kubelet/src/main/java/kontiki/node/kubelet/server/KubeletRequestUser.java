@@ -12,7 +12,7 @@ import kontiki.pki.ca.internal.x509.CertificateSubject;
  * @param uid empty if the user has none
  * @param extra additional attributes from the authenticator
  */
-record AuthenticatedUser(
+record KubeletRequestUser(
     String user, String uid, List<String> groups, Map<String, List<String>> extra) {
   /**
    * Returns the user of a verified certificate: the common name is the user name, and the
@@ -20,10 +20,10 @@ record AuthenticatedUser(
    *
    * @throws PkiException if the subject is ambiguous
    */
-  static AuthenticatedUser of(X509Certificate certificate) {
+  static KubeletRequestUser of(X509Certificate certificate) {
     CertificateSubject subject = CertificateSubject.of(certificate);
     List<String> groups = new ArrayList<>(subject.organizations());
     groups.add("system:authenticated");
-    return new AuthenticatedUser(subject.user(), "", groups, Map.of());
+    return new KubeletRequestUser(subject.user(), "", groups, Map.of());
   }
 }
