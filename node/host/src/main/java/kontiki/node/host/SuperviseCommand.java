@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NetworkSpec;
-import kontiki.node.host.images.RuntimeConfigSync;
+import kontiki.node.host.images.SupervisorContainerdSync;
 import kontiki.node.host.join.CsrCertificateRenewer;
-import kontiki.node.host.outbound.HostNetworkSync;
+import kontiki.node.host.outbound.SupervisorNetworkReconciler;
 import kontiki.node.host.plane.KubeconfigApiServerUpdater;
 import kontiki.node.host.supervise.CertificateRenewer;
 import kontiki.node.host.supervise.ClusterSpecWatcher;
@@ -79,11 +79,12 @@ public final class SuperviseCommand implements Callable<Integer> {
                   networkSpec.node(),
                   networkSpec.addresses(),
                   clock);
-      RuntimeConfigSync.start(spec);
+      SupervisorContainerdSync.start(spec);
       Supervisor supervisor =
           new Supervisor(spec, new ProcessTopology(spec, pki).processes(), renewal, clock);
       AtomicReference<ClusterSpec> current = new AtomicReference<>(spec);
-      HostNetworkSync network = new HostNetworkSync(() -> Objects.requireNonNull(current.get()));
+      SupervisorNetworkReconciler network =
+          new SupervisorNetworkReconciler(() -> Objects.requireNonNull(current.get()));
       Consumer<ClusterSpec> onSpecChange =
           changed -> {
             current.set(changed);

@@ -10,9 +10,9 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.Release;
 import kontiki.node.host.firewall.FirewallAdvice;
-import kontiki.node.host.firewall.IptablesFirewall;
+import kontiki.node.host.firewall.HostFirewallAllowRules;
+import kontiki.node.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.host.outbound.NodeResolvConf;
-import kontiki.node.host.outbound.OutboundAccess;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.supervise.ComponentPhase;
 import kontiki.node.host.supervise.ComponentReport;
@@ -82,8 +82,8 @@ public final class ClusterReconfigurer {
     to.write(layout.spec());
     to.write(ClusterDataDirLayout.ACTIVE_SPEC);
     if (from.outbound() != to.outbound()) {
-      OutboundAccess.apply(to);
-      IptablesFirewall.allow(to);
+      NodeOutboundNatConfigurer.apply(to);
+      HostFirewallAllowRules.allow(to);
       NodeResolvConf.write(to);
       FirewallAdvice.internal(to).forEach(advice -> printer.step("warning: " + advice.text()));
       printer.step(to.outbound() ? "nodes have outbound access" : "nodes are isolated");

@@ -26,13 +26,13 @@ import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
 import kontiki.node.host.cluster.UserKubeconfig;
 import kontiki.node.host.firewall.FirewallAdvice;
-import kontiki.node.host.firewall.IptablesFirewall;
+import kontiki.node.host.firewall.HostFirewallAllowRules;
 import kontiki.node.host.machine.ClusterCgroups;
 import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.machine.NodeBridgeNetwork;
+import kontiki.node.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.host.outbound.NodeResolvConf;
-import kontiki.node.host.outbound.OutboundAccess;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.supervise.SupervisorProcess;
 import kontiki.node.host.teardown.ClusterTeardown;
@@ -199,11 +199,11 @@ public final class ClusterUpSequence {
     if (networkSpec.isHostNode() || !NodeBridgeNetwork.isComplete(spec)) {
       NodeBridgeNetwork.build(spec);
     }
-    for (String chain : IptablesFirewall.allow(spec)) {
+    for (String chain : HostFirewallAllowRules.allow(spec)) {
       printer.step(chain + " drops by default: added rules for the cluster's own traffic");
     }
     if (!networkSpec.isHostNode()) {
-      OutboundAccess.apply(spec);
+      NodeOutboundNatConfigurer.apply(spec);
       checkFirewall();
     }
     printer.step(

@@ -15,7 +15,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.ProgramName;
-import kontiki.node.host.firewall.IptablesFirewall;
+import kontiki.node.host.firewall.HostFirewallAllowRules;
 import kontiki.node.host.machine.ClusterCgroups;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ConditionPoller;
@@ -24,7 +24,7 @@ import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.machine.HostMounts;
 import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.ProcessIdentity;
-import kontiki.node.host.outbound.OutboundAccess;
+import kontiki.node.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.host.service.SystemdServiceControl;
 import kontiki.node.host.supervise.ProcessTopology;
 
@@ -83,8 +83,8 @@ public final class ClusterTeardown {
 
   /** Removes the host's firewall and NAT rules, and restores its kernel settings. */
   public static void restoreHost(Consumer<String> progress) throws IOException {
-    IptablesFirewall.remove();
-    List<String> bridges = OutboundAccess.closeHost();
+    HostFirewallAllowRules.remove();
+    List<String> bridges = NodeOutboundNatConfigurer.closeHost();
     if (!bridges.isEmpty()) {
       progress.accept(
           "warning: IP forwarding stays on for %s, so this host can route between its networks; 'iptables -P FORWARD DROP' prevents that"

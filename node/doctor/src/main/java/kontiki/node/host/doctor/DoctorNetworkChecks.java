@@ -15,10 +15,10 @@ import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.firewall.FirewallAdvice;
-import kontiki.node.host.firewall.IptablesFirewall;
+import kontiki.node.host.firewall.HostFirewallAllowRules;
 import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.SavedSysctls;
-import kontiki.node.host.outbound.OutboundAccess;
+import kontiki.node.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.program.CommandRunner;
@@ -60,8 +60,8 @@ final class DoctorNetworkChecks {
       problems.add(new CheckResult(Status.WARNING, advice.problem(), advice.commands()));
     }
     for (IpFamily family : spec.network().families()) {
-      for (IptablesFirewall.Chain chain : IptablesFirewall.Chain.values()) {
-        if (host.isRunning() && IptablesFirewall.blocks(spec, family, chain)) {
+      for (HostFirewallAllowRules.Chain chain : HostFirewallAllowRules.Chain.values()) {
+        if (host.isRunning() && HostFirewallAllowRules.blocks(spec, family, chain)) {
           problems.add(
               CheckResult.warning(
                   "the %s chain %s of iptables drops by default and lacks the cluster's rules"
@@ -185,7 +185,7 @@ final class DoctorNetworkChecks {
       }
       if (!spec.network().isHostNode() && spec.outbound()) {
         sysctl("", forwarding, "nodes have no outbound access").ifPresent(problems::add);
-        if (!OutboundAccess.isOpen(family)) {
+        if (!NodeOutboundNatConfigurer.isOpen(family)) {
           problems.add(
               CheckResult.fail(
                   "the " + family.word() + " NAT rules for outbound access are missing",

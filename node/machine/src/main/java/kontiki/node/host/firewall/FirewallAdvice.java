@@ -145,8 +145,8 @@ public record FirewallAdvice(String problem, List<String> commands) {
       }
     }
     IpFamily family = spec.network().families().getFirst();
-    if (IptablesFirewall.dropsByDefault(family, IptablesFirewall.Chain.INPUT)) {
-      String program = IptablesFirewall.program(family);
+    if (HostFirewallAllowRules.dropsByDefault(family, HostFirewallAllowRules.Chain.INPUT)) {
+      String program = HostFirewallAllowRules.program(family);
       String rules =
           CommandRunner.run(program, "-w", "-S")
               .lines()
@@ -164,7 +164,7 @@ public record FirewallAdvice(String problem, List<String> commands) {
                           .formatted(program, port.protocol(), port.number()))
           .ifPresent(advice::add);
       String pods = FirewallRequirements.podCidr(spec, family);
-      if (IptablesFirewall.dropsByDefault(family, IptablesFirewall.Chain.FORWARD)
+      if (HostFirewallAllowRules.dropsByDefault(family, HostFirewallAllowRules.Chain.FORWARD)
           && !rules.contains(pods)) {
         advice.add(
             new FirewallAdvice(
@@ -228,7 +228,8 @@ public record FirewallAdvice(String problem, List<String> commands) {
   }
 
   /**
-   * Parses the output of {@code nft list}. iptables chains are left to {@link IptablesFirewall}.
+   * Parses the output of {@code nft list}. iptables chains are left to {@link
+   * HostFirewallAllowRules}.
    */
   static List<DroppingChain> droppingChains(String ruleset) {
     List<DroppingChain> found = new ArrayList<>();

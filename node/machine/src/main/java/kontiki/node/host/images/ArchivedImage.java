@@ -54,7 +54,7 @@ record ArchivedImage(
     String hex = Sha256.hex(bytes);
     JsonObject descriptor =
         JsonObject.of("mediaType", manifestType, "digest", "sha256:" + hex, "size", bytes.length)
-            .put("annotations", JsonObject.of(ArchiveReader.NAME, name));
+            .put("annotations", JsonObject.of(ImageArchiveReader.NAME, name));
     write(out, "blobs/sha256/" + hex, bytes);
     write(out, "oci-layout", Json.write(JsonObject.of("imageLayoutVersion", "1.0.0")));
     // Written last, so that a truncated stream creates no image.

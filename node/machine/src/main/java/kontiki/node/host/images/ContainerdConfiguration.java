@@ -27,7 +27,10 @@ public final class ContainerdConfiguration {
    * @param credentials the {@code registry.configs} table
    */
   public static JsonObject of(
-      ClusterDataDirLayout layout, String node, HostFeatures host, JsonObject credentials) {
+      ClusterDataDirLayout layout,
+      String node,
+      ContainerdHostFeatures host,
+      JsonObject credentials) {
     Path runtimeDirectory = layout.runtimeDirectory(node);
     JsonObject registry =
         JsonObject.of("config_path", layout.node(node).resolve("certs.d").toString());
@@ -60,7 +63,8 @@ public final class ContainerdConfiguration {
   }
 
   /** Exec and port-forward are streamed on the node's loopback, to the kubelet, over TLS. */
-  private static JsonObject cri(ClusterDataDirLayout layout, String node, HostFeatures host) {
+  private static JsonObject cri(
+      ClusterDataDirLayout layout, String node, ContainerdHostFeatures host) {
     JsonObject options =
         JsonObject.of(
             "SystemdCgroup",

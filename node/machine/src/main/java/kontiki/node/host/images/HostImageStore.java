@@ -78,10 +78,11 @@ public final class HostImageStore implements AutoCloseable {
       ProgressBar progress,
       Consumer<String> warn)
       throws IOException {
-    try (FileChannel file = new ArchiveSource(layout.temporary(), in, progress).open(source)) {
+    try (FileChannel file = new ImageArchiveOpener(layout.temporary(), in, progress).open(source)) {
       TarFile archive = new TarFile(file);
       progress.begin("Checking", file.size());
-      ArchiveReader reader = new ArchiveReader(archive, Architecture.host().oci(), progress);
+      ImageArchiveReader reader =
+          new ImageArchiveReader(archive, Architecture.host().oci(), progress);
       List<ArchivedImage> images = assignNames(reader.images(), source, names);
       if (!reader.otherPlatforms().isEmpty()) {
         warn.accept("skipped images for " + String.join(", ", reader.otherPlatforms()));
@@ -124,7 +125,9 @@ public final class HostImageStore implements AutoCloseable {
     }
     ArchivedImage image = images.getFirst();
     List<String> chosen = names.isEmpty() ? image.names() : names;
-    if (names.isEmpty() && ArchiveSource.isImageName(source) && !source.matches("[0-9a-f]{12,}")) {
+    if (names.isEmpty()
+        && ImageArchiveOpener.isImageName(source)
+        && !source.matches("[0-9a-f]{12,}")) {
       // Podman saves "app" as "localhost/app", but pods will ask for "app".
       chosen =
           Stream.concat(chosen.stream(), Stream.of(TaggedImageName.normalize(source))).toList();
@@ -141,12 +144,12 @@ public final class HostImageStore implements AutoCloseable {
             .mapToLong(node -> images.stream().mapToLong(node::bytesNeeded).max().orElse(0))
             .sum();
     long free = nodes.getFirst().root().toFile().getUsableSpace();
-    if (needed + ArchiveSource.RESERVE_BYTES > free) {
+    if (needed + ImageArchiveOpener.RESERVE_BYTES > free) {
       throw new IOException(
           "not enough disk space in %s: it needs at least %s, and %s is free. Free some space, for"
                   .formatted(
                       layout.root(),
-                      ProgressBar.formatSize(needed + ArchiveSource.RESERVE_BYTES),
+                      ProgressBar.formatSize(needed + ImageArchiveOpener.RESERVE_BYTES),
                       ProgressBar.formatSize(free))
               + " example with '"
               + ProgramName.NAME

@@ -16,7 +16,7 @@ import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.images.ContainerdConfiguration;
 import kontiki.node.host.images.ContainerdDropIns;
-import kontiki.node.host.images.HostFeatures;
+import kontiki.node.host.images.ContainerdHostFeatures;
 import kontiki.node.host.registry.ContainerdHostsDirectory;
 import kontiki.node.host.registry.HttpProxyVariables;
 import kontiki.node.host.registry.PrivateFiles;
@@ -99,7 +99,7 @@ public final class ContainerdSetup {
       ContainerdHostsDirectory hosts =
           new ContainerdHostsDirectory(hostsDirectory(layout, node), settings);
       hosts.write();
-      HostFeatures host = HostFeatures.of(Path.of("/"));
+      ContainerdHostFeatures host = ContainerdHostFeatures.of(Path.of("/"));
       JsonObject baseConfiguration =
           ContainerdConfiguration.of(layout, node, host, hosts.credentials());
       String configuration =

@@ -62,7 +62,7 @@ final class HostNetworkSetup {
   static void remove(ClusterSpec spec) throws IOException {
     ProxyCommand.removeRules();
     ApiServerRedirect.remove();
-    ConnectionHold.remove();
+    RestartSynDropRules.remove();
     PodNetwork.remove(NetworkNamespace.CURRENT);
     PortmapCleanup.remove();
     String dns = spec.network().dnsAddress();

@@ -222,7 +222,7 @@ public final class NodeBridgeNetwork {
       return;
     }
     if (Files.exists(LINKS.resolve(ClusterNetworkDefaults.HOST_LINK))) {
-      ConnectionHold.remove();
+      RestartSynDropRules.remove();
       CommandRunner.run("ip", "link", "del", ClusterNetworkDefaults.HOST_LINK);
     }
     for (String name : namespaceNames(spec).reversed()) {

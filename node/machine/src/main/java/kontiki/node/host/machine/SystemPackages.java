@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import kontiki.node.host.images.HostFeatures;
+import kontiki.node.host.images.ContainerdHostFeatures;
 
 /** Finds and installs the distribution packages that a cluster needs. */
 public final class SystemPackages {
@@ -90,8 +90,8 @@ public final class SystemPackages {
         .forEach(required -> missing.add(required.name()));
     try {
       if (withAppArmor
-          && HostFeatures.kernelHasAppArmor(root)
-          && !HostFeatures.of(root).appArmor()) {
+          && ContainerdHostFeatures.kernelHasAppArmor(root)
+          && !ContainerdHostFeatures.of(root).appArmor()) {
         missing.add("apparmor");
       }
     } catch (IOException unreadable) {

@@ -27,7 +27,7 @@ class ContainerdConfigurationTest {
 
   private JsonObject configuration() throws IOException {
     return ContainerdConfiguration.of(
-        new ClusterDataDirLayout(root), "kn1", HostFeatures.of(root), JsonObject.of());
+        new ClusterDataDirLayout(root), "kn1", ContainerdHostFeatures.of(root), JsonObject.of());
   }
 
   @Test

@@ -13,8 +13,8 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Release;
 import kontiki.node.host.cluster.SavedApiServerAddresses;
 import kontiki.node.host.machine.ConditionPoller;
-import kontiki.node.host.machine.ConnectionHold;
 import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.host.machine.RestartSynDropRules;
 import kontiki.node.host.plane.EtcdMembership;
 import kontiki.node.host.supervise.ComponentLogFile;
 import kontiki.node.host.supervise.ComponentPhase;
@@ -132,7 +132,7 @@ public final class RollingUpgrade {
   private void restartWhileClientsWait(List<RunningProcess> targets)
       throws IOException, InterruptedException {
     int before = restarts(targets);
-    try (ConnectionHold hold = new ConnectionHold(spec.network().serverPort())) {
+    try (RestartSynDropRules hold = new RestartSynDropRules(spec.network().serverPort())) {
       hold.holdAll(REQUEST_GRACE.plus(STOP_TIMEOUT.multipliedBy(targets.size())));
       progress.accept("holding new API connections during the restart");
       Thread.sleep(REQUEST_GRACE);

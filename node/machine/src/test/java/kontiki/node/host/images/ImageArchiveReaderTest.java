@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ArchiveReaderTest {
+class ImageArchiveReaderTest {
   private static final byte[] PAUSE = ImageArchive.pause(Architecture.AMD64).tar();
   private static final String LAYER = "the content of a layer";
 
@@ -36,13 +36,14 @@ class ArchiveReaderTest {
   private final ProgressBar progress = new ProgressBar(new PrintWriter(Writer.nullWriter()), false);
 
   private FileChannel open(byte[] archive) throws IOException {
-    return new ArchiveSource(directory.resolve("tmp"), new ByteArrayInputStream(archive), progress)
+    return new ImageArchiveOpener(
+            directory.resolve("tmp"), new ByteArrayInputStream(archive), progress)
         .open("-");
   }
 
   private List<ArchivedImage> read(byte[] archive) throws IOException {
     try (FileChannel file = open(archive)) {
-      return new ArchiveReader(new TarFile(file), "amd64", progress).images();
+      return new ImageArchiveReader(new TarFile(file), "amd64", progress).images();
     }
   }
 

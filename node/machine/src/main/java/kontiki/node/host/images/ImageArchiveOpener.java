@@ -23,7 +23,7 @@ import kontiki.node.host.cluster.ProgramName;
  * Opens the argument of {@code image load} as an uncompressed archive with random access. Streams
  * and compressed files are copied to an unlinked file, so a crash leaves nothing behind.
  */
-final class ArchiveSource {
+final class ImageArchiveOpener {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final byte[] GZIP = {0x1f, (byte) 0x8b};
 
@@ -34,7 +34,7 @@ final class ArchiveSource {
   private final InputStream standardInput;
   private final ProgressBar progress;
 
-  ArchiveSource(Path temporary, InputStream standardInput, ProgressBar progress) {
+  ImageArchiveOpener(Path temporary, InputStream standardInput, ProgressBar progress) {
     this.temporary = temporary;
     this.standardInput = standardInput;
     this.progress = progress;

@@ -18,8 +18,8 @@ import kontiki.orchestrator.api.value.IpFamily;
  * Adds or removes the default route and NAT through the host for the nodes of {@code up}. Every
  * method is idempotent, even after a crash partway through.
  */
-public final class OutboundAccess {
-  private OutboundAccess() {}
+public final class NodeOutboundNatConfigurer {
+  private NodeOutboundNatConfigurer() {}
 
   /**
    * Configures the host and the nodes for the cluster's outbound mode. The nodes' namespaces must
@@ -42,7 +42,8 @@ public final class OutboundAccess {
   /** Returns whether the host's NAT rules are installed. {@code nft flush ruleset} removes them. */
   public static boolean isOpen(IpFamily family) throws IOException {
     List<String> list =
-        List.of("nft", "list", "table", NftFamily.of(family).keyword(), NatRules.TABLE);
+        List.of(
+            "nft", "list", "table", NftFamily.of(family).keyword(), HostMasqueradeNftRules.TABLE);
     return CommandRunner.tryRun("", list).isSuccess();
   }
 
@@ -53,7 +54,10 @@ public final class OutboundAccess {
     String forwarding = SavedSysctls.forwarding(family);
     boolean wasRouter = SavedSysctls.HOST.original(forwarding).equals("1");
     CommandRunner.runWithInput(
-        NatRules.forHost(family, wasRouter ? List.of() : uplinks()), "nft", "-f", "-");
+        HostMasqueradeNftRules.forHost(family, wasRouter ? List.of() : uplinks()),
+        "nft",
+        "-f",
+        "-");
     SavedSysctls.HOST.apply(List.of(forwarding + "=1"));
   }
 
@@ -84,7 +88,8 @@ public final class OutboundAccess {
       CommandRunner.run("ip", "-n", node, version, "route", "del", "default");
     }
     if (family == IpFamily.IPV4) {
-      String rules = outbound ? NatRules.forNode() : NatRules.deleteTable(family);
+      String rules =
+          outbound ? HostMasqueradeNftRules.forNode() : HostMasqueradeNftRules.deleteTable(family);
       CommandRunner.runWithInput(
           rules, "nsenter", "--net=" + NodeBridgeNetwork.namespace(node), "--", "nft", "-f", "-");
     }
@@ -102,7 +107,7 @@ public final class OutboundAccess {
     List<String> bridges = SavedSysctls.HOST.restore();
     for (IpFamily family : IpFamily.values()) {
       if (isOpen(family)) {
-        CommandRunner.runWithInput(NatRules.deleteTable(family), "nft", "-f", "-");
+        CommandRunner.runWithInput(HostMasqueradeNftRules.deleteTable(family), "nft", "-f", "-");
       }
     }
     return bridges;

@@ -14,12 +14,12 @@ import java.nio.file.Path;
  * @param canLowerOomScore this process has CAP_SYS_RESOURCE; without it, runc fails to start a
  *     container whose OOM score adjustment is below containerd's
  */
-public record HostFeatures(boolean appArmor, boolean seLinux, boolean canLowerOomScore) {
+public record ContainerdHostFeatures(boolean appArmor, boolean seLinux, boolean canLowerOomScore) {
   private static final int CAP_SYS_RESOURCE = 24;
 
   /** Detects the features from /proc, /sys and /sbin below a root directory. */
-  public static HostFeatures of(Path root) throws IOException {
-    return new HostFeatures(
+  public static ContainerdHostFeatures of(Path root) throws IOException {
+    return new ContainerdHostFeatures(
         // containerd looks for the parser at this path only.
         kernelHasAppArmor(root) && Files.exists(root.resolve("sbin/apparmor_parser")),
         Files.exists(root.resolve("sys/fs/selinux/enforce")),

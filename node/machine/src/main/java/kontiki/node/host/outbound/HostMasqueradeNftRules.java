@@ -8,10 +8,10 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /** Generates the nftables rules that give the nodes of {@code up} outbound access. Does no I/O. */
-final class NatRules {
+final class HostMasqueradeNftRules {
   static final String TABLE = "kontiki-nat";
 
-  private NatRules() {}
+  private HostMasqueradeNftRules() {}
 
   /** Returns a script that deletes the table, whether or not it exists. */
   static String deleteTable(IpFamily family) {

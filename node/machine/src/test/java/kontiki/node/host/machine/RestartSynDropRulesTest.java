@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Uses real nftables rules on a loopback port that this test owns. */
-class ConnectionHoldTest {
+class RestartSynDropRulesTest {
   private static final Duration LONG = Duration.ofMinutes(2);
 
   /** Reserves the port without listening on it. */
@@ -28,7 +28,7 @@ class ConnectionHoldTest {
   private final SocketChannel client = SocketChannel.open();
   private final InetSocketAddress address;
 
-  ConnectionHoldTest() throws IOException {
+  RestartSynDropRulesTest() throws IOException {
     reserved.setOption(StandardSocketOptions.SO_REUSEADDR, true);
     reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     address = (InetSocketAddress) reserved.getLocalAddress();
@@ -59,7 +59,7 @@ class ConnectionHoldTest {
 
   @Test
   void heldClientConnectsToRestartedServer() throws IOException {
-    try (ConnectionHold hold = new ConnectionHold(address.getPort())) {
+    try (RestartSynDropRules hold = new RestartSynDropRules(address.getPort())) {
       try (var _ = ServerSocketChannel.open().bind(address)) {
         hold.holdAll(LONG);
         connectAndWait();
@@ -73,7 +73,7 @@ class ConnectionHoldTest {
 
   @Test
   void closedPortRefusesOnlyAfterHold() throws IOException {
-    try (ConnectionHold hold = new ConnectionHold(address.getPort())) {
+    try (RestartSynDropRules hold = new RestartSynDropRules(address.getPort())) {
       hold.holdUntilListening(LONG);
       connectAndWait();
     }
@@ -84,7 +84,7 @@ class ConnectionHoldTest {
 
   @Test
   void holdExpires() throws IOException {
-    try (ConnectionHold hold = new ConnectionHold(address.getPort());
+    try (RestartSynDropRules hold = new RestartSynDropRules(address.getPort());
         var _ = ServerSocketChannel.open().bind(address)) {
       hold.holdAll(Duration.ofSeconds(1));
       assertThat(client.connect(address)).isTrue();

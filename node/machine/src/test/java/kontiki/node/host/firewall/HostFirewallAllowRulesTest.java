@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.firewall.IptablesFirewall.Chain;
+import kontiki.node.host.firewall.HostFirewallAllowRules.Chain;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.junit.jupiter.api.Test;
 
 /** Tests the position of the jump rule. The end-to-end test sends packets through these rules. */
-class IptablesFirewallTest {
+class HostFirewallAllowRulesTest {
   private static String change(Chain chain, String... lines) {
-    return IptablesFirewall.change(chain, List.of(lines), List.of("-i cni0 -j ACCEPT"), true);
+    return HostFirewallAllowRules.change(chain, List.of(lines), List.of("-i cni0 -j ACCEPT"), true);
   }
 
   @Test
@@ -71,16 +71,17 @@ class IptablesFirewallTest {
   @Test
   void firewalledHostForwardsNoExternalConnectionsToPods() {
     ClusterSpec machine = FirewallAdviceTest.MACHINE;
-    List<String> guarded = IptablesFirewall.rules(machine, IpFamily.IPV4, Chain.FORWARD, true);
+    List<String> guarded =
+        HostFirewallAllowRules.rules(machine, IpFamily.IPV4, Chain.FORWARD, true);
     assertThat(guarded)
         .allMatch(rule ->
             rule.matches("-i cni0 .*|-s 10.244.0.0/16 -d 10.244.*|.*RELATED,ESTABLISHED -j.*"));
     // The supervisor distinguishes the variants by their number of rules.
-    assertThat(IptablesFirewall.rules(machine, IpFamily.IPV4, Chain.FORWARD, false))
+    assertThat(HostFirewallAllowRules.rules(machine, IpFamily.IPV4, Chain.FORWARD, false))
         .contains("-d 10.244.0.0/16 -j ACCEPT")
         .hasSize(guarded.size() + 1);
     assertThat(
-            IptablesFirewall.change(
+            HostFirewallAllowRules.change(
                 Chain.FORWARD, List.of("-P FORWARD DROP", Chain.FORWARD.jump()), guarded, false))
         .startsWith(":KONTIKI_HOST_FORWARD")
         .doesNotContain("-I FORWARD");
@@ -89,7 +90,7 @@ class IptablesFirewallTest {
   @Test
   void noInputRuleAcceptsTrafficFromOtherHosts() {
     for (ClusterSpec spec : List.of(FirewallAdviceTest.UP, FirewallAdviceTest.MACHINE)) {
-      assertThat(IptablesFirewall.rules(spec, IpFamily.IPV4, Chain.INPUT, true))
+      assertThat(HostFirewallAllowRules.rules(spec, IpFamily.IPV4, Chain.INPUT, true))
           .isNotEmpty()
           .allMatch(rule -> rule.matches("-i (khost0|cni0) .*"))
           .noneMatch(rule -> rule.contains("2379"));

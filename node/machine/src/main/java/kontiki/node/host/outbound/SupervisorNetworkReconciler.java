@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.firewall.IptablesFirewall;
+import kontiki.node.host.firewall.HostFirewallAllowRules;
 import kontiki.node.host.machine.SavedSysctls;
 import kontiki.node.proxy.dns.ResolvConfForwarder;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * firewall may be reloaded and the name servers may change at any time after the cluster has
  * started. Also runs the DNS forwarder for the nodes of {@code up}. Not thread-safe.
  */
-public final class HostNetworkSync {
-  private static final Logger LOG = LoggerFactory.getLogger(HostNetworkSync.class);
+public final class SupervisorNetworkReconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(SupervisorNetworkReconciler.class);
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
   private final Supplier<ClusterSpec> cluster;
@@ -37,7 +37,7 @@ public final class HostNetworkSync {
     void run() throws IOException;
   }
 
-  public HostNetworkSync(Supplier<ClusterSpec> cluster) {
+  public SupervisorNetworkReconciler(Supplier<ClusterSpec> cluster) {
     this.cluster = cluster;
   }
 
@@ -79,7 +79,7 @@ public final class HostNetworkSync {
   }
 
   private static void syncFirewall(ClusterSpec spec) throws IOException {
-    for (String chain : IptablesFirewall.allow(spec)) {
+    for (String chain : HostFirewallAllowRules.allow(spec)) {
       LOG.info("the cluster's traffic is now accepted: chain=\"{}\"", chain);
     }
   }
@@ -87,11 +87,11 @@ public final class HostNetworkSync {
   private static void syncNat(ClusterSpec spec) throws IOException {
     for (IpFamily family : spec.network().families()) {
       if (spec.outbound()
-          && (!OutboundAccess.isOpen(family)
+          && (!NodeOutboundNatConfigurer.isOpen(family)
               || !SavedSysctls.read(SavedSysctls.forwarding(family)).equals("1"))
           // Re-read the spec: the rules may be gone because outbound access was just disabled.
           && ClusterSpec.read(spec.layout().spec()).filter(ClusterSpec::outbound).isPresent()) {
-        OutboundAccess.openHost(family);
+        NodeOutboundNatConfigurer.openHost(family);
         LOG.warn("restored NAT rules or IP forwarding that had been removed: family={}", family);
       }
     }

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.junit.jupiter.api.Test;
 
-class HostNetworkSyncTest {
+class SupervisorNetworkReconcilerTest {
   @Test
   void uncheckedFailureOfTaskDoesNotEndLoop() {
-    HostNetworkSync sync =
-        new HostNetworkSync(() -> {
+    SupervisorNetworkReconciler sync =
+        new SupervisorNetworkReconciler(() -> {
           throw new AssertionError("the spec is not needed");
         });
 

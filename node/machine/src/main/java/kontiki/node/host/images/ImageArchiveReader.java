@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Finds and verifies the images in an OCI archive or the output of {@code docker save}. From a
  * multi-platform image it selects the given architecture. Each instance reads one archive, once.
  */
-final class ArchiveReader {
+final class ImageArchiveReader {
   /** The annotation with an image's full name. */
   static final String NAME = "io.containerd.image.name";
 
@@ -47,7 +47,7 @@ final class ArchiveReader {
   private final SortedSet<String> otherPlatforms = new TreeSet<>();
   private int manifestsRead;
 
-  ArchiveReader(TarFile tar, String architecture, ProgressBar progress) {
+  ImageArchiveReader(TarFile tar, String architecture, ProgressBar progress) {
     this.tar = tar;
     this.architecture = architecture;
     this.progress = progress;
@@ -76,7 +76,7 @@ final class ArchiveReader {
                   + architecture);
     }
     Map<String, ArchivedImage> byId = new LinkedHashMap<>();
-    found.forEach(image -> byId.merge(image.id(), image, ArchiveReader::withBothNames));
+    found.forEach(image -> byId.merge(image.id(), image, ImageArchiveReader::withBothNames));
     return List.copyOf(byId.values());
   }
 

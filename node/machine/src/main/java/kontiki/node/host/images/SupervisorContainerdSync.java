@@ -25,11 +25,11 @@ import org.slf4j.LoggerFactory;
  * The supervisor's background tasks that keep the configuration and built-in images of this host's
  * container runtimes up to date.
  */
-public final class RuntimeConfigSync {
-  private static final Logger LOG = LoggerFactory.getLogger(RuntimeConfigSync.class);
+public final class SupervisorContainerdSync {
+  private static final Logger LOG = LoggerFactory.getLogger(SupervisorContainerdSync.class);
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
-  private RuntimeConfigSync() {}
+  private SupervisorContainerdSync() {}
 
   /**
    * Updates containerd's configuration, then starts background threads that keep it current and

@@ -9,7 +9,7 @@ import kontiki.node.proxy.program.CommandRunner;
  * whose SYN is dropped retransmits it, whereas a refused client gives up. The rules expire, so the
  * port does not stay blocked if the caller crashes. Not thread-safe.
  */
-public final class ConnectionHold implements AutoCloseable {
+public final class RestartSynDropRules implements AutoCloseable {
   private static final String TABLE = "inet kontiki-hold";
   private static final String DELETE_TABLE = "table %1$s\ndelete table %1$s\n".formatted(TABLE);
 
@@ -28,7 +28,7 @@ public final class ConnectionHold implements AutoCloseable {
   private final int port;
 
   /** Creates a hold without installing any rule. */
-  public ConnectionHold(int port) {
+  public RestartSynDropRules(int port) {
     this.port = port;
   }
 

@@ -16,7 +16,7 @@ import kontiki.orchestrator.api.value.IpFamily;
  * default, so an explicit drop rule still wins. If the host also drops incoming connections by
  * default, none are accepted from other hosts. A host that drops nothing is not changed.
  */
-public final class IptablesFirewall {
+public final class HostFirewallAllowRules {
   /**
    * Not {@code KONTIKI-}, because the proxy in iptables mode deletes every chain with that prefix.
    */
@@ -45,7 +45,7 @@ public final class IptablesFirewall {
     }
   }
 
-  private IptablesFirewall() {}
+  private HostFirewallAllowRules() {}
 
   /**
    * Adds the rules where they are needed and missing.
