@@ -7,7 +7,7 @@ import kontiki.kvstore.cli.KvCommand;
 import kontiki.kvstore.server.RestoreCommand;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.supervise.ComponentLauncher;
-import kontiki.node.host.trust.ClusterCaConsumers;
+import kontiki.node.host.trust.CaPropagationWaiter;
 import kontiki.orchestrator.cli.CtlCommand;
 import kontiki.pki.ca.PkiCommand;
 import picocli.CommandLine;
@@ -42,7 +42,7 @@ public final class CommandTable {
             case "ctl" ->
                 new CommandLine(new CtlCommand(List.of(arguments)))
                     .addSubcommand(new ExplainSchedulingCommand());
-            case "pki" -> new PkiCommand(new ClusterCaConsumers());
+            case "pki" -> new PkiCommand(new CaPropagationWaiter());
             default -> command;
           });
     }

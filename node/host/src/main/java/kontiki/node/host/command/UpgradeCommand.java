@@ -18,7 +18,7 @@ import kontiki.node.host.phase.PhaseFlags;
 import kontiki.node.host.phase.PhaseSubcommand;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.supervise.ProcessTopology;
-import kontiki.node.host.upgrade.RollingUpgrade;
+import kontiki.node.host.upgrade.ComponentRollingRestart;
 import kontiki.node.host.upgrade.UpgradePlan;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.internal.cli.GroupCommand;
@@ -177,7 +177,7 @@ public final class UpgradeCommand extends GroupCommand {
           printUpToDate(plan, out);
           return 0;
         }
-        List<String> otherServers = RollingUpgrade.otherApiServers(cluster);
+        List<String> otherServers = ComponentRollingRestart.otherApiServers(cluster);
         boolean interruptsApi =
             cluster.hasControlPlane()
                 && otherServers.isEmpty()
@@ -193,7 +193,7 @@ public final class UpgradeCommand extends GroupCommand {
             plan.limitedTo(
                 selected.contains(CommandPhase.CONTROL_PLANE),
                 selected.contains(CommandPhase.KUBELET));
-        new RollingUpgrade(cluster, pki, printer::step).run(selectedPlan);
+        new ComponentRollingRestart(cluster, pki, printer::step).run(selectedPlan);
         if (!selectedPlan.outdated().equals(plan.outdated())) {
           out.println(
               "'"

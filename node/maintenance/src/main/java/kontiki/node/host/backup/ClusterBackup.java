@@ -223,7 +223,7 @@ public final class ClusterBackup {
 
   private static void extractSnapshot(InputStream in, Path store, Path directory)
       throws IOException {
-    byte[] buffer = new byte[BackupCipher.CHUNK_BYTES];
+    byte[] buffer = new byte[ClusterBackupCipher.CHUNK_BYTES];
     try (OutputStream out = Files.newOutputStream(Files.createFile(store, OwnerOnly.FILE))) {
       for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
         try {

@@ -15,8 +15,8 @@ import kontiki.pki.ca.TextFiles;
  */
 final class DecryptingInputStream extends InputStream {
   private final PushbackInputStream in;
-  private final Supplier<BackupCipher> cipherWithBom;
-  private BackupCipher cipher;
+  private final Supplier<ClusterBackupCipher> cipherWithBom;
+  private ClusterBackupCipher cipher;
   private byte[] chunk = new byte[0];
   private int position;
   private long chunkIndex;
@@ -24,16 +24,16 @@ final class DecryptingInputStream extends InputStream {
 
   DecryptingInputStream(InputStream in, char[] phrase) throws IOException {
     this.in = new PushbackInputStream(in);
-    byte[] magic = BackupCipher.MAGIC.getBytes(StandardCharsets.US_ASCII);
+    byte[] magic = ClusterBackupCipher.MAGIC.getBytes(StandardCharsets.US_ASCII);
     if (!Arrays.equals(this.in.readNBytes(magic.length), magic)) {
       throw new IOException("not a cluster backup");
     }
-    byte[] salt = this.in.readNBytes(BackupCipher.SALT_BYTES);
-    if (salt.length < BackupCipher.SALT_BYTES) {
+    byte[] salt = this.in.readNBytes(ClusterBackupCipher.SALT_BYTES);
+    if (salt.length < ClusterBackupCipher.SALT_BYTES) {
       throw new EOFException("the file is truncated in its header");
     }
-    this.cipher = new BackupCipher(phrase, salt);
-    this.cipherWithBom = () -> new BackupCipher(TextFiles.withBom(phrase), salt);
+    this.cipher = new ClusterBackupCipher(phrase, salt);
+    this.cipherWithBom = () -> new ClusterBackupCipher(TextFiles.withBom(phrase), salt);
   }
 
   @Override
@@ -57,7 +57,8 @@ final class DecryptingInputStream extends InputStream {
   }
 
   private void readChunk() throws IOException {
-    byte[] ciphertext = in.readNBytes(BackupCipher.CHUNK_BYTES + BackupCipher.TAG_BYTES);
+    byte[] ciphertext =
+        in.readNBytes(ClusterBackupCipher.CHUNK_BYTES + ClusterBackupCipher.TAG_BYTES);
     int more = in.read();
     if (more >= 0) {
       in.unread(more);

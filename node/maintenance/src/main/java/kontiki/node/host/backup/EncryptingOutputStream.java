@@ -6,23 +6,23 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 
 /**
- * Encrypts a stream with a passphrase, in the format of {@link BackupCipher}. Closing writes the
- * final chunk.
+ * Encrypts a stream with a passphrase, in the format of {@link ClusterBackupCipher}. Closing writes
+ * the final chunk.
  */
 final class EncryptingOutputStream extends OutputStream {
   private final OutputStream out;
-  private final BackupCipher cipher;
-  private final byte[] chunk = new byte[BackupCipher.CHUNK_BYTES];
+  private final ClusterBackupCipher cipher;
+  private final byte[] chunk = new byte[ClusterBackupCipher.CHUNK_BYTES];
   private int filled;
   private long chunkIndex;
   private boolean closed;
 
   EncryptingOutputStream(OutputStream out, char[] phrase) throws IOException {
-    byte[] salt = new byte[BackupCipher.SALT_BYTES];
+    byte[] salt = new byte[ClusterBackupCipher.SALT_BYTES];
     new SecureRandom().nextBytes(salt);
     this.out = out;
-    this.cipher = new BackupCipher(phrase, salt);
-    out.write(BackupCipher.MAGIC.getBytes(StandardCharsets.US_ASCII));
+    this.cipher = new ClusterBackupCipher(phrase, salt);
+    out.write(ClusterBackupCipher.MAGIC.getBytes(StandardCharsets.US_ASCII));
     out.write(salt);
   }
 

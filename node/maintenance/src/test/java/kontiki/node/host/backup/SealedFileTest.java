@@ -43,9 +43,9 @@ class SealedFileTest {
       ints = {
         0,
         1,
-        BackupCipher.CHUNK_BYTES,
-        BackupCipher.CHUNK_BYTES + 1,
-        3 * BackupCipher.CHUNK_BYTES
+        ClusterBackupCipher.CHUNK_BYTES,
+        ClusterBackupCipher.CHUNK_BYTES + 1,
+        3 * ClusterBackupCipher.CHUNK_BYTES
       })
   void roundTripsContent(int length) throws IOException {
     byte[] content = content(length);
@@ -69,9 +69,9 @@ class SealedFileTest {
   @Test
   @Tag("long")
   void detectsMissingOrReorderedChunks() throws IOException {
-    byte[] file = encrypt(content(3 * BackupCipher.CHUNK_BYTES));
-    int head = BackupCipher.MAGIC.length() + BackupCipher.SALT_BYTES;
-    int piece = BackupCipher.CHUNK_BYTES + BackupCipher.TAG_BYTES;
+    byte[] file = encrypt(content(3 * ClusterBackupCipher.CHUNK_BYTES));
+    int head = ClusterBackupCipher.MAGIC.length() + ClusterBackupCipher.SALT_BYTES;
+    int piece = ClusterBackupCipher.CHUNK_BYTES + ClusterBackupCipher.TAG_BYTES;
     byte[] cut = Arrays.copyOf(file, head + 2 * piece);
     assertThatThrownBy(() -> decrypt(cut, PASSPHRASE))
         .hasMessage("the file is damaged or truncated");
@@ -86,7 +86,7 @@ class SealedFileTest {
   @Tag("long")
   void detectsCorruptionAnywhere() throws IOException {
     Random random = new Random(SEED);
-    byte[] file = encrypt(content(2 * BackupCipher.CHUNK_BYTES + 10));
+    byte[] file = encrypt(content(2 * ClusterBackupCipher.CHUNK_BYTES + 10));
     for (int i = 0; i < 6; i++) {
       byte[] damaged = Arrays.copyOf(file, file.length - random.nextInt(2) * random.nextInt(1000));
       damaged[random.nextInt(damaged.length)] ^= (byte) (1 + random.nextInt(255));
@@ -100,7 +100,7 @@ class SealedFileTest {
   @Tag("long")
   void opensBackupWhosePassphraseHadByteOrderMark() throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    byte[] content = content(BackupCipher.CHUNK_BYTES + 1);
+    byte[] content = content(ClusterBackupCipher.CHUNK_BYTES + 1);
     try (EncryptingOutputStream out =
         new EncryptingOutputStream(file, ("\uFEFF" + new String(PASSPHRASE)).toCharArray())) {
       out.write(content);

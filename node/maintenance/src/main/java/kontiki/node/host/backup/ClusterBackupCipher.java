@@ -15,7 +15,7 @@ import javax.crypto.spec.SecretKeySpec;
  * file. The nonce is the chunk's index and a last-chunk flag, so omitted, reordered or truncated
  * chunks are detected.
  */
-final class BackupCipher {
+final class ClusterBackupCipher {
   static final String MAGIC = "KONTIKI BACKUP 1";
   static final int SALT_BYTES = 16;
   static final int CHUNK_BYTES = 64 * 1024;
@@ -30,7 +30,7 @@ final class BackupCipher {
 
   private final SecretKeySpec key;
 
-  BackupCipher(char[] passphrase, byte[] salt) {
+  ClusterBackupCipher(char[] passphrase, byte[] salt) {
     try {
       PBEKeySpec keySpec = new PBEKeySpec(passphrase, salt, ITERATIONS, KEY_BITS);
       byte[] bytes =

@@ -34,7 +34,7 @@ import kontiki.pki.ca.PkiDirectory;
  * components, other hosts and pods. For a PKI directory that belongs to no cluster, it only waits
  * for readers to reload the files.
  */
-public final class ClusterCaConsumers implements Followers {
+public final class CaPropagationWaiter implements Followers {
   /** Long enough for a host that is rebooting. */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -46,7 +46,7 @@ public final class ClusterCaConsumers implements Followers {
   private static final String ROOT_CA_CONFIG_MAP = "kube-root-ca.crt";
 
   /** Called by the CLI. */
-  public ClusterCaConsumers() {}
+  public CaPropagationWaiter() {}
 
   @Override
   public void await(PkiDirectory directory, CertificateSet set, Consumer<String> progress)

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests upgrades with small system processes under a supervisor. */
-class RollingUpgradeTest {
+class ComponentRollingRestartTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir private Path directory;
@@ -103,8 +103,8 @@ class RollingUpgradeTest {
     return UpgradePlan.of(spec, planned);
   }
 
-  private RollingUpgrade upgrade() {
-    return new RollingUpgrade(spec, PkiDirectory.open(directory), progress::add);
+  private ComponentRollingRestart upgrade() {
+    return new ComponentRollingRestart(spec, PkiDirectory.open(directory), progress::add);
   }
 
   @Test

@@ -31,7 +31,7 @@ import kontiki.pki.ca.PkiDirectory;
  * one is drained and restarted as a whole. Otherwise its processes restart in sequence while
  * clients wait for the API server. Not thread-safe.
  */
-public final class RollingUpgrade {
+public final class ComponentRollingRestart {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(150);
   private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(30);
@@ -53,7 +53,7 @@ public final class RollingUpgrade {
    *
    * @param progress receives a message after each step
    */
-  public RollingUpgrade(ClusterSpec spec, PkiDirectory pki, Consumer<String> progress) {
+  public ComponentRollingRestart(ClusterSpec spec, PkiDirectory pki, Consumer<String> progress) {
     this.spec = spec;
     this.layout = spec.layout();
     this.pki = pki;
