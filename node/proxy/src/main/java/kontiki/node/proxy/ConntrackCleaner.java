@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import kontiki.node.proxy.program.CommandRunner;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 
 /**
  * Runs the calls that delete stale conntrack entries, a few in each round, so that a Service with
@@ -17,10 +17,10 @@ final class ConntrackCleaner {
   /** Beyond this the oldest calls are dropped; their entries stay until they time out. */
   private static final int MAX_PENDING_CALLS = 20_000;
 
-  private final NetworkNamespace node;
+  private final NetworkNamespaceCommandRunner node;
   private final SequencedSet<List<String>> pending = new LinkedHashSet<>();
 
-  ConntrackCleaner(NetworkNamespace node) {
+  ConntrackCleaner(NetworkNamespaceCommandRunner node) {
     this.node = node;
   }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
-import kontiki.node.proxy.rules.IdentityDiff;
+import kontiki.node.proxy.rules.ListDiffByReference;
 import kontiki.orchestrator.client.Store;
 
 /**
@@ -51,7 +51,8 @@ final class PerServiceCache<T> {
 
   /** Groups slices by Service, and returns the keys of the Services whose slices have changed. */
   private Set<String> indexSlices(List<EndpointSlice> slices) {
-    IdentityDiff<EndpointSlice> difference = IdentityDiff.between(knownSlices, slices);
+    ListDiffByReference<EndpointSlice> difference =
+        ListDiffByReference.between(knownSlices, slices);
     knownSlices = slices;
     Set<String> changedKeys = new HashSet<>();
     for (EndpointSlice slice : difference.removed()) {

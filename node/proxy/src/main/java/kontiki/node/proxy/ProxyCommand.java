@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import kontiki.node.proxy.NetworkConditionReporter.NodeClientProvider;
-import kontiki.node.proxy.NodeProxy.Backends;
+import kontiki.node.proxy.NodeNetworkSyncer.Backends;
 import kontiki.node.proxy.dns.ClusterDnsServer;
-import kontiki.node.proxy.dns.DnsFlags;
+import kontiki.node.proxy.dns.DnsServerOptions;
 import kontiki.node.proxy.network.CniPluginDetector;
 import kontiki.node.proxy.network.LoadBalancerIpAnnouncer;
 import kontiki.node.proxy.network.PodNetwork;
@@ -22,7 +22,7 @@ import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
 import kontiki.node.proxy.peers.NodeConnectivityProber;
 import kontiki.node.proxy.policy.NetworkPolicyEnforcer;
 import kontiki.node.proxy.program.CommandRunner;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Health;
@@ -150,8 +150,8 @@ public final class ProxyCommand implements Callable<Integer> {
           "This process's OOM score adjustment, -1000 to 1000 (default: ${DEFAULT-VALUE}).")
   private String oomScoreAdj = "";
 
-  @Mixin private DnsFlags dnsFlags = new DnsFlags();
-  @Mixin private NodeCredentialFlags tunnelFlags = new NodeCredentialFlags();
+  @Mixin private DnsServerOptions dnsFlags = new DnsServerOptions();
+  @Mixin private ProxyCredentialFlags tunnelFlags = new ProxyCredentialFlags();
   @Mixin private HealthFlags healthFlags = new HealthFlags();
 
   @Option(names = "--cleanup", description = "Remove the rules of an earlier run, and exit.")
@@ -159,7 +159,7 @@ public final class ProxyCommand implements Callable<Integer> {
 
   /** Removes the rules and load balancer IPs that any proxy left in this network namespace. */
   public static void removeRules() throws IOException {
-    ProxyMode.removeAll(NetworkNamespace.CURRENT);
+    ProxyMode.removeAll(NetworkNamespaceCommandRunner.CURRENT);
     NetworkPolicyEnforcer.removeRules(NFT);
     new LoadBalancerIpAnnouncer(IP, "").remove();
   }
@@ -191,12 +191,13 @@ public final class ProxyCommand implements Callable<Integer> {
       NodeClientProvider nodeClient = tunnelFlags.nodeClient(api);
       Backends backends =
           new Backends(
-              NetworkNamespace.CURRENT,
+              NetworkNamespaceCommandRunner.CURRENT,
               ranges,
               proxyMode,
-              proxyMode.proxy(NetworkNamespace.CURRENT, ranges, SelectorProvider.provider()),
+              proxyMode.proxy(
+                  NetworkNamespaceCommandRunner.CURRENT, ranges, SelectorProvider.provider()),
               new PodNetwork(
-                  NetworkNamespace.CURRENT,
+                  NetworkNamespaceCommandRunner.CURRENT,
                   cniConfDir,
                   cniDataDir,
                   tunnelFlags.keys(nodeName, nodeClient)),
@@ -204,7 +205,7 @@ public final class ProxyCommand implements Callable<Integer> {
               dns,
               new NetworkConditionReporter(nodeClient, InstantSource.system()));
       LocalNode node = new LocalNode(nodeName, nodeIp, List.of(clusterCidr.split(",")));
-      try (NodeProxy proxy = new NodeProxy(api, node, network, backends)) {
+      try (NodeNetworkSyncer proxy = new NodeNetworkSyncer(api, node, network, backends)) {
         dns.ifPresent(server -> server.watchConfig(api));
         proxy.addChecks(health);
         run(proxy, handlers);
@@ -238,7 +239,8 @@ public final class ProxyCommand implements Callable<Integer> {
     }
   }
 
-  private void run(NodeProxy proxy, Map<String, HttpHandler> handlers) throws InterruptedException {
+  private void run(NodeNetworkSyncer proxy, Map<String, HttpHandler> handlers)
+      throws InterruptedException {
     PrometheusRegistry metrics = new PrometheusRegistry();
     NodeConnectivityProber peers =
         new NodeConnectivityProber(

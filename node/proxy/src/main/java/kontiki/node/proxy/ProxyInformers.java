@@ -41,10 +41,12 @@ final class ProxyInformers implements AutoCloseable {
     services.handler(new FieldChangeHandler<Service>(one -> one, this::serviceChanged)).start();
     slices.handler(new FieldChangeHandler<EndpointSlice>(one -> one, this::sliceChanged)).start();
     nodes
-        .handler(new FieldChangeHandler<Node>(NodeNetworkValidator::claims, _ -> networkChanged()))
         .handler(
             new FieldChangeHandler<Node>(
-                ExternalAddressValidator::allowedNamespaces, _ -> loop.markDirty(Stage.RULES)))
+                NodeNetworkConflictResolver::claims, _ -> networkChanged()))
+        .handler(
+            new FieldChangeHandler<Node>(
+                ProxyExternalIpValidator::allowedNamespaces, _ -> loop.markDirty(Stage.RULES)))
         .handler(
             new FieldChangeHandler<Node>(
                 ProxyObjectReader::zone, one -> notifyIfLocalNode(one, Stage.RULES)))

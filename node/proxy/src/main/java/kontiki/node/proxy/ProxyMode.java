@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import kontiki.node.proxy.policy.PolicyTableBuilder;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.relay.UserspaceProxy;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.IptablesProxy;
@@ -14,7 +14,7 @@ import kontiki.node.proxy.rules.IpvsProxy;
 import kontiki.node.proxy.rules.IpvsVirtualServers;
 import kontiki.node.proxy.rules.NftablesProxy;
 import kontiki.node.proxy.rules.ServicePlan;
-import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 
 /** The proxy modes, named as in kube-proxy. */
 public enum ProxyMode {
@@ -77,8 +77,10 @@ public enum ProxyMode {
   /**
    * Creates the proxy for this mode. It removes the rules of other modes once its own are applied.
    */
-  public ServiceProxy proxy(
-      NetworkNamespace node, List<ClusterCidrs> ranges, SelectorProvider selectorProvider) {
+  public ServiceProxyModeBackend proxy(
+      NetworkNamespaceCommandRunner node,
+      List<ClusterCidrs> ranges,
+      SelectorProvider selectorProvider) {
     Optional<ClusterCidrs> other =
         ranges.stream().filter(one -> one.cluster().contains(":")).findAny();
     if (this != NFTABLES && other.isPresent()) {
@@ -86,8 +88,8 @@ public enum ProxyMode {
           "--proxy-mode=%s does not support IPv6, but the cluster has the pod CIDR %s; use --proxy-mode=nftables"
               .formatted(flagValue(), other.get().cluster()));
     }
-    ServiceProxy nftables = new NftablesProxy(node, ranges);
-    ServiceProxy iptables = new IptablesProxy(node, ranges.getFirst());
+    ServiceProxyModeBackend nftables = new NftablesProxy(node, ranges);
+    ServiceProxyModeBackend iptables = new IptablesProxy(node, ranges.getFirst());
     IpvsVirtualServers servers = new IpvsVirtualServers(node);
     return switch (this) {
       case NFTABLES -> new ExclusiveProxy(nftables, iptables::remove, servers::remove);
@@ -100,7 +102,7 @@ public enum ProxyMode {
   }
 
   /** Removes the rules of every mode from a node. */
-  static void removeAll(NetworkNamespace node) throws IOException {
+  static void removeAll(NetworkNamespaceCommandRunner node) throws IOException {
     new NftablesProxy(node, List.of()).remove();
     new IptablesProxy(node, NONE).remove();
     new IpvsVirtualServers(node).remove();
@@ -112,12 +114,12 @@ public enum ProxyMode {
   }
 
   /** Wraps a proxy and removes the rules of other modes after its first successful apply. */
-  private static final class ExclusiveProxy implements ServiceProxy {
-    private final ServiceProxy delegate;
+  private static final class ExclusiveProxy implements ServiceProxyModeBackend {
+    private final ServiceProxyModeBackend delegate;
     private final List<Cleanup> others;
     private boolean othersRemoved;
 
-    ExclusiveProxy(ServiceProxy delegate, Cleanup... others) {
+    ExclusiveProxy(ServiceProxyModeBackend delegate, Cleanup... others) {
       this.delegate = delegate;
       this.others = List.of(others);
     }

@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
-import kontiki.node.proxy.peers.PeerNode;
+import kontiki.node.proxy.peers.ConnectivityProbeTarget;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
 import org.jspecify.annotations.Nullable;
@@ -50,10 +50,12 @@ final class ProxyObjectReader {
   }
 
   /** Returns a peer for each node that already has an address. */
-  static List<PeerNode> peers(List<NodeNetwork> nodes) {
+  static List<ConnectivityProbeTarget> peers(List<NodeNetwork> nodes) {
     return nodes.stream()
         .flatMap(node ->
-            node.addresses().stream().limit(1).map(address -> new PeerNode(node.name(), address)))
+            node.addresses().stream()
+                .limit(1)
+                .map(address -> new ConnectivityProbeTarget(node.name(), address)))
         .toList();
   }
 

@@ -11,9 +11,9 @@ import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.LoadBalancerInfo;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServiceEndpoint;
+import kontiki.node.proxy.rules.ServiceNftTableBuilder;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
-import kontiki.node.proxy.rules.ServiceTableBuilder;
 
 /**
  * The nftables rules of a small example cluster, to check that a host's nft and kernel load them.
@@ -53,7 +53,7 @@ public final class SampleNftRules {
             .endIngress()
             .endSpec()
             .build();
-    return ServiceTableBuilder.of(
+    return ServiceNftTableBuilder.of(
                 services, new ClusterCidrs(POD_CIDR, "10.96.0.0/16", "10.96.0.10"))
             .replacement()
         + PolicyTableBuilder.of(

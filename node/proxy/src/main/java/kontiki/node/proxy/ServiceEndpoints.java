@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import kontiki.node.proxy.input.IpAddressParser;
-import kontiki.node.proxy.input.ObjectProblem;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -47,7 +47,7 @@ final class ServiceEndpoints {
       List<EndpointSlice> slices,
       IpFamily family,
       NodeTopology topology,
-      List<ObjectProblem> problems) {
+      List<ProxySkippedObjectWarning> problems) {
     this.topology = topology;
     for (EndpointSlice slice : slices) {
       try {
@@ -83,7 +83,8 @@ final class ServiceEndpoints {
     return topology.applyHints(endpoints);
   }
 
-  private List<Backend> parse(EndpointSlice slice, IpFamily family, List<ObjectProblem> problems) {
+  private List<Backend> parse(
+      EndpointSlice slice, IpFamily family, List<ProxySkippedObjectWarning> problems) {
     Map<PortKey, Integer> ports = new HashMap<>();
     for (EndpointPort port : ServiceTranslator.list(slice.getPorts())) {
       if (port.getPort() != null) {
@@ -103,7 +104,7 @@ final class ServiceEndpoints {
             problem(
                 slice,
                 "endpoint %s gets no traffic: it must be an %s address that is not loopback, link-local or multicast"
-                    .formatted(ObjectProblem.quote(text), family.word())));
+                    .formatted(ProxySkippedObjectWarning.quote(text), family.word())));
       } else {
         boolean isLocal = topology.node().equals(endpoint.getNodeName());
         parsed.add(
@@ -126,7 +127,7 @@ final class ServiceEndpoints {
     return new ServiceEndpoint(address, 0, local, ready, serving, terminating);
   }
 
-  private static ObjectProblem problem(EndpointSlice slice, String message) {
-    return new ObjectProblem(slice, "EndpointsSkipped", message);
+  private static ProxySkippedObjectWarning problem(EndpointSlice slice, String message) {
+    return new ProxySkippedObjectWarning(slice, "EndpointsSkipped", message);
   }
 }

@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import kontiki.node.proxy.input.ObjectAgeOrder;
-import kontiki.node.proxy.input.ObjectProblem;
-import kontiki.node.proxy.input.ProxyTranslation;
+import kontiki.node.proxy.input.ProxyConflictAgeOrder;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
+import kontiki.node.proxy.input.ServiceProxyInputResult;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.NodeRuleLimit;
-import kontiki.node.proxy.rules.RuleBisector;
+import kontiki.node.proxy.rules.RejectedProxyRuleFinder;
 import kontiki.node.proxy.rules.RulesRejectedException;
 import kontiki.node.proxy.rules.ServicePlan;
-import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 
 /**
  * Computes one node's plans for all Services. Each Service is translated separately, and again only
@@ -74,42 +74,43 @@ public final class ServicePlanner {
   }
 
   /** Returns the plans and the problems found. Runs no commands. */
-  public ProxyTranslation<List<ServicePlan>> plans(
+  public ServiceProxyInputResult<List<ServicePlan>> plans(
       Collection<Service> services, Collection<EndpointSlice> slices, Collection<Node> nodes) {
     List<TranslatedService> all = withinLimits(withoutRefused(translations.of(services, slices)));
-    List<ObjectProblem> problems = new ArrayList<>();
+    List<ProxySkippedObjectWarning> problems = new ArrayList<>();
     all.forEach(service -> problems.addAll(service.problems()));
-    ExternalAddressValidator addresses = new ExternalAddressValidator(all, nodes, ranges, problems);
+    ProxyExternalIpValidator addresses = new ProxyExternalIpValidator(all, nodes, ranges, problems);
     poolAddresses = addresses.poolAddresses();
-    return new ProxyTranslation<>(plansOf(all).map(addresses::allowed).toList(), problems);
+    return new ServiceProxyInputResult<>(plansOf(all).map(addresses::allowed).toList(), problems);
   }
 
   /**
    * Computes and applies the plans. If the rules are rejected, finds and skips the Services at
    * fault.
    */
-  public ProxyTranslation<List<ServicePlan>> apply(
+  public ServiceProxyInputResult<List<ServicePlan>> apply(
       Collection<Service> services,
       Collection<EndpointSlice> slices,
       Collection<Node> nodes,
-      ServiceProxy proxy)
+      ServiceProxyModeBackend proxy)
       throws IOException {
     return nodeLimit.load(() -> load(services, slices, nodes, proxy));
   }
 
-  private ProxyTranslation<List<ServicePlan>> load(
+  private ServiceProxyInputResult<List<ServicePlan>> load(
       Collection<Service> services,
       Collection<EndpointSlice> slices,
       Collection<Node> nodes,
-      ServiceProxy proxy)
+      ServiceProxyModeBackend proxy)
       throws IOException {
-    ProxyTranslation<List<ServicePlan>> planned = plans(services, slices, nodes);
+    ServiceProxyInputResult<List<ServicePlan>> planned = plans(services, slices, nodes);
     try {
       proxy.apply(planned.result());
     } catch (RulesRejectedException failure) {
       List<TranslatedService> all = withinLimits(withoutRefused(translations.of(services, slices)));
       refused.putAll(
-          RuleBisector.findRejected(all, subset -> proxy.check(plansOf(subset).toList()), failure));
+          RejectedProxyRuleFinder.findRejected(
+              all, subset -> proxy.check(plansOf(subset).toList()), failure));
       planned = plans(services, slices, nodes);
       proxy.apply(planned.result());
     }
@@ -172,7 +173,9 @@ public final class ServicePlanner {
     List<TranslatedService> all = new ArrayList<>(services.size());
     for (TranslatedService service :
         services.stream()
-            .sorted(Comparator.comparing(TranslatedService::service, ObjectAgeOrder.OLDEST_FIRST))
+            .sorted(
+                Comparator.comparing(
+                    TranslatedService::service, ProxyConflictAgeOrder.OLDEST_FIRST))
             .toList()) {
       String namespace = service.service().getMetadata().getNamespace();
       long total = used.getOrDefault(namespace, 0L) + service.size();

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import kontiki.node.proxy.input.Cidr;
 import kontiki.node.proxy.input.IpAddressParser;
-import kontiki.node.proxy.input.ObjectProblem;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.rules.LoadBalancerInfo;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServicePlan;
@@ -60,7 +60,7 @@ final class ServiceTranslator {
   private final Service service;
   private final ServiceSpec spec;
   private final List<ServicePlan> plans = new ArrayList<>();
-  private final List<ObjectProblem> problems = new ArrayList<>();
+  private final List<ProxySkippedObjectWarning> problems = new ArrayList<>();
   private long size;
 
   private ServiceTranslator(Service service) {
@@ -129,7 +129,7 @@ final class ServiceTranslator {
     int limit = (int) Math.max(MAX_RULES / Math.max(perEndpoint, 1), 1);
     if (endpoints.size() > limit) {
       problems.add(
-          new ObjectProblem(
+          new ProxySkippedObjectWarning(
               service,
               "TooManyEndpoints",
               "each node uses only %d endpoints of each port, to stay within %d rules: remove ports or addresses"
@@ -173,9 +173,9 @@ final class ServiceTranslator {
               addresses::add,
               () ->
                   problems.add(
-                      ExternalAddressValidator.rejected(
+                      ProxyExternalIpValidator.rejected(
                           service,
-                          field + " " + ObjectProblem.quote(text),
+                          field + " " + ProxySkippedObjectWarning.quote(text),
                           "it is not a unicast IP address")));
     }
     return addresses;
@@ -197,7 +197,8 @@ final class ServiceTranslator {
     } catch (IllegalArgumentException invalid) {
       String message = "the load balancer accepts no client until its source ranges are fixed: ";
       problems.add(
-          new ObjectProblem(service, "InvalidSourceRanges", message + invalid.getMessage()));
+          new ProxySkippedObjectWarning(
+              service, "InvalidSourceRanges", message + invalid.getMessage()));
       return LoadBalancerInfo.NONE;
     }
     List<String> familyRanges =

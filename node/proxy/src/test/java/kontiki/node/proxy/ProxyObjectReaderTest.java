@@ -149,7 +149,8 @@ class ProxyObjectReaderTest {
             .build();
     Node fresh = new NodeBuilder().withNewMetadata().withName("kn2").endMetadata().build();
     assertThat(
-            new NodeNetworkValidator("kn1", ClusterCidrs.all("10.244.0.0/16", "10.96.0.0/16", ""))
+            new NodeNetworkConflictResolver(
+                    "kn1", ClusterCidrs.all("10.244.0.0/16", "10.96.0.0/16", ""))
                 .accept(List.of(node, fresh), List.of())
                 .result())
         .containsExactly(

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import kontiki.node.proxy.input.ObjectProblem;
-import kontiki.node.proxy.input.ProxyTranslation;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
+import kontiki.node.proxy.input.ServiceProxyInputResult;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.NftablesProxy;
 import kontiki.node.proxy.rules.ServiceEndpoint;
@@ -86,7 +86,7 @@ class ServicePlannerTest {
     return slices.getLast();
   }
 
-  private ProxyTranslation<List<ServicePlan>> plan() {
+  private ServiceProxyInputResult<List<ServicePlan>> plan() {
     return new ServicePlanner("n1", RANGES).plans(services, slices, List.of(node));
   }
 
@@ -186,7 +186,7 @@ class ServicePlannerTest {
   @Test
   void nodeAnnotationAllowsAddressButNotNodePorts() {
     node.getMetadata()
-        .setAnnotations(Map.of(ExternalAddressValidator.ALLOWED_NAMESPACES_ANNOTATION, "a, b"));
+        .setAnnotations(Map.of(ProxyExternalIpValidator.ALLOWED_NAMESPACES_ANNOTATION, "a, b"));
     add("a", 80, external("10.200.0.11"), "");
     add("b", 30010, external("10.200.0.11"), "");
     add("c", 25, external("10.200.0.11"), "");
@@ -268,7 +268,9 @@ class ServicePlannerTest {
     }
     Service youngest = services.getFirst();
     add("other", 80, "", "");
-    assertThat(plan().problems()).extracting(ObjectProblem::object).containsExactly(youngest);
+    assertThat(plan().problems())
+        .extracting(ProxySkippedObjectWarning::object)
+        .containsExactly(youngest);
   }
 
   @Test
@@ -279,7 +281,7 @@ class ServicePlannerTest {
     addSlice(youngest, "IPv4", addresses("10.244.", 20));
     addSlice(add("other", 80, "", ""), "IPv4", addresses("10.244.", 10));
     assertThat(new ServicePlanner("n1", RANGES, 100).plans(services, slices, List.of()).problems())
-        .extracting(ObjectProblem::object)
+        .extracting(ProxySkippedObjectWarning::object)
         .containsExactly(youngest);
   }
 
@@ -287,17 +289,19 @@ class ServicePlannerTest {
   void skipsServiceThatNftRejects() throws IOException {
     assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
     // Runs the real nft in its own namespace, with one port number replaced by an invalid token.
-    NetworkNamespace broken =
-        new NetworkNamespace(
+    NetworkNamespaceCommandRunner broken =
+        new NetworkNamespaceCommandRunner(
             List.of("sh", "-c", "sed s/6666/no-port/ | unshare --net \"$@\"", "sh"));
     add("a", 80, "", "");
     Service refused = add("b", 6666, "", "");
     add("c", 80, "", "");
-    ProxyTranslation<List<ServicePlan>> applied =
+    ServiceProxyInputResult<List<ServicePlan>> applied =
         new ServicePlanner("n1", RANGES)
             .apply(services, slices, List.of(), new NftablesProxy(broken, RANGES));
     assertThat(applied.result()).hasSize(2);
-    assertThat(applied.problems()).extracting(ObjectProblem::object).containsExactly(refused);
+    assertThat(applied.problems())
+        .extracting(ProxySkippedObjectWarning::object)
+        .containsExactly(refused);
     assertThat(applied.problems().getFirst().message()).contains("Error: ").doesNotContain("^");
   }
 }

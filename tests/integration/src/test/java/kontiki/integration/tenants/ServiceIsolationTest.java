@@ -11,8 +11,8 @@ import kontiki.node.proxy.ServicePlanner;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.IptablesRules;
 import kontiki.node.proxy.rules.NftRuleSet;
+import kontiki.node.proxy.rules.ServiceNftTableBuilder;
 import kontiki.node.proxy.rules.ServicePlan;
-import kontiki.node.proxy.rules.ServiceTableBuilder;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.junit.jupiter.api.Tag;
 
@@ -87,7 +87,7 @@ class ServiceIsolationTest extends NamespaceIsolationProperty {
             .plans(services, slices, List.of()).result().stream()
                 .filter(plan -> plan.service().family() == IpFamily.IPV4)
                 .toList();
-    NftRuleSet nft = ServiceTableBuilder.of(plans, CIDRS);
+    NftRuleSet nft = ServiceNftTableBuilder.of(plans, CIDRS);
     check.nft(nft);
     String iptables = iptables(plans);
     check.run(iptables, "iptables-restore", "--test");

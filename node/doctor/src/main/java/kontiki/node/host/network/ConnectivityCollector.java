@@ -20,9 +20,9 @@ import java.util.concurrent.Future;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
+import kontiki.node.proxy.peers.ConnectivityProbeTarget;
 import kontiki.node.proxy.peers.NodeConnectivityProber;
-import kontiki.node.proxy.peers.PeerNode;
-import kontiki.node.proxy.peers.PeerReachability;
+import kontiki.node.proxy.peers.NodeProbeResult;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -51,7 +51,7 @@ public final class ConnectivityCollector {
   }
 
   /** A node as listed by the API server. */
-  private record RegisteredNode(PeerNode peer, Optional<String> notReadyReason) {}
+  private record RegisteredNode(ConnectivityProbeTarget peer, Optional<String> notReadyReason) {}
 
   /**
    * Queries all nodes. Takes a few seconds if a node does not respond.
@@ -71,7 +71,8 @@ public final class ConnectivityCollector {
       nodes =
           cluster.localNodes().stream()
               .map(place ->
-                  new RegisteredNode(new PeerNode(place.name(), place.address()), Optional.empty()))
+                  new RegisteredNode(
+                      new ConnectivityProbeTarget(place.name(), place.address()), Optional.empty()))
               .toList();
     }
     List<NodeConnectivity> views = new ArrayList<>();
@@ -126,7 +127,7 @@ public final class ConnectivityCollector {
         .findFirst()
         .map(address ->
             new RegisteredNode(
-                new PeerNode(node.getMetadata().getName(), address.getAddress()),
+                new ConnectivityProbeTarget(node.getMetadata().getName(), address.getAddress()),
                 notReadyReason(node)));
   }
 
@@ -156,15 +157,15 @@ public final class ConnectivityCollector {
               NodeConnectivityProber.PATH,
               NodeConnectivityProber.PROBE_TIMEOUT);
       // A node on an older release does not probe its peers, and returns 404.
-      List<PeerReachability> links =
+      List<NodeProbeResult> links =
           response.status() == OK
-              ? PeerReachability.of(
+              ? NodeProbeResult.of(
                   Json.parseObject(response.body().getBytes(StandardCharsets.UTF_8)))
               : List.of();
       return new NodeConnectivity(node.peer, node.notReadyReason, Optional.empty(), links);
     } catch (Reach.UnreachedException unreached) {
-      PeerReachability reachability =
-          new PeerReachability(
+      NodeProbeResult reachability =
+          new NodeProbeResult(
               node.peer,
               Optional.of(unreached.obstacle()),
               String.valueOf(unreached.getMessage()),

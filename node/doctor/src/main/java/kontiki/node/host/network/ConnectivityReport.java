@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ProgramName;
-import kontiki.node.proxy.peers.PeerNode;
-import kontiki.node.proxy.peers.PeerReachability;
+import kontiki.node.proxy.peers.ConnectivityProbeTarget;
+import kontiki.node.proxy.peers.NodeProbeResult;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.pki.transport.Reach.Obstacle;
@@ -28,7 +28,7 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
   private static final String THIS_HOST = "this machine";
 
   /** Groups the failed connections that have the same target node and cause. */
-  private record Failure(PeerNode to, Obstacle obstacle) {}
+  private record Failure(ConnectivityProbeTarget to, Obstacle obstacle) {}
 
   public ConnectivityReport {
     nodes = nodes.stream().sorted(Comparator.comparing(node -> node.peer().name())).toList();
@@ -60,21 +60,21 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
     if (nodes.size() == 1) {
       return "There is only one node, so there are no connections to check.";
     }
-    return nodes.size() > PeerNode.MAX_WATCHED + 1
-        ? "Each node probes " + PeerNode.MAX_WATCHED + " others, and reaches them."
+    return nodes.size() > ConnectivityProbeTarget.MAX_WATCHED + 1
+        ? "Each node probes " + ConnectivityProbeTarget.MAX_WATCHED + " others, and reaches them."
         : "All nodes reach each other.";
   }
 
   private String formatRow(NodeConnectivity node) {
-    List<PeerReachability> to =
+    List<NodeProbeResult> to =
         nodes.stream()
             .flatMap(item -> item.links().stream())
             .filter(link -> link.peer().name().equals(node.peer().name()))
             .toList();
     String slowest =
         node.links().stream()
-            .filter(PeerReachability::isReachable)
-            .max(Comparator.comparing(PeerReachability::roundTrip))
+            .filter(NodeProbeResult::isReachable)
+            .max(Comparator.comparing(NodeProbeResult::roundTrip))
             .map(link -> millis(link) + " to " + link.peer().name())
             .orElse("-");
     return FORMAT.formatted(
@@ -86,13 +86,13 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
         slowest);
   }
 
-  private static String reachedRatio(List<PeerReachability> links) {
+  private static String reachedRatio(List<NodeProbeResult> links) {
     return links.isEmpty()
         ? "-"
-        : links.stream().filter(PeerReachability::isReachable).count() + " of " + links.size();
+        : links.stream().filter(NodeProbeResult::isReachable).count() + " of " + links.size();
   }
 
-  private static String millis(PeerReachability link) {
+  private static String millis(NodeProbeResult link) {
     double nanos = link.roundTrip().toNanos();
     return String.format(Locale.ROOT, "%.1f ms", nanos / TimeUnit.MILLISECONDS.toNanos(1));
   }
@@ -113,14 +113,14 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
                       + " has not reported its connectivity yet: it has just started, or runs an"
                       + " older release"));
     }
-    Map<Failure, Map<String, PeerReachability>> failures = new LinkedHashMap<>();
+    Map<Failure, Map<String, NodeProbeResult>> failures = new LinkedHashMap<>();
     nodes.forEach(node ->
         Stream.concat(
                 node.queryFailure().stream().map(link -> Map.entry(THIS_HOST, link)),
                 node.links().stream().map(link -> Map.entry(node.peer().name(), link)))
             .filter(link -> !link.getValue().isReachable())
             .forEach(link -> {
-              PeerReachability reachability = link.getValue();
+              NodeProbeResult reachability = link.getValue();
               Failure failure =
                   new Failure(reachability.peer(), reachability.parseFailure().orElseThrow());
               failures
@@ -131,9 +131,9 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
     return problems;
   }
 
-  private String describeFailure(Failure failure, Map<String, PeerReachability> from) {
-    PeerReachability first =
-        from.values().stream().min(Comparator.comparing(PeerReachability::since)).orElseThrow();
+  private String describeFailure(Failure failure, Map<String, NodeProbeResult> from) {
+    NodeProbeResult first =
+        from.values().stream().min(Comparator.comparing(NodeProbeResult::since)).orElseThrow();
     return String.join(", ", from.keySet())
         + (from.size() == 1 ? " is unable to reach " : " are unable to reach ")
         + failure.to().name()
@@ -194,7 +194,7 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
               "answers",
               node.queryFailure().isEmpty(),
               "ways",
-              node.links().stream().map(PeerReachability::toJson).toList());
+              node.links().stream().map(NodeProbeResult::toJson).toList());
       list.append(item);
     }
     List<String> problems =

@@ -2,8 +2,8 @@ package kontiki.node.host.network;
 
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.proxy.peers.PeerNode;
-import kontiki.node.proxy.peers.PeerReachability;
+import kontiki.node.proxy.peers.ConnectivityProbeTarget;
+import kontiki.node.proxy.peers.NodeProbeResult;
 
 /**
  * A node and the connectivity that it reports.
@@ -13,10 +13,10 @@ import kontiki.node.proxy.peers.PeerReachability;
  * @param links the results of the node's probes of its peers; empty if the query failed
  */
 record NodeConnectivity(
-    PeerNode peer,
+    ConnectivityProbeTarget peer,
     Optional<String> notReadyReason,
-    Optional<PeerReachability> queryFailure,
-    List<PeerReachability> links) {
+    Optional<NodeProbeResult> queryFailure,
+    List<NodeProbeResult> links) {
   NodeConnectivity {
     links = List.copyOf(links);
   }

@@ -8,28 +8,31 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import kontiki.node.host.cluster.ProgramName;
-import kontiki.node.proxy.peers.PeerNode;
-import kontiki.node.proxy.peers.PeerReachability;
+import kontiki.node.proxy.peers.ConnectivityProbeTarget;
+import kontiki.node.proxy.peers.NodeProbeResult;
 import kontiki.pki.transport.Reach.Obstacle;
 import org.junit.jupiter.api.Test;
 
 /** Tests the text of the node connectivity report. */
 class ConnectivityReportTest {
   private static final Instant NOON = Instant.parse("2026-12-01T12:00:00Z");
-  private static final PeerNode ALPHA = new PeerNode("alpha", "10.0.0.1");
-  private static final PeerNode BETA = new PeerNode("beta", "10.0.0.2");
-  private static final PeerNode GAMMA = new PeerNode("gamma", "10.0.0.3");
+  private static final ConnectivityProbeTarget ALPHA =
+      new ConnectivityProbeTarget("alpha", "10.0.0.1");
+  private static final ConnectivityProbeTarget BETA =
+      new ConnectivityProbeTarget("beta", "10.0.0.2");
+  private static final ConnectivityProbeTarget GAMMA =
+      new ConnectivityProbeTarget("gamma", "10.0.0.3");
 
-  private static PeerReachability reachable(PeerNode to, int micros) {
-    return new PeerReachability(to, Optional.empty(), "", Duration.ofNanos(micros * 1000L), NOON);
+  private static NodeProbeResult reachable(ConnectivityProbeTarget to, int micros) {
+    return new NodeProbeResult(to, Optional.empty(), "", Duration.ofNanos(micros * 1000L), NOON);
   }
 
-  private static PeerReachability unreachable(PeerNode to, Obstacle obstacle) {
-    return new PeerReachability(
+  private static NodeProbeResult unreachable(ConnectivityProbeTarget to, Obstacle obstacle) {
+    return new NodeProbeResult(
         to, Optional.of(obstacle), "what the system says", Duration.ZERO, NOON);
   }
 
-  private static NodeConnectivity node(PeerNode peer, PeerReachability... links) {
+  private static NodeConnectivity node(ConnectivityProbeTarget peer, NodeProbeResult... links) {
     return new NodeConnectivity(peer, Optional.empty(), Optional.empty(), List.of(links));
   }
 
@@ -112,8 +115,9 @@ class ConnectivityReportTest {
   @Test
   void largeClusterMentionsSampling() {
     List<NodeConnectivity> many =
-        IntStream.range(0, PeerNode.MAX_WATCHED + 2)
-            .mapToObj(i -> node(new PeerNode("n" + i, "10.0.1." + i), reachable(ALPHA, 100)))
+        IntStream.range(0, ConnectivityProbeTarget.MAX_WATCHED + 2)
+            .mapToObj(i ->
+                node(new ConnectivityProbeTarget("n" + i, "10.0.1." + i), reachable(ALPHA, 100)))
             .toList();
     assertThat(new ConnectivityReport(many, "").text())
         .endsWith("Each node probes 8 others, and reaches them.");

@@ -8,7 +8,7 @@ import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.proxy.ProxyCommand;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.program.CommandRunner;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -63,7 +63,7 @@ final class HostNetworkSetup {
     ProxyCommand.removeRules();
     ApiServerRedirect.remove();
     RestartSynDropRules.remove();
-    PodNetwork.remove(NetworkNamespace.CURRENT);
+    PodNetwork.remove(NetworkNamespaceCommandRunner.CURRENT);
     PortmapCleanup.remove();
     String dns = spec.network().dnsAddress();
     if (!CommandRunner.run("ip", "-o", "addr", "show", "to", dns).isBlank()) {

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Decodes one DNS message. For any input, each method terminates with a value or a {@link
- * MalformedMessageException}. Not thread-safe.
+ * MalformedDnsMessageException}. Not thread-safe.
  */
 final class DnsMessageReader {
 
@@ -23,29 +23,29 @@ final class DnsMessageReader {
     return position;
   }
 
-  int readUint8() throws MalformedMessageException {
+  int readUint8() throws MalformedDnsMessageException {
     skip(1);
     return Byte.toUnsignedInt(message[position - 1]);
   }
 
-  int readUint16() throws MalformedMessageException {
+  int readUint16() throws MalformedDnsMessageException {
     return readUint8() << 8 | readUint8();
   }
 
-  long readUint32() throws MalformedMessageException {
+  long readUint32() throws MalformedDnsMessageException {
     return (long) readUint16() << 16 | readUint16();
   }
 
-  byte[] readBytes(int count) throws MalformedMessageException {
+  byte[] readBytes(int count) throws MalformedDnsMessageException {
     skip(count);
     byte[] octets = new byte[count];
     System.arraycopy(message, position - count, octets, 0, count);
     return octets;
   }
 
-  void skip(int count) throws MalformedMessageException {
+  void skip(int count) throws MalformedDnsMessageException {
     if (count > message.length - position) {
-      throw new MalformedMessageException("unexpected end of message");
+      throw new MalformedDnsMessageException("unexpected end of message");
     }
     position += count;
   }
@@ -53,7 +53,7 @@ final class DnsMessageReader {
   /**
    * Reads a name, following compression pointers. Each must point backwards, which rules out loops.
    */
-  DnsName readName() throws MalformedMessageException {
+  DnsName readName() throws MalformedDnsMessageException {
     List<String> labels = new ArrayList<>();
     int octets = 0;
     int end = -1;
@@ -66,17 +66,17 @@ final class DnsMessageReader {
       if (length >= POINTER) {
         int target = (length & ~POINTER) << 8 | readUint8();
         if (target >= start) {
-          throw new MalformedMessageException("compression pointer does not point backwards");
+          throw new MalformedDnsMessageException("compression pointer does not point backwards");
         }
         end = end < 0 ? position : end;
         position = target;
         start = target;
       } else if (length > DnsName.MAX_LABEL_BYTES) {
-        throw new MalformedMessageException("unknown label type");
+        throw new MalformedDnsMessageException("unknown label type");
       } else {
         octets += length + 1;
         if (octets >= DnsName.MAX_NAME_BYTES) {
-          throw new MalformedMessageException("name is too long");
+          throw new MalformedDnsMessageException("name is too long");
         }
         labels.add(new String(readBytes(length), StandardCharsets.ISO_8859_1));
       }

@@ -35,12 +35,12 @@ record DnsQuery(int id, int flags, DnsName name, int type, int dnsClass, Optiona
   }
 
   /** Parses a message with exactly one question. */
-  static DnsQuery read(byte[] message) throws MalformedMessageException {
+  static DnsQuery read(byte[] message) throws MalformedDnsMessageException {
     DnsMessageReader reader = new DnsMessageReader(message);
     int id = reader.readUint16();
     int flags = reader.readUint16();
     if (reader.readUint16() != 1) {
-      throw new MalformedMessageException("expected exactly one question");
+      throw new MalformedDnsMessageException("expected exactly one question");
     }
     int skippedRecords = reader.readUint16() + reader.readUint16();
     int additional = reader.readUint16();
@@ -54,20 +54,20 @@ record DnsQuery(int id, int flags, DnsName name, int type, int dnsClass, Optiona
     for (int i = 0; i < additional; i++) {
       Optional<Edns> found = edns(reader);
       if (found.isPresent() && edns.isPresent()) {
-        throw new MalformedMessageException("more than one OPT record");
+        throw new MalformedDnsMessageException("more than one OPT record");
       }
       edns = edns.or(() -> found);
     }
     return new DnsQuery(id, flags, name, type, dnsClass, edns);
   }
 
-  private static void skipRecord(DnsMessageReader reader) throws MalformedMessageException {
+  private static void skipRecord(DnsMessageReader reader) throws MalformedDnsMessageException {
     reader.readName();
     reader.skip(8);
     reader.skip(reader.readUint16());
   }
 
-  private static Optional<Edns> edns(DnsMessageReader reader) throws MalformedMessageException {
+  private static Optional<Edns> edns(DnsMessageReader reader) throws MalformedDnsMessageException {
     DnsName owner = reader.readName();
     int type = reader.readUint16();
     int size = reader.readUint16();
@@ -77,7 +77,7 @@ record DnsQuery(int id, int flags, DnsName name, int type, int dnsClass, Optiona
       return Optional.empty();
     }
     if (!owner.labels().isEmpty()) {
-      throw new MalformedMessageException("the name of an OPT record must be the root");
+      throw new MalformedDnsMessageException("the name of an OPT record must be the root");
     }
     return Optional.of(new Edns(size, (int) (flags >> 16 & 0xff), (flags & 0x8000) != 0));
   }

@@ -77,7 +77,7 @@ final class DnsQueryHandler {
       return transport == DnsTransport.UDP
           ? handleCached(message)
           : handle(DnsQuery.read(message), transport);
-    } catch (MalformedMessageException malformed) {
+    } catch (MalformedDnsMessageException malformed) {
       return new Outcome.Immediate(DnsMessageWriter.headerOnly(id, flags, Code.FORMERR));
     } catch (RuntimeException failure) {
       return new Outcome.Immediate(serverFailure(id, flags, failure));
@@ -85,7 +85,7 @@ final class DnsQueryHandler {
   }
 
   /** Pods repeat the same few queries, so most responses are copied from the cache. */
-  private Outcome handleCached(byte[] message) throws MalformedMessageException {
+  private Outcome handleCached(byte[] message) throws MalformedDnsMessageException {
     DnsResponseCache cache = responseCache;
     if (cache.zone() != zone.get() || cache.forwarders() != forwarders.get()) {
       cache = new DnsResponseCache(zone.get(), forwarders.get());

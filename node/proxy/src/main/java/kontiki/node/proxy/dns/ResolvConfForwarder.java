@@ -32,7 +32,7 @@ public final class ResolvConfForwarder implements AutoCloseable {
     DnsForwarders upstream =
         DnsForwarders.of(
             DnsSettings.NONE,
-            DnsFlags.servers(resolvConf.toAbsolutePath().toString(), address.getAddress()),
+            DnsServerOptions.servers(resolvConf.toAbsolutePath().toString(), address.getAddress()),
             servers ->
                 new UpstreamDnsResolver(servers, InstantSource.system(), new SecureRandom()));
     DnsQueryHandler handler = new DnsQueryHandler(() -> emptyZone, () -> upstream);

@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Host;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Port;
-import kontiki.node.proxy.input.ObjectAgeOrder;
-import kontiki.node.proxy.input.ObjectProblem;
-import kontiki.node.proxy.input.ProxyTranslation;
+import kontiki.node.proxy.input.ProxyConflictAgeOrder;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
+import kontiki.node.proxy.input.ServiceProxyInputResult;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
@@ -67,25 +67,26 @@ public final class ServiceDnsTranslator {
   }
 
   /** Translates one Service with its slices. The result is empty if that fails. */
-  public static ProxyTranslation<Optional<ServiceDnsInfo>> translate(
+  public static ServiceProxyInputResult<Optional<ServiceDnsInfo>> translate(
       Service service, List<EndpointSlice> slices) {
-    List<ObjectProblem> problems = new ArrayList<>();
+    List<ProxySkippedObjectWarning> problems = new ArrayList<>();
     try {
       Optional<ServiceDnsInfo> names =
           Optional.ofNullable(service.getSpec()).map(_ -> names(service, slices, problems));
-      return new ProxyTranslation<>(names, problems);
+      return new ServiceProxyInputResult<>(names, problems);
     } catch (RuntimeException invalid) {
-      ObjectProblem problem = problem(service, "it has no DNS records: " + invalid.getMessage());
-      return new ProxyTranslation<>(Optional.empty(), List.of(problem));
+      ProxySkippedObjectWarning problem =
+          problem(service, "it has no DNS records: " + invalid.getMessage());
+      return new ServiceProxyInputResult<>(Optional.empty(), List.of(problem));
     }
   }
 
-  private static ObjectProblem problem(Service service, String message) {
-    return new ObjectProblem(service, "DNSRecordsSkipped", message);
+  private static ProxySkippedObjectWarning problem(Service service, String message) {
+    return new ProxySkippedObjectWarning(service, "DNSRecordsSkipped", message);
   }
 
   private static ServiceDnsInfo names(
-      Service service, List<EndpointSlice> slices, List<ObjectProblem> problems) {
+      Service service, List<EndpointSlice> slices, List<ProxySkippedObjectWarning> problems) {
     ServiceSpec spec = service.getSpec();
     String namespace = service.getMetadata().getNamespace();
     String name = service.getMetadata().getName();
@@ -131,7 +132,7 @@ public final class ServiceDnsTranslator {
         Optional.empty(),
         ports,
         hosts,
-        ObjectAgeOrder.created(service));
+        ProxyConflictAgeOrder.created(service));
   }
 
   private static <T> List<T> list(@Nullable List<T> list) {

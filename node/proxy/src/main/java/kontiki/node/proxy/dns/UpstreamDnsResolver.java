@@ -140,7 +140,7 @@ final class UpstreamDnsResolver {
         response = forward(query, DnsTransport.TCP, all);
       }
       return response.isPresent() ? response.get().records() : List.of();
-    } catch (MalformedMessageException e) {
+    } catch (MalformedDnsMessageException e) {
       return List.of();
     }
   }
@@ -187,7 +187,7 @@ final class UpstreamDnsResolver {
             return Optional.of(response);
           }
           errorResponse = Optional.of(response);
-        } catch (IOException | MalformedMessageException e) {
+        } catch (IOException | MalformedDnsMessageException e) {
           // Try the next server. The client gets an error if all of them fail.
           preferred = null;
           failures.merge(
@@ -237,7 +237,7 @@ final class UpstreamDnsResolver {
   /** Uses a new socket for each query, so that an attacker must also guess the source port. */
   private static UpstreamDnsResponse exchangeUdp(
       InetSocketAddress server, byte[] sent, int timeoutMillis)
-      throws IOException, MalformedMessageException {
+      throws IOException, MalformedDnsMessageException {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.connect(server);
       socket.setSoTimeout(timeoutMillis);
@@ -251,7 +251,7 @@ final class UpstreamDnsResolver {
 
   private static UpstreamDnsResponse exchangeTcp(
       InetSocketAddress server, byte[] sent, int timeoutMillis)
-      throws IOException, MalformedMessageException {
+      throws IOException, MalformedDnsMessageException {
     try (Socket socket = new Socket()) {
       socket.connect(server, timeoutMillis);
       socket.setSoTimeout(timeoutMillis);

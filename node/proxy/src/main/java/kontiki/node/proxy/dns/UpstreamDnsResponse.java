@@ -18,7 +18,7 @@ record UpstreamDnsResponse(byte[] message, List<Integer> ttlOffsets, int minTtlS
   private static final int MAX_TTL_SECONDS = Integer.MAX_VALUE;
 
   /** Parses the response to the query {@code sent}. */
-  static UpstreamDnsResponse read(byte[] message, byte[] sent) throws MalformedMessageException {
+  static UpstreamDnsResponse read(byte[] message, byte[] sent) throws MalformedDnsMessageException {
     DnsMessageReader reader = new DnsMessageReader(message);
     int id = reader.readUint16();
     int flags = reader.readUint16();
@@ -36,7 +36,7 @@ record UpstreamDnsResponse(byte[] message, List<Integer> ttlOffsets, int minTtlS
             && reader.position() == queryReader.position()
             && reader.readUint32() == queryReader.readUint32();
     if (!matches) {
-      throw new MalformedMessageException("the response does not match the query");
+      throw new MalformedDnsMessageException("the response does not match the query");
     }
     List<Integer> ttlOffsets = new ArrayList<>();
     long minTtlSeconds = MAX_TTL_SECONDS;
@@ -92,7 +92,7 @@ record UpstreamDnsResponse(byte[] message, List<Integer> ttlOffsets, int minTtlS
   }
 
   /** Returns the A, AAAA and CNAME records of the answer section. */
-  List<DnsRecord> records() throws MalformedMessageException {
+  List<DnsRecord> records() throws MalformedDnsMessageException {
     DnsMessageReader reader = new DnsMessageReader(message);
     reader.skip(6);
     int answers = reader.readUint16();
@@ -117,11 +117,12 @@ record UpstreamDnsResponse(byte[] message, List<Integer> ttlOffsets, int minTtlS
     return records;
   }
 
-  private static DnsRecordData address(byte[] octets) throws MalformedMessageException {
+  private static DnsRecordData address(byte[] octets) throws MalformedDnsMessageException {
     try {
       return new Address(InetAddress.getByAddress(octets));
     } catch (UnknownHostException e) {
-      throw new MalformedMessageException("invalid address length of " + octets.length + " bytes");
+      throw new MalformedDnsMessageException(
+          "invalid address length of " + octets.length + " bytes");
     }
   }
 }

@@ -43,8 +43,8 @@ public record Cidr(IpFamily family, BigInteger first, int prefixLength) {
    */
   public static Cidr of(@Nullable String text) {
     return parse(text)
-        .orElseThrow(
-            () -> new IllegalArgumentException(ObjectProblem.quote(text) + " is not a CIDR"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(ProxySkippedObjectWarning.quote(text) + " is not a CIDR"));
   }
 
   /**

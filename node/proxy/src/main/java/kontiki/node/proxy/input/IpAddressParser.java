@@ -38,7 +38,8 @@ public final class IpAddressParser {
    */
   public static void require(String text) {
     if (literal(text).isEmpty()) {
-      throw new IllegalArgumentException(ObjectProblem.quote(text) + " is not an IP address");
+      throw new IllegalArgumentException(
+          ProxySkippedObjectWarning.quote(text) + " is not an IP address");
     }
   }
 

@@ -8,7 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import kontiki.node.proxy.program.CommandRunner;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,7 +73,7 @@ public final class LoadBalancerIpAnnouncer {
   /** Returns the interface of each managed address. */
   private SortedMap<String, String> listAddresses() throws IOException {
     SortedMap<String, String> interfaces = new TreeMap<>();
-    for (IpFamily family : NetworkNamespace.families()) {
+    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
       String mark = family == IpFamily.IPV4 ? LABEL : METRIC;
       for (String line :
           ip(IpOutputParser.familyFlag(family), "-o", "addr", "show").lines().toList()) {

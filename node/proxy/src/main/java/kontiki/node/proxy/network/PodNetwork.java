@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -49,14 +49,14 @@ public final class PodNetwork {
       boolean writeCniConfig,
       String credentials) {}
 
-  private final NetworkNamespace node;
+  private final NetworkNamespaceCommandRunner node;
   private final WireGuardKeys keys;
   private final Path cniConfDir;
   private final Path cniDataDir;
   private final SortedMap<PodNetworkMode, PodNetworkBackend> backends = new TreeMap<>();
   private Optional<PodNetworkBackend> activeBackend = Optional.empty();
   private Optional<DesiredState> applied = Optional.empty();
-  private final PodTrafficFilter filter;
+  private final PodNetworkTamperFilter filter;
   private SortedMap<String, String> unreachable = new TreeMap<>();
   private long nextResyncNanos;
 
@@ -68,12 +68,13 @@ public final class PodNetwork {
    * @param cniDataDir where host-local stores its IP allocations
    * @param keys the WireGuard keys, for the encrypted mode
    */
-  public PodNetwork(NetworkNamespace node, Path cniConfDir, Path cniDataDir, WireGuardKeys keys) {
+  public PodNetwork(
+      NetworkNamespaceCommandRunner node, Path cniConfDir, Path cniDataDir, WireGuardKeys keys) {
     this.node = node;
     this.keys = keys;
     this.cniConfDir = cniConfDir;
     this.cniDataDir = cniDataDir;
-    this.filter = new PodTrafficFilter(node);
+    this.filter = new PodNetworkTamperFilter(node);
     backends.put(PodNetworkMode.ROUTES, new HostGatewayBackend());
     backends.put(PodNetworkMode.VXLAN, new VxlanBackend(node));
     backends.put(PodNetworkMode.ENCRYPTED, new WireGuardBackend(node, keys));
@@ -92,7 +93,7 @@ public final class PodNetwork {
    * a third-party plugin, writes that plugin's configuration and leaves routes and interfaces to
    * it.
    *
-   * @throws UnreachableNodesException if everything succeeded except the routes to some nodes
+   * @throws NodeRoutesRejectedException if everything succeeded except the routes to some nodes
    */
   public void apply(PodNetworkPlan plan, Optional<ExternalCniPlugin> other, boolean writeCniConfig)
       throws IOException {
@@ -106,7 +107,7 @@ public final class PodNetwork {
       nextResyncNanos = System.nanoTime() + RESYNC_INTERVAL.toNanos();
     }
     if (!unreachable.isEmpty()) {
-      throw new UnreachableNodesException(unreachable);
+      throw new NodeRoutesRejectedException(unreachable);
     }
   }
 
@@ -171,19 +172,19 @@ public final class PodNetwork {
   }
 
   /** Removes the routes, tunnel interfaces and bridge from a host that has left the cluster. */
-  public static void remove(NetworkNamespace node) throws IOException {
-    for (IpFamily family : NetworkNamespace.families()) {
+  public static void remove(NetworkNamespaceCommandRunner node) throws IOException {
+    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
       node.run("ip", IpOutputParser.familyFlag(family), "route", "flush", "proto", ROUTE_PROTOCOL);
       new NftablesTable(node.command("nft"), NftFamily.of(family), WireGuardBackend.TABLE).remove();
     }
-    new PodTrafficFilter(node).remove();
+    new PodNetworkTamperFilter(node).remove();
     removeLinks(node, Optional.empty());
     if (links(node).contains(BRIDGE)) {
       node.run("ip", "link", "del", BRIDGE);
     }
   }
 
-  private static void removeLinks(NetworkNamespace node, Optional<String> except)
+  private static void removeLinks(NetworkNamespaceCommandRunner node, Optional<String> except)
       throws IOException {
     for (String link : links(node)) {
       if (link.startsWith(LINK_PREFIX) && !except.equals(Optional.of(link))) {
@@ -197,7 +198,7 @@ public final class PodNetwork {
    * Parses all interface names from lines such as {@code 7: cni0: <BROADCAST...} and {@code 8:
    * eth0@if9: <...}.
    */
-  private static List<String> links(NetworkNamespace node) throws IOException {
+  private static List<String> links(NetworkNamespaceCommandRunner node) throws IOException {
     return node.run("ip", "-o", "link", "show")
         .lines()
         .map(line -> line.split(":? |@")[1])
@@ -208,7 +209,7 @@ public final class PodNetwork {
   private SortedMap<String, String> routes() throws IOException {
     SortedMap<String, String> routes = new TreeMap<>();
     List<String> lines = new ArrayList<>();
-    for (IpFamily family : NetworkNamespace.families()) {
+    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
       node.run(
               "ip",
               IpOutputParser.familyFlag(family),

@@ -2,7 +2,7 @@ package kontiki.node.proxy.network;
 
 import java.io.IOException;
 import java.util.List;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /** Assigns the node's addresses on its tunnel interface. Stateless. */
@@ -13,7 +13,8 @@ final class TunnelAddresses {
    * Gives the interface exactly the first address of each pod CIDR. The node uses these as its
    * source address towards remote pods, so that replies return through the tunnel.
    */
-  static void assign(NetworkNamespace node, String link, List<String> podCidrs) throws IOException {
+  static void assign(NetworkNamespaceCommandRunner node, String link, List<String> podCidrs)
+      throws IOException {
     for (String cidr : podCidrs) {
       IpFamily family = IpFamily.of(cidr);
       String flag = IpOutputParser.familyFlag(family);

@@ -1,7 +1,7 @@
 package kontiki.node.proxy.network;
 
 import java.io.IOException;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 
 /**
  * The interface through which a node reaches other nodes.
@@ -10,7 +10,8 @@ import kontiki.node.proxy.program.NetworkNamespace;
  */
 record UnderlayInterface(String link, int mtu) {
   /** Finds the interface that has this address. */
-  static UnderlayInterface of(NetworkNamespace node, String address) throws IOException {
+  static UnderlayInterface of(NetworkNamespaceCommandRunner node, String address)
+      throws IOException {
     String[] words = node.run("ip", "-o", "addr", "show", "to", address).strip().split("\\s+");
     if (words.length < 2) {
       throw new IOException(

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.api.value.Sha256;
@@ -39,10 +39,10 @@ final class VxlanBackend implements PodNetworkBackend {
 
   private static final Logger LOG = LoggerFactory.getLogger(VxlanBackend.class);
 
-  private final NetworkNamespace node;
+  private final NetworkNamespaceCommandRunner node;
   private int mtu;
 
-  VxlanBackend(NetworkNamespace node) {
+  VxlanBackend(NetworkNamespaceCommandRunner node) {
     this.node = node;
   }
 

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import kontiki.node.proxy.network.PodNetworkPlan.Peer;
 import kontiki.node.proxy.program.CommandRunner;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.NftRuleSet.Chain;
@@ -51,7 +51,7 @@ final class WireGuardBackend implements PodNetworkBackend {
 
   private static final Logger LOG = LoggerFactory.getLogger(WireGuardBackend.class);
 
-  private final NetworkNamespace node;
+  private final NetworkNamespaceCommandRunner node;
   private final WireGuardKeys keys;
   private final Map<NftFamily, NftablesTable> rules = new EnumMap<>(NftFamily.class);
 
@@ -61,10 +61,10 @@ final class WireGuardBackend implements PodNetworkBackend {
   private String link = "";
   private int mtu;
 
-  WireGuardBackend(NetworkNamespace node, WireGuardKeys keys) {
+  WireGuardBackend(NetworkNamespaceCommandRunner node, WireGuardKeys keys) {
     this.node = node;
     this.keys = keys;
-    for (IpFamily family : NetworkNamespace.families()) {
+    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
       NftFamily fields = NftFamily.of(family);
       rules.put(fields, new NftablesTable(node.command("nft"), fields, TABLE));
     }

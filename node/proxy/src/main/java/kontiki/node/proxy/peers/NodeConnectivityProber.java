@@ -42,12 +42,12 @@ public final class NodeConnectivityProber {
   private static final Logger LOG = LoggerFactory.getLogger(NodeConnectivityProber.class);
 
   private final String node;
-  private final Supplier<Collection<PeerNode>> nodes;
+  private final Supplier<Collection<ConnectivityProbeTarget>> nodes;
   private final int port;
   private final Supplier<Optional<TlsIdentity>> identities;
   private final InstantSource clock;
-  private final PeerMetrics metrics;
-  private final Map<String, PeerReachability> results = new ConcurrentSkipListMap<>();
+  private final NodeConnectivityMetrics metrics;
+  private final Map<String, NodeProbeResult> results = new ConcurrentSkipListMap<>();
   private @Nullable TlsIdentity identity;
 
   /**
@@ -60,7 +60,7 @@ public final class NodeConnectivityProber {
    */
   public NodeConnectivityProber(
       String node,
-      Supplier<Collection<PeerNode>> nodes,
+      Supplier<Collection<ConnectivityProbeTarget>> nodes,
       int port,
       Supplier<Optional<TlsIdentity>> identities,
       InstantSource clock,
@@ -70,7 +70,7 @@ public final class NodeConnectivityProber {
     this.port = port;
     this.identities = identities;
     this.clock = clock;
-    this.metrics = new PeerMetrics(registry);
+    this.metrics = new NodeConnectivityMetrics(registry);
   }
 
   /** Starts probing until the process exits. */
@@ -106,8 +106,8 @@ public final class NodeConnectivityProber {
     if (localIdentity == null) {
       return;
     }
-    List<PeerNode> peers = PeerNode.watchedBy(node, nodes.get());
-    List<String> names = peers.stream().map(PeerNode::name).toList();
+    List<ConnectivityProbeTarget> peers = ConnectivityProbeTarget.watchedBy(node, nodes.get());
+    List<String> names = peers.stream().map(ConnectivityProbeTarget::name).toList();
     results.keySet().retainAll(names);
     metrics.retain(names);
     List<Thread> probes =
@@ -122,18 +122,18 @@ public final class NodeConnectivityProber {
     }
   }
 
-  private PeerReachability probe(TlsIdentity localIdentity, PeerNode peer) {
-    PeerReachability before = results.get(peer.name());
+  private NodeProbeResult probe(TlsIdentity localIdentity, ConnectivityProbeTarget peer) {
+    NodeProbeResult before = results.get(peer.name());
     Instant now = clock.instant();
     try {
       InetSocketAddress address =
           new InetSocketAddress(InetAddress.ofLiteral(peer.address()), port);
       Duration roundTrip = Reach.ask(localIdentity, address, PROBE_PATH, PROBE_TIMEOUT).roundTrip();
       Instant since = before != null && before.isReachable() ? before.since() : now;
-      return new PeerReachability(peer, Optional.empty(), "", roundTrip, since);
+      return new NodeProbeResult(peer, Optional.empty(), "", roundTrip, since);
     } catch (Reach.UnreachedException e) {
       Optional<Obstacle> failure = Optional.of(e.obstacle());
-      return new PeerReachability(
+      return new NodeProbeResult(
           peer,
           failure,
           String.valueOf(e.getMessage()),
@@ -142,8 +142,8 @@ public final class NodeConnectivityProber {
     }
   }
 
-  private void record(PeerReachability result) {
-    PeerReachability before = results.put(result.peer().name(), result);
+  private void record(NodeProbeResult result) {
+    NodeProbeResult before = results.put(result.peer().name(), result);
     metrics.record(result);
     Optional<Obstacle> previousFailure = before == null ? Optional.empty() : before.parseFailure();
     if (result.parseFailure().equals(previousFailure)) {
@@ -156,13 +156,13 @@ public final class NodeConnectivityProber {
           "node is unreachable: node={} address={} obstacle={} reason=\"{}\"",
           result.peer().name(),
           result.peer().address(),
-          PeerReachability.label(result.parseFailure().orElseThrow()),
+          NodeProbeResult.label(result.parseFailure().orElseThrow()),
           result.detail());
     }
   }
 
   /** Returns the latest results. */
-  public List<PeerReachability> results() {
+  public List<NodeProbeResult> results() {
     return List.copyOf(results.values());
   }
 
@@ -171,6 +171,6 @@ public final class NodeConnectivityProber {
     exchange.respond(
         200,
         Headers.of("content-type", "application/json"),
-        Json.write(PeerReachability.toReport(node, results())));
+        Json.write(NodeProbeResult.toReport(node, results())));
   }
 }

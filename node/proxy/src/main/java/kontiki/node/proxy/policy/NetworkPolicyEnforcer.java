@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import kontiki.node.proxy.input.ObjectProblem;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -73,7 +73,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
     this.api = api;
     this.dnsAddress = dnsAddress;
     this.hook = hook;
-    for (IpFamily family : NetworkNamespace.families()) {
+    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
       tables.put(family, new NftablesTable(nft, NftFamily.of(family), TABLE));
     }
     this.node = node;
@@ -94,14 +94,14 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
    * @return a problem for each policy that cannot be applied and therefore allows nothing
    * @throws IOException if applying fails or the policies have not synced; the rules stay unchanged
    */
-  public List<ObjectProblem> apply(
+  public List<ProxySkippedObjectWarning> apply(
       List<String> podCidrs, PolicyEnforcementScope scope, List<NodeNetwork> nodes)
       throws IOException {
     if (podCidrs.isEmpty()) {
       return List.of();
     }
     requireSynced();
-    List<ObjectProblem> problems = new ArrayList<>();
+    List<ProxySkippedObjectWarning> problems = new ArrayList<>();
     List<NetworkPolicy> all = enforced(policies.store(), problems);
     if (all.isEmpty() && peerInformers == null) {
       if (!clean) {
@@ -135,7 +135,8 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
   }
 
   /** An unreadable policy may select any pod of its namespace, so it isolates them all. */
-  static List<NetworkPolicy> enforced(Store<NetworkPolicy> store, List<ObjectProblem> problems) {
+  static List<NetworkPolicy> enforced(
+      Store<NetworkPolicy> store, List<ProxySkippedObjectWarning> problems) {
     List<NetworkPolicy> all = new ArrayList<>(store.list());
     for (UnreadableObject unreadable : store.unreadable()) {
       NetworkPolicy denyAll = new NetworkPolicy();
@@ -149,7 +150,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
       all.removeIf(older -> Store.key(older).equals(unreadable.key()));
       all.add(denyAll);
       problems.add(
-          new ObjectProblem(
+          new ProxySkippedObjectWarning(
               denyAll,
               "PolicyNotApplied",
               "all pods of the namespace are isolated, because the policy cannot be read: "
@@ -180,7 +181,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
 
   /** Removes the rules of any earlier run from this network namespace. */
   public static void removeRules(List<String> nft) throws IOException {
-    for (IpFamily family : NetworkNamespace.families()) {
+    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
       new NftablesTable(nft, NftFamily.of(family), TABLE).remove();
     }
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record ParsedPolicy(
     NetworkPolicy source,
     Set<PolicyDirection> isolates,
-    List<PolicyRule> rules,
+    List<NetworkPolicyRule> rules,
     int entries,
     Optional<String> error) {
 
@@ -45,9 +45,9 @@ record ParsedPolicy(
       int entries = unparsed.stream().mapToInt(ParsedPolicy::entries).sum();
       requireAtMost(unparsed.size(), MAX_RULES, "rules");
       requireAtMost(entries, MAX_ENTRIES, "peers, exceptions, ports and selector terms");
-      List<PolicyRule> rules =
+      List<NetworkPolicyRule> rules =
           unparsed.stream()
-              .map(rule -> PolicyRule.of(rule.direction(), rule.peers(), rule.ports()))
+              .map(rule -> NetworkPolicyRule.of(rule.direction(), rule.peers(), rule.ports()))
               .toList();
       return new ParsedPolicy(policy, isolates, rules, entries, Optional.empty());
     } catch (RuntimeException invalid) {

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import kontiki.node.proxy.input.Cidr;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
-import kontiki.node.proxy.policy.IntervalSet.Interval;
-import kontiki.node.proxy.policy.PolicyRule.PortName;
+import kontiki.node.proxy.policy.NetworkPolicyRule.PortName;
+import kontiki.node.proxy.policy.NftIntervalSet.Interval;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.LabelSelectors;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +92,7 @@ public final class PolicyPeerIndex {
   }
 
   /** Resolves the peers of a rule in this namespace to addresses. */
-  IntervalSet addresses(PolicyRule.Peers peers, String namespace, IpFamily family) {
+  NftIntervalSet addresses(NetworkPolicyRule.Peers peers, String namespace, IpFamily family) {
     List<Interval> addresses = new ArrayList<>(peers.blocks(family).list());
     members.forEach((other, pods) -> {
       List<NetworkPolicyPeer> selectors =
@@ -103,20 +103,20 @@ public final class PolicyPeerIndex {
         }
       }
     });
-    return IntervalSet.of(addresses);
+    return NftIntervalSet.of(addresses);
   }
 
   /**
    * Returns the source addresses of the gateways that a selector matches, or whose node is in an
    * ipBlock.
    */
-  IntervalSet gateways(PolicyRule.Peers peers, String namespace, IpFamily family) {
+  NftIntervalSet gateways(NetworkPolicyRule.Peers peers, String namespace, IpFamily family) {
     boolean isSelected =
         peers.selectors().stream()
             .filter(peer -> covers(peer, namespace, GATEWAY_NAMESPACE))
             .anyMatch(peer -> matches(peer.getPodSelector(), GATEWAY_LABELS));
-    IntervalSet blocks = peers.blocks(family);
-    return IntervalSet.of(
+    NftIntervalSet blocks = peers.blocks(family);
+    return NftIntervalSet.of(
         hosts.stream()
             .filter(host -> isSelected || blocks.contains(host.address()))
             .flatMap(host -> host.sources().stream())

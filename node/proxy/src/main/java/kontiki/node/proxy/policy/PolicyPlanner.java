@@ -11,13 +11,13 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import kontiki.node.proxy.input.ObjectAgeOrder;
-import kontiki.node.proxy.input.ObjectProblem;
-import kontiki.node.proxy.input.ProxyTranslation;
+import kontiki.node.proxy.input.ProxyConflictAgeOrder;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
+import kontiki.node.proxy.input.ServiceProxyInputResult;
 import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.NodeRuleLimit;
-import kontiki.node.proxy.rules.RuleBisector;
+import kontiki.node.proxy.rules.RejectedProxyRuleFinder;
 import kontiki.node.proxy.rules.RulesRejectedException;
 
 /**
@@ -34,7 +34,7 @@ public final class PolicyPlanner {
   /** The namespace limit on the entries that {@link ParsedPolicy#MAX_ENTRIES} counts. */
   static final int MAX_NAMESPACE_ENTRIES = 20_000;
 
-  /** The limit on the total {@link NamespacePolicyRules#size} of one node, per IP family. */
+  /** The limit on the total {@link NetworkPolicyNftRules#size} of one node, per IP family. */
   static final int MAX_NODE_SIZE = 400_000;
 
   private final NodeRuleLimit nodeLimit;
@@ -52,7 +52,7 @@ public final class PolicyPlanner {
    * Returns the table for a node, and a problem for each policy that fails closed. Runs no
    * commands.
    */
-  public ProxyTranslation<NftRuleSet> plan(
+  public ServiceProxyInputResult<NftRuleSet> plan(
       Collection<NetworkPolicy> policies, PolicyPeerIndex peers, PolicyNode node) {
     return PolicyTableBuilder.of(withinLimits(policies), peers, node, nodeLimit);
   }
@@ -61,7 +61,7 @@ public final class PolicyPlanner {
    * Computes and applies the table. If nft rejects it, finds the policies at fault and fails them
    * closed.
    */
-  public List<ObjectProblem> apply(
+  public List<ProxySkippedObjectWarning> apply(
       Collection<NetworkPolicy> policies,
       PolicyPeerIndex peers,
       PolicyNode node,
@@ -70,23 +70,23 @@ public final class PolicyPlanner {
     return nodeLimit.load(() -> load(policies, peers, node, table));
   }
 
-  private List<ObjectProblem> load(
+  private List<ProxySkippedObjectWarning> load(
       Collection<NetworkPolicy> policies,
       PolicyPeerIndex peers,
       PolicyNode node,
       NftablesTable table)
       throws IOException {
-    ProxyTranslation<NftRuleSet> planned = plan(policies, peers, node);
+    ServiceProxyInputResult<NftRuleSet> planned = plan(policies, peers, node);
     try {
       table.apply(planned.result());
     } catch (RulesRejectedException failure) {
       List<ParsedPolicy> all = withinLimits(policies);
-      RuleBisector.Check<ParsedPolicy> check =
+      RejectedProxyRuleFinder.Check<ParsedPolicy> check =
           subset ->
               table.check(
                   PolicyTableBuilder.of(denyAllExcept(subset, all), peers, node, nodeLimit)
                       .result());
-      RuleBisector.findRejected(all, check, failure)
+      RejectedProxyRuleFinder.findRejected(all, check, failure)
           .forEach((policy, error) ->
               parsed.put(policy.source(), policy.denyAll("nft refused its rules: " + error)));
       planned = plan(policies, peers, node);
@@ -110,7 +110,8 @@ public final class PolicyPlanner {
     parsed = new IdentityHashMap<>();
     Map<String, Usage> usage = new HashMap<>();
     List<ParsedPolicy> all = new ArrayList<>();
-    for (NetworkPolicy source : policies.stream().sorted(ObjectAgeOrder.OLDEST_FIRST).toList()) {
+    for (NetworkPolicy source :
+        policies.stream().sorted(ProxyConflictAgeOrder.OLDEST_FIRST).toList()) {
       ParsedPolicy policy = before.computeIfAbsent(source, ParsedPolicy::of);
       parsed.put(source, policy);
       Usage used = usage.getOrDefault(policy.namespace(), new Usage(0, 0));

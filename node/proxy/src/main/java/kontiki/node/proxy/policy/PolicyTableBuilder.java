@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.node.proxy.input.Cidr;
-import kontiki.node.proxy.input.ObjectProblem;
-import kontiki.node.proxy.input.ProxyTranslation;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
+import kontiki.node.proxy.input.ServiceProxyInputResult;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.policy.PolicyPeerIndex.IndexedPod;
 import kontiki.node.proxy.rules.NftFamily;
@@ -90,7 +90,7 @@ public final class PolicyTableBuilder {
   private final NftFamily family;
   private final String ip;
   private final NftRuleSet table;
-  private final List<ObjectProblem> problems = new ArrayList<>();
+  private final List<ProxySkippedObjectWarning> problems = new ArrayList<>();
   private final long maxNamespaceSize;
   private final List<Long> namespaceSizes = new ArrayList<>();
 
@@ -131,7 +131,7 @@ public final class PolicyTableBuilder {
     return new PolicyPlanner().plan(policies, peers, own).result();
   }
 
-  static ProxyTranslation<NftRuleSet> of(
+  static ServiceProxyInputResult<NftRuleSet> of(
       List<ParsedPolicy> policies, PolicyPeerIndex peers, PolicyNode node, NodeRuleLimit limit) {
     PolicyTableBuilder rules = new PolicyTableBuilder(peers, node, Long.MAX_VALUE);
     rules.addAll(policies, limit.value());
@@ -140,7 +140,7 @@ public final class PolicyTableBuilder {
       rules = new PolicyTableBuilder(peers, node, share);
       rules.addAll(policies, Long.MAX_VALUE);
     }
-    return new ProxyTranslation<>(rules.table, rules.problems);
+    return new ServiceProxyInputResult<>(rules.table, rules.problems);
   }
 
   /** Beyond {@code maxSize} namespaces are only measured, and the table must not be used. */
@@ -179,8 +179,8 @@ public final class PolicyTableBuilder {
 
   private void addNamespace(
       String namespace, List<ParsedPolicy> policies, List<IndexedPod> pods, long maxSize) {
-    NamespacePolicyRules rules =
-        new NamespacePolicyRules(peers, podCidr.family(), maxNamespaceSize);
+    NetworkPolicyNftRules rules =
+        new NetworkPolicyNftRules(peers, podCidr.family(), maxNamespaceSize);
     Map<PolicyDirection, Set<String>> isolated = new EnumMap<>(PolicyDirection.class);
     for (ParsedPolicy policy : policies) {
       // If its selector fails, a policy isolates the whole namespace.
@@ -205,7 +205,7 @@ public final class PolicyTableBuilder {
     table.sets().putAll(rules.sets());
     for (PolicyDirection direction : PolicyDirection.values()) {
       for (ConntrackDirection flow : ConntrackDirection.values()) {
-        NamespacePolicyRules.Key key = new NamespacePolicyRules.Key(direction, flow);
+        NetworkPolicyNftRules.Key key = new NetworkPolicyNftRules.Key(direction, flow);
         addChain(namespace, key, rules.rules(key), isolated.getOrDefault(direction, Set.of()));
         SortedMap<String, String> verdicts = verdicts(direction.prefix + flow.suffix);
         pods.forEach(member -> verdicts.putIfAbsent(member.pod().address(), "accept"));
@@ -216,19 +216,19 @@ public final class PolicyTableBuilder {
         .forEach(address -> verdicts("itself").put(address + " . " + address, "accept"));
   }
 
-  private void measure(NamespacePolicyRules rules) {
+  private void measure(NetworkPolicyNftRules rules) {
     namespaceSizes.add(rules.size());
     size +=
         rules.size()
             - rules.sets().entrySet().stream()
                 .filter(set -> table.sets().containsKey(set.getKey()))
-                .mapToLong(set -> NamespacePolicyRules.size(set.getValue()))
+                .mapToLong(set -> NetworkPolicyNftRules.size(set.getValue()))
                 .sum();
   }
 
   /** Sends the isolated pods of a namespace to a chain with its rules. */
   private void addChain(
-      String namespace, NamespacePolicyRules.Key key, Set<String> rules, Set<String> isolated) {
+      String namespace, NetworkPolicyNftRules.Key key, Set<String> rules, Set<String> isolated) {
     if (!isolated.isEmpty()) {
       String map = key.direction().prefix + key.flow().suffix;
       String chain =
@@ -241,7 +241,7 @@ public final class PolicyTableBuilder {
 
   private void report(ParsedPolicy policy, String error) {
     problems.add(
-        new ObjectProblem(
+        new ProxySkippedObjectWarning(
             policy.source(),
             "PolicyNotApplied",
             "the policy isolates its pods and allows nothing until it is changed: " + error));

@@ -30,7 +30,7 @@ final class TcpRelay implements ServiceRelay {
   private final Set<SocketChannel> clients;
   private final ServerSocketChannel listener;
   private final int port;
-  private final RoundRobinBalancer balancer = new RoundRobinBalancer();
+  private final UserspaceProxyBalancer balancer = new UserspaceProxyBalancer();
   private final Semaphore permits = new Semaphore(MAX_CONNECTIONS);
 
   /**

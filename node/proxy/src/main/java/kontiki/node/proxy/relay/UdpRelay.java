@@ -32,7 +32,7 @@ final class UdpRelay implements ServiceRelay {
   private final SelectorProvider selectorProvider;
   private final DatagramChannel listener;
   private final int port;
-  private final RoundRobinBalancer balancer = new RoundRobinBalancer();
+  private final UserspaceProxyBalancer balancer = new UserspaceProxyBalancer();
   private final Map<InetSocketAddress, Flow> flows = new LinkedHashMap<>(16, 0.75f, true);
 
   UdpRelay(SelectorProvider selectorProvider) throws IOException {

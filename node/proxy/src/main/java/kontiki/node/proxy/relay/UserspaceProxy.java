@@ -15,7 +15,7 @@ import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
-import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 
 /**
  * The userspace proxy mode. Kernel rules redirect traffic to loopback ports of this process, which
@@ -24,8 +24,8 @@ import kontiki.node.proxy.rules.ServiceProxy;
  * support SCTP. All Services do while network policies exist, because policies would see a relayed
  * connection as the node's own. Not thread-safe.
  */
-public final class UserspaceProxy implements ServiceProxy {
-  private final ServiceProxy kernelProxy;
+public final class UserspaceProxy implements ServiceProxyModeBackend {
+  private final ServiceProxyModeBackend kernelProxy;
   private final SelectorProvider selectorProvider;
   private final Map<String, ServiceRelay> relays = new HashMap<>();
   private final Set<SocketChannel> relayed = ConcurrentHashMap.newKeySet();
@@ -36,7 +36,7 @@ public final class UserspaceProxy implements ServiceProxy {
    *
    * @param kernelProxy redirects connections to the relays
    */
-  public UserspaceProxy(ServiceProxy kernelProxy, SelectorProvider selectorProvider) {
+  public UserspaceProxy(ServiceProxyModeBackend kernelProxy, SelectorProvider selectorProvider) {
     this.kernelProxy = kernelProxy;
     this.selectorProvider = selectorProvider;
   }

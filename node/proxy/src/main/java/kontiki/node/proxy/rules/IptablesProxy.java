@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import kontiki.node.proxy.program.CommandRunner;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,15 +17,15 @@ import org.slf4j.LoggerFactory;
  * The iptables proxy mode, for hosts whose other rules also use iptables. Each table is updated
  * atomically, and only in the chains that differ. Not thread-safe.
  */
-public final class IptablesProxy implements ServiceProxy {
+public final class IptablesProxy implements ServiceProxyModeBackend {
   private static final Logger LOG = LoggerFactory.getLogger(IptablesProxy.class);
 
-  private final NetworkNamespace node;
+  private final NetworkNamespaceCommandRunner node;
   private final ClusterCidrs cidrs;
   private final SortedMap<String, SortedMap<String, List<String>>> applied = new TreeMap<>();
   private final Map<String, List<String>> lastListings = new TreeMap<>();
 
-  public IptablesProxy(NetworkNamespace node, ClusterCidrs cidrs) {
+  public IptablesProxy(NetworkNamespaceCommandRunner node, ClusterCidrs cidrs) {
     this.node = node;
     this.cidrs = cidrs;
   }

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
  * 10.96.0.1:443 that is 127.96.0.1:443, or 127.224.0.1:443 for node-local traffic. SCTP is handled
  * by nftables alone. Not thread-safe.
  */
-public final class IpvsProxy implements ServiceProxy {
+public final class IpvsProxy implements ServiceProxyModeBackend {
   /** XORed into the second octet to get the virtual server for node-local endpoints. */
   private static final int LOCAL_OCTET_MASK = 128;
 
-  private final ServiceProxy nftables;
+  private final ServiceProxyModeBackend nftables;
   private final IpvsVirtualServers servers;
 
   /**
@@ -26,7 +26,7 @@ public final class IpvsProxy implements ServiceProxy {
    *
    * @param nftables redirects connections to the virtual servers
    */
-  public IpvsProxy(ServiceProxy nftables, IpvsVirtualServers servers) {
+  public IpvsProxy(ServiceProxyModeBackend nftables, IpvsVirtualServers servers) {
     this.nftables = nftables;
     this.servers = servers;
   }

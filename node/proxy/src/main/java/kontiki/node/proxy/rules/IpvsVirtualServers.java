@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import kontiki.node.proxy.program.CommandRunner;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 
 /**
  * Manages the IPVS virtual servers on loopback, and leaves those at other addresses alone.
@@ -53,11 +53,11 @@ public final class IpvsVirtualServers {
   /** A virtual server in the kernel. */
   private record ListedServer(String options, SortedMap<String, RealServer> endpoints) {}
 
-  private final NetworkNamespace node;
+  private final NetworkNamespaceCommandRunner node;
   private SortedMap<String, Server> desired = new TreeMap<>();
   private boolean isReady;
 
-  public IpvsVirtualServers(NetworkNamespace node) {
+  public IpvsVirtualServers(NetworkNamespaceCommandRunner node) {
     this.node = node;
   }
 

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
  * The nftables proxy mode. The kernel forwards all connections, with one table for each IP family
  * of the cluster. A table that an earlier run left for another family is removed.
  */
-public final class NftablesProxy implements ServiceProxy {
+public final class NftablesProxy implements ServiceProxyModeBackend {
   private final Map<IpFamily, NftablesTable> tables = new EnumMap<>(IpFamily.class);
-  private final Map<IpFamily, ServiceTableBuilder> rules = new EnumMap<>(IpFamily.class);
+  private final Map<IpFamily, ServiceNftTableBuilder> rules = new EnumMap<>(IpFamily.class);
   private final List<ClusterCidrs> ranges;
   private boolean staleTablesRemoved;
 
@@ -24,12 +24,12 @@ public final class NftablesProxy implements ServiceProxy {
    *
    * @param ranges the cluster's CIDRs, one entry per IP family
    */
-  public NftablesProxy(NetworkNamespace node, List<ClusterCidrs> ranges) {
+  public NftablesProxy(NetworkNamespaceCommandRunner node, List<ClusterCidrs> ranges) {
     this.ranges = List.copyOf(ranges);
-    for (IpFamily family : NetworkNamespace.families()) {
+    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
       NftFamily nftFamily = NftFamily.of(family);
       tables.put(
-          family, new NftablesTable(node.command("nft"), nftFamily, ServiceTableBuilder.TABLE));
+          family, new NftablesTable(node.command("nft"), nftFamily, ServiceNftTableBuilder.TABLE));
     }
     for (ClusterCidrs entry : ranges) {
       IpFamily family = IpFamily.of(entry.cluster());
@@ -38,13 +38,13 @@ public final class NftablesProxy implements ServiceProxy {
             "the kernel of this node has no IPv6, but the cluster has the pod CIDR "
                 + entry.cluster());
       }
-      rules.put(family, new ServiceTableBuilder(entry));
+      rules.put(family, new ServiceNftTableBuilder(entry));
     }
   }
 
   @Override
   public void apply(List<ServicePlan> services) throws IOException {
-    for (Map.Entry<IpFamily, ServiceTableBuilder> entry : rules.entrySet()) {
+    for (Map.Entry<IpFamily, ServiceNftTableBuilder> entry : rules.entrySet()) {
       List<ServicePlan> familyPlans = ofFamily(services, entry.getKey());
       Objects.requireNonNull(tables.get(entry.getKey()))
           .apply(entry.getValue().update(familyPlans));
@@ -63,7 +63,7 @@ public final class NftablesProxy implements ServiceProxy {
   public Optional<String> check(List<ServicePlan> services) throws IOException {
     for (ClusterCidrs entry : ranges) {
       IpFamily family = IpFamily.of(entry.cluster());
-      NftRuleSet all = ServiceTableBuilder.of(ofFamily(services, family), entry);
+      NftRuleSet all = ServiceNftTableBuilder.of(ofFamily(services, family), entry);
       Optional<String> error = Objects.requireNonNull(tables.get(family)).check(all);
       if (error.isPresent()) {
         return error;

@@ -1,6 +1,6 @@
 package kontiki.node.proxy.rules;
 
-import kontiki.node.proxy.input.ObjectProblem;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import org.jspecify.annotations.Nullable;
 
 /** The transport protocol of a Service port. */
@@ -27,7 +27,8 @@ public enum Protocol {
       case "UDP" -> UDP;
       case "SCTP" -> SCTP;
       default ->
-          throw new IllegalArgumentException(ObjectProblem.quote(name) + " is not a protocol");
+          throw new IllegalArgumentException(
+              ProxySkippedObjectWarning.quote(name) + " is not a protocol");
     };
   }
 

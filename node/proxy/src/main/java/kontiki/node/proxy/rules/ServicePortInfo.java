@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import kontiki.node.proxy.input.IpAddressParser;
-import kontiki.node.proxy.input.ObjectProblem;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -41,7 +41,7 @@ public record ServicePortInfo(
   public ServicePortInfo {
     if (!ID.matcher(id).matches()) {
       throw new IllegalArgumentException(
-          ObjectProblem.quote(id) + " is not a valid Service port name");
+          ProxySkippedObjectWarning.quote(id) + " is not a valid Service port name");
     }
     clusterAddresses.forEach(IpAddressParser::require);
     externalAddresses.forEach(IpAddressParser::require);

@@ -76,7 +76,7 @@ class MalformedMessagesTest {
         reply.records();
         assertThat(reply.encodeFor(DnsQuery.read(sent), 3)).startsWith(sent[0], sent[1]);
         read++;
-      } catch (MalformedMessageException refused) {
+      } catch (MalformedDnsMessageException refused) {
         // This is the only exception allowed.
       }
     }
@@ -89,7 +89,8 @@ class MalformedMessagesTest {
     message[5] = 1;
     message[12] = (byte) 0xc0;
     message[13] = 12;
-    assertThatThrownBy(() -> DnsQuery.read(message)).isInstanceOf(MalformedMessageException.class);
+    assertThatThrownBy(() -> DnsQuery.read(message))
+        .isInstanceOf(MalformedDnsMessageException.class);
     assertThat(HANDLER.respond(message, DnsTransport.UDP).orElseThrow()[3] & 0xf).isEqualTo(1);
   }
 

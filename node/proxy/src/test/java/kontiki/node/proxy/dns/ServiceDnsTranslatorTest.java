@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Host;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Port;
-import kontiki.node.proxy.input.ObjectProblem;
-import kontiki.node.proxy.input.ProxyTranslation;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
+import kontiki.node.proxy.input.ServiceProxyInputResult;
 import org.junit.jupiter.api.Test;
 
 class ServiceDnsTranslatorTest {
@@ -140,7 +140,7 @@ class ServiceDnsTranslatorTest {
     assertThat(ServiceDnsTranslator.of(List.of(broken, service("10.96.0.80").build()), List.of()))
         .hasSize(1);
     assertThat(ServiceDnsTranslator.translate(broken, List.of()).problems())
-        .extracting(ObjectProblem::object)
+        .extracting(ProxySkippedObjectWarning::object)
         .containsExactly(broken);
   }
 
@@ -151,7 +151,7 @@ class ServiceDnsTranslatorTest {
         Collections.nCopies(ServiceDnsTranslator.MAX_SLICE_PORTS + 1, slice.getPorts().getFirst()));
     slice.setEndpoints(
         Collections.nCopies(ServiceDnsTranslator.MAX_HOSTS + 1, slice.getEndpoints().getFirst()));
-    ProxyTranslation<Optional<ServiceDnsInfo>> names =
+    ServiceProxyInputResult<Optional<ServiceDnsInfo>> names =
         ServiceDnsTranslator.translate(service("None").build(), List.of(slice));
     List<Host> hosts = names.result().orElseThrow().hosts();
     assertThat(hosts).hasSize(ServiceDnsTranslator.MAX_HOSTS);

@@ -144,12 +144,13 @@ class UpstreamDnsResolverTest {
   void usesNodeNameServersExceptItself(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("resolv.conf");
     Supplier<List<InetSocketAddress>> servers =
-        DnsFlags.servers(file.toString(), address("10.96.0.10"));
+        DnsServerOptions.servers(file.toString(), address("10.96.0.10"));
     assertThat(servers.get()).isEmpty();
     Files.writeString(file, "search a\nnameserver 10.96.0.10\n nameserver\t192.0.2.53\noptions b");
     assertThat(servers.get()).containsExactly(new InetSocketAddress("192.0.2.53", 53));
-    assertThat(DnsFlags.servers("", address("10.96.0.10")).get()).isEmpty();
-    assertThat(DnsFlags.servers("192.0.2.1, 192.0.2.2", address("10.96.0.10")).get()).hasSize(2);
+    assertThat(DnsServerOptions.servers("", address("10.96.0.10")).get()).isEmpty();
+    assertThat(DnsServerOptions.servers("192.0.2.1, 192.0.2.2", address("10.96.0.10")).get())
+        .hasSize(2);
   }
 
   /** Starts a server on a node without upstream servers. */

@@ -15,7 +15,7 @@ import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.node.proxy.network.PodNetworkPlan.Peer;
 import kontiki.node.proxy.program.CommandRunner;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,8 +85,8 @@ class PodNetworkTest {
     String name = "kr" + ProcessHandle.current().pid() % 100_000;
     CommandRunner.run("ip", "netns", "add", name);
     try {
-      NetworkNamespace surroundings =
-          new NetworkNamespace(List.of("nsenter", "--net=/run/netns/" + name, "--"));
+      NetworkNamespaceCommandRunner surroundings =
+          new NetworkNamespaceCommandRunner(List.of("nsenter", "--net=/run/netns/" + name, "--"));
       List<String> ip = List.of("ip", "-n", name);
       run(ip, "link", "add", "eth0", "type", "bridge");
       run(ip, "addr", "add", "10.200.0.11/24", "dev", "eth0");

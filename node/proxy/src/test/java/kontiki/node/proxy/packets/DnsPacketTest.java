@@ -26,8 +26,8 @@ import kontiki.node.proxy.rules.LoadBalancerInfo;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServiceEndpoint;
+import kontiki.node.proxy.rules.ServiceNftTableBuilder;
 import kontiki.node.proxy.rules.ServicePortInfo;
-import kontiki.node.proxy.rules.ServiceTableBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,9 +88,9 @@ class DnsPacketTest {
   }
 
   private static void apply(ServicePortInfo... services) throws IOException {
-    new NftablesTable(lab.nodeCommand("nft"), ServiceTableBuilder.TABLE)
+    new NftablesTable(lab.nodeCommand("nft"), ServiceNftTableBuilder.TABLE)
         .apply(
-            ServiceTableBuilder.of(
+            ServiceNftTableBuilder.of(
                 ServiceProxyContract.plans(services),
                 new ClusterCidrs("10.244.0.0/16", "10.96.0.0/16", ADDRESS)));
   }

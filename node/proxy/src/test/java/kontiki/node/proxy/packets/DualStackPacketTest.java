@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.policy.PolicyPod;
 import kontiki.node.proxy.policy.PolicyTableBuilder;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.LoadBalancerInfo;
 import kontiki.node.proxy.rules.NftFamily;
@@ -27,7 +27,7 @@ import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
-import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 import kontiki.orchestrator.client.Json;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,7 +50,7 @@ class DualStackPacketTest {
           "10.244.0.0/16,fd00:10:244::/56", "10.96.0.0/16,fd00:10:96::/112", "10.96.0.10");
 
   private static NetworkLab lab;
-  private static ServiceProxy proxy;
+  private static ServiceProxyModeBackend proxy;
 
   @BeforeAll
   static void build() throws Exception {
@@ -61,7 +61,9 @@ class DualStackPacketTest {
     serve();
     proxy =
         ProxyMode.NFTABLES.proxy(
-            new NetworkNamespace(lab.nodeCommand()), RANGES, new NetnsSelectorProvider(lab.node));
+            new NetworkNamespaceCommandRunner(lab.nodeCommand()),
+            RANGES,
+            new NetnsSelectorProvider(lab.node));
   }
 
   private static void serve() throws Exception {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import kontiki.node.proxy.ProxyMode;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.IptablesProxy;
 import kontiki.node.proxy.rules.IpvsVirtualServers;
 import kontiki.node.proxy.rules.NftablesProxy;
-import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 import org.junit.jupiter.api.Test;
 
 /** Runs the Service contract in iptables mode, and tests switching between modes. */
@@ -20,7 +20,7 @@ class IptablesPacketTest extends ServiceProxyContract {
 
   @Test
   void modeChangeRemovesPreviousRules() throws Exception {
-    NetworkNamespace node = new NetworkNamespace(lab.nodeCommand());
+    NetworkNamespaceCommandRunner node = new NetworkNamespaceCommandRunner(lab.nodeCommand());
     boolean hasIpvs = IpvsVirtualServers.missingRequirement().isEmpty();
     for (ProxyMode last : ProxyMode.values()) {
       if (last == ProxyMode.IPVS && !hasIpvs) {
@@ -32,7 +32,7 @@ class IptablesPacketTest extends ServiceProxyContract {
       if (hasIpvs) {
         proxy(ProxyMode.IPVS).apply(plans(service(60, A, B)));
       }
-      ServiceProxy proxy = proxy(last);
+      ServiceProxyModeBackend proxy = proxy(last);
       proxy.apply(plans(service(0, A)));
       assertThat(lab.tcp(lab.podB, SERVICE, 80)).startsWith("a ");
       assertThat(leftovers(node).contains("KONTIKI-")).isEqualTo(last == ProxyMode.IPTABLES);
@@ -45,16 +45,16 @@ class IptablesPacketTest extends ServiceProxyContract {
     }
   }
 
-  private static String leftovers(NetworkNamespace node) throws IOException {
+  private static String leftovers(NetworkNamespaceCommandRunner node) throws IOException {
     return node.run("iptables-save") + node.run("nft", "list", "tables");
   }
 
   @Test
   void restoresExternallyModifiedRules() throws Exception {
-    ServiceProxy proxy = proxy(ProxyMode.IPTABLES);
+    ServiceProxyModeBackend proxy = proxy(ProxyMode.IPTABLES);
     proxy.apply(plans(service(0, A)));
     for (int i = 0; i < 2; i++) {
-      new NetworkNamespace(lab.nodeCommand())
+      new NetworkNamespaceCommandRunner(lab.nodeCommand())
           .run("iptables", "-t", "nat", "-F", "KONTIKI-SERVICES");
       proxy.verify();
       assertThat(lab.tcp(lab.podB, SERVICE, 80)).startsWith("a ");

@@ -13,10 +13,10 @@ import java.util.Optional;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.policy.PolicyPod;
 import kontiki.node.proxy.policy.PolicyTableBuilder;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.IpvsVirtualServers;
 import kontiki.node.proxy.rules.NftablesTable;
-import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -36,15 +36,15 @@ class IpvsPacketTest extends ServiceProxyContract {
   }
 
   private static String servers() throws Exception {
-    return new NetworkNamespace(lab.nodeCommand()).run("ipvsadm", "-Ln");
+    return new NetworkNamespaceCommandRunner(lab.nodeCommand()).run("ipvsadm", "-Ln");
   }
 
   @Test
   void restoresExternallyModifiedServers() throws Exception {
-    ServiceProxy proxy = proxy(ProxyMode.IPVS);
+    ServiceProxyModeBackend proxy = proxy(ProxyMode.IPVS);
     proxy.apply(plans(service(0, A)));
     assertThat(servers()).contains("127.96.0.80:80 rr", "10.244.1.2:8080");
-    new NetworkNamespace(lab.nodeCommand()).run("ipvsadm", "--clear");
+    new NetworkNamespaceCommandRunner(lab.nodeCommand()).run("ipvsadm", "--clear");
     proxy.verify();
     assertThat(lab.tcp(lab.podB, SERVICE, 80)).startsWith("a ");
     proxy.remove();

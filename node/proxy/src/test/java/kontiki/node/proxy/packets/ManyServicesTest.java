@@ -25,11 +25,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import kontiki.node.proxy.ServicePlanner;
-import kontiki.node.proxy.program.NetworkNamespace;
-import kontiki.node.proxy.rules.IdentityDiff;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
+import kontiki.node.proxy.rules.ListDiffByReference;
 import kontiki.node.proxy.rules.NftRuleSet;
+import kontiki.node.proxy.rules.ServiceNftTableBuilder;
 import kontiki.node.proxy.rules.ServicePlan;
-import kontiki.node.proxy.rules.ServiceTableBuilder;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.memory.MemoryApi;
@@ -104,12 +104,12 @@ class ManyServicesTest {
         new ArrayList<>(
             IntStream.range(0, SERVICES).mapToObj(one -> slice(one, one * 2, 2)).toList());
     ServicePlanner view = new ServicePlanner("n1", List.of(ServiceProxyContract.RANGES));
-    ServiceTableBuilder rules = new ServiceTableBuilder(ServiceProxyContract.RANGES);
+    ServiceNftTableBuilder rules = new ServiceNftTableBuilder(ServiceProxyContract.RANGES);
     List<ServicePlan> plans = view.plans(services, all, List.of()).result();
     NftRuleSet before = rules.update(plans);
     all.set(7, slice(7, 30_000, 2));
     List<ServicePlan> next = view.plans(services, all, List.of()).result();
-    assertThat(IdentityDiff.between(plans, next).added()).hasSize(1);
+    assertThat(ListDiffByReference.between(plans, next).added()).hasSize(1);
     String change = rules.update(next).changeFrom(before);
     assertThat(change.lines()).hasSize(6).allMatch(line -> line.contains(" element "));
     assertThat(Pattern.compile("10[.0-9]+").matcher(change).results().map(MatchResult::group))
@@ -132,9 +132,9 @@ class ManyServicesTest {
         NodeProxyFixture running = new NodeProxyFixture(lab, api, directory)) {
       long full = running.millisUntilRules(running.startNanos);
       running.await(() -> running.proxy.syncError().isEmpty());
-      NetworkNamespace node = new NetworkNamespace(lab.nodeCommand());
+      NetworkNamespaceCommandRunner node = new NetworkNamespaceCommandRunner(lab.nodeCommand());
       // The first line has the table's handle, which changes with each replacement.
-      String[] listing = {"nft", "-a", "-t", "list", "table", "ip", ServiceTableBuilder.TABLE};
+      String[] listing = {"nft", "-a", "-t", "list", "table", "ip", ServiceNftTableBuilder.TABLE};
       String table = node.run(listing).lines().findFirst().orElseThrow();
       long[] changes = new long[CHANGES];
       for (int i = 0; i < CHANGES; i++) {

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.node.proxy.program.CommandRunner;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -20,7 +20,8 @@ final class NetworkLab extends EchoServers {
   static final String REMOTE_POD = "10.244.2.2";
 
   /** Whether every interface also has an IPv6 address, given by {@link #ipv6Of}. */
-  static final boolean IS_DUAL_STACK = NetworkNamespace.families().contains(IpFamily.IPV6);
+  static final boolean IS_DUAL_STACK =
+      NetworkNamespaceCommandRunner.families().contains(IpFamily.IPV6);
 
   final String node;
   final String outside;

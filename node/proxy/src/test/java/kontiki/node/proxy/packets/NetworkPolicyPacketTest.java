@@ -32,12 +32,12 @@ import kontiki.node.proxy.policy.PolicyPlanner;
 import kontiki.node.proxy.policy.PolicyPod;
 import kontiki.node.proxy.policy.PolicyPod.NamedPort;
 import kontiki.node.proxy.policy.PolicyTableBuilder;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.NftablesProxy;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServiceEndpoint;
-import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.Json;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -355,9 +355,10 @@ class NetworkPolicyPacketTest {
 
   @Test
   void allowedTrafficWorksThroughService() throws Exception {
-    ServiceProxy proxy =
+    ServiceProxyModeBackend proxy =
         new NftablesProxy(
-            new NetworkNamespace(lab.nodeCommand()), List.of(ServiceProxyContract.RANGES));
+            new NetworkNamespaceCommandRunner(lab.nodeCommand()),
+            List.of(ServiceProxyContract.RANGES));
     ServiceEndpoint pod = new ServiceEndpoint(member("x/a").address(), 81, true, true, true, false);
     proxy.apply(ServiceProxyContract.plans(ServiceProxyContract.service(0, pod)));
     apply(

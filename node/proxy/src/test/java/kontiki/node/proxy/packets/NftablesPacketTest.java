@@ -8,8 +8,8 @@ import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.NftablesTable;
+import kontiki.node.proxy.rules.ServiceNftTableBuilder;
 import kontiki.node.proxy.rules.ServicePortInfo;
-import kontiki.node.proxy.rules.ServiceTableBuilder;
 import org.junit.jupiter.api.Test;
 
 /** Runs the Service contract in nftables mode, and tests table updates. */
@@ -19,7 +19,7 @@ class NftablesPacketTest extends ServiceProxyContract {
   }
 
   private static NftablesTable table() {
-    return new NftablesTable(lab.nodeCommand("nft"), ServiceTableBuilder.TABLE);
+    return new NftablesTable(lab.nodeCommand("nft"), ServiceNftTableBuilder.TABLE);
   }
 
   @Test
@@ -34,16 +34,16 @@ class NftablesPacketTest extends ServiceProxyContract {
             new ServicePortInfo[] {localService(REMOTE), dns(A)},
             new ServicePortInfo[] {service(0)},
             new ServicePortInfo[] {});
-    NftRuleSet before = ServiceTableBuilder.of(List.of(), RANGES);
+    NftRuleSet before = ServiceNftTableBuilder.of(List.of(), RANGES);
     table().apply(before);
     for (ServicePortInfo[] step : steps) {
-      NftRuleSet next = ServiceTableBuilder.of(plans(step), RANGES);
+      NftRuleSet next = ServiceNftTableBuilder.of(plans(step), RANGES);
       // Fails if nftables rejects the update.
       CommandRunner.runWithInput(
           next.changeFrom(before), lab.nodeCommand("nft", "-f", "-").toArray(String[]::new));
       before = next;
       String stepped = listing();
-      table().apply(ServiceTableBuilder.of(plans(step), RANGES));
+      table().apply(ServiceNftTableBuilder.of(plans(step), RANGES));
       assertThat(sorted(stepped)).isEqualTo(sorted(listing()));
       // The table was replaced with the same content, so incremental updates can continue.
     }
@@ -52,7 +52,7 @@ class NftablesPacketTest extends ServiceProxyContract {
   /** CVE-2019-9946: the CNI plugin portmap adds its rules later, at the usual priority. */
   @Test
   void hostPortDoesNotOverrideNodePort() throws Exception {
-    table().apply(ServiceTableBuilder.of(plans(service(0, A)), RANGES));
+    table().apply(ServiceNftTableBuilder.of(plans(service(0, A)), RANGES));
     String hostPort =
         """
         table ip hostport {
@@ -73,12 +73,12 @@ class NftablesPacketTest extends ServiceProxyContract {
   @Test
   void restoresExternallyModifiedTable() throws Exception {
     NftablesTable table = table();
-    table.apply(ServiceTableBuilder.of(plans(service(0, A)), RANGES));
+    table.apply(ServiceNftTableBuilder.of(plans(service(0, A)), RANGES));
     // Covers both the first check after a change and later checks.
     for (int i = 0; i < 2; i++) {
       CommandRunner.run(
           lab.nodeCommand(
-                  "nft", "flush", "chain", "ip", ServiceTableBuilder.TABLE, "nat-prerouting")
+                  "nft", "flush", "chain", "ip", ServiceNftTableBuilder.TABLE, "nat-prerouting")
               .toArray(String[]::new));
       assertRefusedImmediately(lab.podB, SERVICE, 80);
       table.verify();
@@ -87,12 +87,12 @@ class NftablesPacketTest extends ServiceProxyContract {
     }
     table.remove();
     assertThat(CommandRunner.run(lab.nodeCommand("nft", "list", "tables").toArray(String[]::new)))
-        .doesNotContain(ServiceTableBuilder.TABLE);
+        .doesNotContain(ServiceNftTableBuilder.TABLE);
   }
 
   private static String listing() throws IOException {
     return CommandRunner.run(
-        lab.nodeCommand("nft", "-s", "list", "table", "ip", ServiceTableBuilder.TABLE)
+        lab.nodeCommand("nft", "-s", "list", "table", "ip", ServiceNftTableBuilder.TABLE)
             .toArray(String[]::new));
   }
 

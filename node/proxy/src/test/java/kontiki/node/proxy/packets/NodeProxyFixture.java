@@ -18,15 +18,15 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import kontiki.node.proxy.NetworkConditionReporter;
-import kontiki.node.proxy.NodeProxy;
+import kontiki.node.proxy.NodeNetworkSyncer;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.network.CniPluginDetector;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
 import kontiki.node.proxy.network.WireGuardKeys;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.ServicePlan;
-import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 import kontiki.orchestrator.client.ApiClient;
 
 /**
@@ -37,7 +37,7 @@ final class NodeProxyFixture implements AutoCloseable {
   private static final CountDownLatch NEVER = new CountDownLatch(1);
   private static final String RECORDING_SCRIPT = "echo \"$*\" >>\"$0\"; exec \"$@\"";
 
-  final NodeProxy proxy;
+  final NodeNetworkSyncer proxy;
   final long startNanos;
   private final Path commandLog;
   private final FutureTask<Void> running;
@@ -51,9 +51,10 @@ final class NodeProxyFixture implements AutoCloseable {
   NodeProxyFixture(NetworkLab lab, ApiClient api, Path directory, ProxyMode mode)
       throws InterruptedException {
     commandLog = directory.resolve("programs");
-    NetworkNamespace node =
-        new NetworkNamespace(lab.nodeCommand("sh", "-c", RECORDING_SCRIPT, commandLog.toString()));
-    ServiceProxy rules =
+    NetworkNamespaceCommandRunner node =
+        new NetworkNamespaceCommandRunner(
+            lab.nodeCommand("sh", "-c", RECORDING_SCRIPT, commandLog.toString()));
+    ServiceProxyModeBackend rules =
         new TimedProxy(
             mode.proxy(
                 node, List.of(ServiceProxyContract.RANGES), new NetnsSelectorProvider(lab.node)),
@@ -62,11 +63,11 @@ final class NodeProxyFixture implements AutoCloseable {
         new PodNetwork(
             node, directory.resolve("cni"), directory.resolve("ipam"), WireGuardKeys.NONE);
     proxy =
-        new NodeProxy(
+        new NodeNetworkSyncer(
             api,
             new LocalNode("n1", NetworkLab.NODE_ADDRESS, List.of("10.244.0.0/16")),
             Optional.empty(),
-            new NodeProxy.Backends(
+            new NodeNetworkSyncer.Backends(
                 node,
                 List.of(ServiceProxyContract.RANGES),
                 mode,
@@ -90,8 +91,8 @@ final class NodeProxyFixture implements AutoCloseable {
     thread = Thread.ofPlatform().daemon().start(running);
   }
 
-  private record TimedProxy(ServiceProxy delegate, BlockingQueue<Long> appliedNanos)
-      implements ServiceProxy {
+  private record TimedProxy(ServiceProxyModeBackend delegate, BlockingQueue<Long> appliedNanos)
+      implements ServiceProxyModeBackend {
     @Override
     public void apply(List<ServicePlan> services) throws IOException {
       delegate.apply(services);

@@ -29,7 +29,7 @@ import java.util.concurrent.Callable;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.network.CniPluginDetector;
 import kontiki.node.proxy.policy.NetworkPolicyEnforcer;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
@@ -92,7 +92,7 @@ class NodeProxyTest {
           () -> running.proxy.syncError().orElse("").contains("kontiki:network-policies"));
       // The last stage of a round.
       running.await(() -> running.commands().contains("ip -4 -o addr show"));
-      NetworkNamespace node = new NetworkNamespace(lab.nodeCommand());
+      NetworkNamespaceCommandRunner node = new NetworkNamespaceCommandRunner(lab.nodeCommand());
       assertThat(node.run("ip", "route")).contains("10.244.3.0/24 via 10.200.0.13");
       assertThat(configuration).doesNotExist();
       server.faults(MemoryApi.Faults.NONE);

@@ -19,7 +19,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.program.CommandRunner;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.ConntrackCleanupPlanner;
 import kontiki.node.proxy.rules.LoadBalancerInfo;
@@ -27,7 +27,7 @@ import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
-import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,7 +55,7 @@ abstract class ServiceProxyContract {
 
   static NetworkLab lab;
   private final ProxyMode mode;
-  private ServiceProxy proxy;
+  private ServiceProxyModeBackend proxy;
 
   ServiceProxyContract(ProxyMode mode) {
     this.mode = mode;
@@ -85,9 +85,9 @@ abstract class ServiceProxyContract {
     proxy = proxy(mode);
   }
 
-  static ServiceProxy proxy(ProxyMode mode) {
+  static ServiceProxyModeBackend proxy(ProxyMode mode) {
     return mode.proxy(
-        new NetworkNamespace(lab.nodeCommand()),
+        new NetworkNamespaceCommandRunner(lab.nodeCommand()),
         List.of(RANGES),
         new NetnsSelectorProvider(lab.node));
   }
@@ -328,7 +328,8 @@ abstract class ServiceProxyContract {
   /** CVE-2020-8558: node ports on 127.0.0.1 need route_localnet, which must not open loopback. */
   @Test
   void neighborCannotReachNodeLoopback() throws Exception {
-    NetworkNamespace neighbor = new NetworkNamespace(NetworkLab.command(lab.outside));
+    NetworkNamespaceCommandRunner neighbor =
+        new NetworkNamespaceCommandRunner(NetworkLab.command(lab.outside));
     neighbor.run("sysctl", "-qw", "net.ipv4.conf.all.route_localnet=1");
     neighbor.run(
         "ip", "route", "replace", "127.0.0.9", "via", NetworkLab.NODE_ADDRESS, "table", "local");

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.node.proxy.network.PodNetwork;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 
 /**
  * A test network made of network namespaces: two nodes with one pod each, connected by one segment
@@ -109,15 +109,15 @@ final class TwoNodeNetwork extends EchoServers {
   }
 
   /** Returns the network namespace of a node. */
-  NetworkNamespace node(int number) {
-    return new NetworkNamespace(
+  NetworkNamespaceCommandRunner node(int number) {
+    return new NetworkNamespaceCommandRunner(
         List.of("nsenter", "--net=/run/netns/" + nodes.get(number - 1), "--"));
   }
 
   /** Returns the kernel state that the pod network has created on a node. */
   List<String> leftovers(int number) throws IOException {
     List<String> leftovers = new ArrayList<>();
-    NetworkNamespace node = node(number);
+    NetworkNamespaceCommandRunner node = node(number);
     node.run("ip", "-o", "link")
         .lines()
         .map(line -> "link " + line.split(" ")[1])

@@ -29,13 +29,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Probes nodes on loopback addresses, with real node-to-node certificates. */
 @Timeout(60)
 class NodeConnectivityProberTest {
-  private static final PeerNode LOCAL = new PeerNode("n1", "127.0.0.1");
-  private static final PeerNode OTHER = new PeerNode("n2", "127.0.0.2");
+  private static final ConnectivityProbeTarget LOCAL =
+      new ConnectivityProbeTarget("n1", "127.0.0.1");
+  private static final ConnectivityProbeTarget OTHER =
+      new ConnectivityProbeTarget("n2", "127.0.0.2");
 
   @TempDir Path dir;
   private PkiDirectory pki;
   private final PrometheusRegistry registry = new PrometheusRegistry();
-  private final List<PeerNode> nodes = new ArrayList<>(List.of(LOCAL, OTHER));
+  private final List<ConnectivityProbeTarget> nodes = new ArrayList<>(List.of(LOCAL, OTHER));
 
   @BeforeEach
   void createCertificates() {
@@ -92,7 +94,7 @@ class NodeConnectivityProberTest {
       port = server.addresses().getFirst().getPort();
       watch = watch(port);
       watch.probeAll();
-      PeerReachability sight = watch.results().getFirst();
+      NodeProbeResult sight = watch.results().getFirst();
       assertThat(sight.parseFailure()).as(sight.detail()).isEmpty();
       assertThat(sight.peer()).isEqualTo(OTHER);
       assertThat(sight.roundTrip()).isPositive().isLessThan(NodeConnectivityProber.PROBE_TIMEOUT);
@@ -140,7 +142,7 @@ class NodeConnectivityProberTest {
               server.addresses().getFirst(),
               NodeConnectivityProber.PATH,
               NodeConnectivityProber.PROBE_TIMEOUT);
-      assertThat(PeerReachability.of(Json.parseObject(response.body())))
+      assertThat(NodeProbeResult.of(Json.parseObject(response.body())))
           .isEqualTo(watch.results())
           .hasSize(1);
     }

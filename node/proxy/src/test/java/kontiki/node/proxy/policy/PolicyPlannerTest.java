@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import kontiki.node.proxy.input.ObjectProblem;
-import kontiki.node.proxy.input.ProxyTranslation;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
+import kontiki.node.proxy.input.ServiceProxyInputResult;
 import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -36,28 +36,29 @@ class PolicyPlannerTest {
       new PolicyPeerIndex(IpFamily.IPV4, PODS, Map.of(), List.of());
   private static final NetworkPolicy BYSTANDER = policy("y/p", "{'ports': [{'port': 80}]}");
 
-  private static ProxyTranslation<NftRuleSet> plan(NetworkPolicy... policies) {
+  private static ServiceProxyInputResult<NftRuleSet> plan(NetworkPolicy... policies) {
     return new PolicyPlanner().plan(List.of(policies), PEERS, NODE);
   }
 
-  private static List<String> rules(ProxyTranslation<NftRuleSet> plan, String namespace) {
+  private static List<String> rules(ServiceProxyInputResult<NftRuleSet> plan, String namespace) {
     return plan.result().chains().get("ingress/" + namespace).rules();
   }
 
-  private static void assertOnlyXFailsClosed(ProxyTranslation<NftRuleSet> plan, String message) {
+  private static void assertOnlyXFailsClosed(
+      ServiceProxyInputResult<NftRuleSet> plan, String message) {
     assertThat(rules(plan, "x")).containsExactly("drop;");
     assertThat(rules(plan, "y"))
         .containsExactly("ip daddr 10.244.1.3 tcp dport 80 accept;", "drop;");
     assertThat(plan.problems())
         .singleElement()
-        .extracting(ObjectProblem::message)
+        .extracting(ProxySkippedObjectWarning::message)
         .asString()
         .contains(message);
   }
 
   @Test
   void sizeGrowsWithPeersPlusPorts() {
-    ProxyTranslation<NftRuleSet> plan = plan(policy("x/p", rule(1000, 200)));
+    ServiceProxyInputResult<NftRuleSet> plan = plan(policy("x/p", rule(1000, 200)));
     assertThat(plan.problems()).isEmpty();
     assertThat(rules(plan, "x")).hasSize(2);
     assertThat(plan.result().replacement().length()).isLessThan(40 * (1000 + 200));
@@ -105,7 +106,7 @@ class PolicyPlannerTest {
     NetworkPolicy youngest = policy("x/a", rules);
     youngest.getMetadata().setCreationTimestamp("2030-01-01T00:00:00Z");
     assertThat(plan(youngest, policy("x/b", rules), policy("x/c", rules), BYSTANDER).problems())
-        .extracting(ObjectProblem::object)
+        .extracting(ProxySkippedObjectWarning::object)
         .containsExactly(youngest);
   }
 

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import kontiki.node.proxy.input.ObjectProblem;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.Informer;
@@ -32,7 +32,7 @@ class UnreadablePolicyTest {
         new Informer<>(client.resource(NetworkPolicy.class), ListOptions.ALL, clock, new Random(1));
     informer.poll();
 
-    List<ObjectProblem> problems = new ArrayList<>();
+    List<ProxySkippedObjectWarning> problems = new ArrayList<>();
     NetworkPolicy enforced = NetworkPolicyEnforcer.enforced(informer.store(), problems).getFirst();
 
     assertThat(enforced.getMetadata().getNamespace()).isEqualTo("a");

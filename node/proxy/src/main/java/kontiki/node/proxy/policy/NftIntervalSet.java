@@ -13,8 +13,8 @@ import kontiki.node.proxy.input.Cidr;
  * A set of addresses or ports as sorted, non-adjacent intervals, which is the only form that every
  * version of nft accepts. Immutable.
  */
-final class IntervalSet {
-  static final IntervalSet NONE = new IntervalSet(List.of());
+final class NftIntervalSet {
+  static final NftIntervalSet NONE = new NftIntervalSet(List.of());
 
   /** Both ends are included. */
   record Interval(BigInteger first, BigInteger last) {
@@ -29,12 +29,12 @@ final class IntervalSet {
 
   private final List<Interval> list;
 
-  private IntervalSet(List<Interval> list) {
+  private NftIntervalSet(List<Interval> list) {
     this.list = list;
   }
 
   /** Returns the union of intervals that may overlap. */
-  static IntervalSet of(Collection<Interval> intervals) {
+  static NftIntervalSet of(Collection<Interval> intervals) {
     List<Interval> merged = new ArrayList<>();
     for (Interval next :
         intervals.stream().sorted(Comparator.comparing(Interval::first)).toList()) {
@@ -46,7 +46,7 @@ final class IntervalSet {
         merged.add(new Interval(before.first(), before.last().max(next.last())));
       }
     }
-    return new IntervalSet(List.copyOf(merged));
+    return new NftIntervalSet(List.copyOf(merged));
   }
 
   List<Interval> list() {

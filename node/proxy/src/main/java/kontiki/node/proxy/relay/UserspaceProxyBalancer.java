@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 
 /** Selects endpoints round-robin, with optional client IP session affinity. Thread-safe. */
-final class RoundRobinBalancer {
+final class UserspaceProxyBalancer {
   /** The limit on affinity entries. The least recently used one is evicted. */
   static final int MAX_CLIENTS = 65_535;
 

@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Finds the objects whose rules nft or iptables rejects, by checking ever smaller groups. */
-public final class RuleBisector {
+public final class RejectedProxyRuleFinder {
   /** Checks the rules of some objects without applying them. */
   public interface Check<T> {
     /** Returns the error, or empty if the rules are accepted. */
     Optional<String> error(List<T> objects) throws IOException;
   }
 
-  private RuleBisector() {}
+  private RejectedProxyRuleFinder() {}
 
   /**
    * Returns the error of each object that is rejected on its own.

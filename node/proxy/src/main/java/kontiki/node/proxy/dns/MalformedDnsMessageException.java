@@ -1,10 +1,10 @@
 package kontiki.node.proxy.dns;
 
 /** Thrown for a DNS message that violates RFC 1035 or RFC 6891. */
-final class MalformedMessageException extends Exception {
+final class MalformedDnsMessageException extends Exception {
   private static final long serialVersionUID = 1;
 
-  MalformedMessageException(String message) {
+  MalformedDnsMessageException(String message) {
     super(message);
   }
 }

@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import kontiki.node.proxy.input.Cidr;
 import kontiki.node.proxy.input.IpAddressParser;
-import kontiki.node.proxy.input.ObjectAgeOrder;
-import kontiki.node.proxy.input.ObjectProblem;
+import kontiki.node.proxy.input.ProxyConflictAgeOrder;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServicePlan;
@@ -32,7 +32,7 @@ import kontiki.orchestrator.client.Store;
  * other namespaces. Otherwise the oldest Service gets each port of an address. Pure; each instance
  * is used once.
  */
-final class ExternalAddressValidator {
+final class ProxyExternalIpValidator {
   /** The Node annotation that lists the namespaces whose Services may use the node's addresses. */
   static final String ALLOWED_NAMESPACES_ANNOTATION = "kontiki.io/external-ip-namespaces";
 
@@ -69,7 +69,7 @@ final class ExternalAddressValidator {
   private record Holders(Source source, Set<String> namespaces) {}
 
   private final List<Cidr> reserved;
-  private final List<ObjectProblem> problems;
+  private final List<ProxySkippedObjectWarning> problems;
   private final Set<String> clusterIps = new HashSet<>();
   private final Set<Frontend> nodePorts = new HashSet<>();
   private final Map<String, Integer> apiServerPorts = new HashMap<>();
@@ -80,11 +80,11 @@ final class ExternalAddressValidator {
   private final Set<String> poolAddresses = new HashSet<>();
 
   /** Validates all Services, and adds a problem for each one that loses an address. */
-  ExternalAddressValidator(
+  ProxyExternalIpValidator(
       List<TranslatedService> services,
       Collection<Node> allNodes,
       List<ClusterCidrs> ranges,
-      List<ObjectProblem> problems) {
+      List<ProxySkippedObjectWarning> problems) {
     this.reserved = ClusterCidrs.reserved(ranges);
     this.problems = problems;
     List<Claim> claims = new ArrayList<>();
@@ -95,7 +95,7 @@ final class ExternalAddressValidator {
       allNodes.forEach(this::reserve);
       claims.sort(
           Comparator.comparing(Claim::source)
-              .thenComparing(Claim::service, ObjectAgeOrder.OLDEST_FIRST));
+              .thenComparing(Claim::service, ProxyConflictAgeOrder.OLDEST_FIRST));
       claims.forEach(this::decide);
       services.forEach(one -> addPoolAddresses(one.service()));
     }
@@ -122,8 +122,9 @@ final class ExternalAddressValidator {
     return poolAddresses;
   }
 
-  static ObjectProblem rejected(Service service, String subject, String reason) {
-    return new ObjectProblem(service, "AddressRejected", subject + " is not used: " + reason);
+  static ProxySkippedObjectWarning rejected(Service service, String subject, String reason) {
+    return new ProxySkippedObjectWarning(
+        service, "AddressRejected", subject + " is not used: " + reason);
   }
 
   private static void addClaims(TranslatedService translated, List<Claim> claims) {
@@ -153,7 +154,7 @@ final class ExternalAddressValidator {
   }
 
   private void reserve(Node node) {
-    for (NodeAddress claim : NodeNetworkValidator.claims(node).addresses()) {
+    for (NodeAddress claim : NodeNetworkConflictResolver.claims(node).addresses()) {
       IpAddressParser.parse(claim.getAddress())
           .ifPresent(address -> nodes.computeIfAbsent(address, _ -> new ArrayList<>()).add(node));
     }
@@ -211,10 +212,12 @@ final class ExternalAddressValidator {
                 + ALLOWED_NAMESPACES_ANNOTATION);
   }
 
-  /** If the Service is older, {@link NodeNetworkValidator} rejects the node's claim instead. */
+  /**
+   * If the Service is older, {@link NodeNetworkConflictResolver} rejects the node's claim instead.
+   */
   private boolean isOlderThanNodes(Service service, String address) {
     return nodes.getOrDefault(address, List.of()).stream()
-        .allMatch(node -> ObjectAgeOrder.OLDEST_FIRST.compare(service, node) < 0);
+        .allMatch(node -> ProxyConflictAgeOrder.OLDEST_FIRST.compare(service, node) < 0);
   }
 
   private Optional<String> conflict(Claim claim) {

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Set;
 
 /** The objects that are in only one of two lists, compared by identity. Pure. */
-public record IdentityDiff<T>(List<T> removed, List<T> added) {
+public record ListDiffByReference<T>(List<T> removed, List<T> added) {
   /**
    * Compares two lists, neither of which may contain an object twice. Fast if they share a long
    * prefix and suffix.
    */
-  public static <T> IdentityDiff<T> between(List<T> before, List<T> after) {
+  public static <T> ListDiffByReference<T> between(List<T> before, List<T> after) {
     int first = 0;
     int oldEnd = before.size();
     int newEnd = after.size();
@@ -24,7 +24,7 @@ public record IdentityDiff<T>(List<T> removed, List<T> added) {
     }
     List<T> old = before.subList(first, oldEnd);
     List<T> now = after.subList(first, newEnd);
-    return new IdentityDiff<>(without(old, now), without(now, old));
+    return new ListDiffByReference<>(without(old, now), without(now, old));
   }
 
   private static <T> List<T> without(List<T> items, List<T> others) {

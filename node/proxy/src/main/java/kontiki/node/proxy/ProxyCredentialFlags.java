@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
  * The picocli mixin for the credentials with which this node authenticates to the API server and to
  * other nodes.
  */
-final class NodeCredentialFlags {
+final class ProxyCredentialFlags {
   @Option(
       names = "--node-kubeconfig",
       paramLabel = "FILE",

@@ -14,27 +14,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Records an event and a log line for each new problem of one proxy stage. Not thread-safe. */
-public final class ProblemReporter {
+public final class ProxyWarningEventRecorder {
   /** Events expire after an hour, so a persistent problem is reported again. */
   private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(30);
 
-  private static final Logger LOG = LoggerFactory.getLogger(ProblemReporter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ProxyWarningEventRecorder.class);
 
   private final Events events;
   private final InstantSource clock;
   private Map<String, Instant> reported = new HashMap<>();
 
-  public ProblemReporter(Events events, InstantSource clock) {
+  public ProxyWarningEventRecorder(Events events, InstantSource clock) {
     this.events = events;
     this.clock = clock;
   }
 
   /** Takes all current problems, and reports the first one for each object and reason. */
-  public void report(List<ObjectProblem> problems) {
+  public void report(List<ProxySkippedObjectWarning> problems) {
     Instant now = clock.instant();
     Map<String, Instant> current = new HashMap<>();
     Set<String> seen = new HashSet<>();
-    for (ObjectProblem problem : problems) {
+    for (ProxySkippedObjectWarning problem : problems) {
       String object = problem.object().getKind() + " " + Store.key(problem.object());
       if (!seen.add(object + " " + problem.reason())) {
         continue;

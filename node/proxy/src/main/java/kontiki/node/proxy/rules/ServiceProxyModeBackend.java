@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Applies Service plans on a node. Each proxy mode implements it. Not thread-safe. */
-public interface ServiceProxy {
+public interface ServiceProxyModeBackend {
   /**
    * Replaces the current rules with those for these plans.
    *

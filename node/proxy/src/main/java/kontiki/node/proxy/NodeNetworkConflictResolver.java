@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import kontiki.node.proxy.input.Cidr;
 import kontiki.node.proxy.input.IpAddressParser;
-import kontiki.node.proxy.input.ObjectAgeOrder;
-import kontiki.node.proxy.input.ObjectProblem;
-import kontiki.node.proxy.input.ProxyTranslation;
+import kontiki.node.proxy.input.ProxyConflictAgeOrder;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
+import kontiki.node.proxy.input.ServiceProxyInputResult;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.node.proxy.network.WireGuardKeys;
 import kontiki.node.proxy.rules.ClusterCidrs;
@@ -35,7 +35,7 @@ import kontiki.orchestrator.api.value.IpFamily;
  * Node that has stopped reporting comes last: its host may have rejoined under a new name. Not
  * thread-safe.
  */
-public final class NodeNetworkValidator {
+public final class NodeNetworkConflictResolver {
   /** The maximum number of addresses read from one Node. */
   private static final int MAX_ADDRESSES = 32;
 
@@ -58,7 +58,7 @@ public final class NodeNetworkValidator {
    *
    * @param localNode the name of that node
    */
-  public NodeNetworkValidator(String localNode, List<ClusterCidrs> ranges) {
+  public NodeNetworkConflictResolver(String localNode, List<ClusterCidrs> ranges) {
     this.localNode = localNode;
     this.reserved = ClusterCidrs.reserved(ranges);
     this.clusterCidrs = ranges.stream().map(one -> Cidr.of(one.cluster())).toList();
@@ -91,10 +91,10 @@ public final class NodeNetworkValidator {
   }
 
   /** Returns the accepted claims of each Node, oldest first. */
-  public ProxyTranslation<List<NodeNetwork>> accept(
+  public ServiceProxyInputResult<List<NodeNetwork>> accept(
       Collection<Node> nodes, Collection<Service> services) {
-    List<Node> byAge = nodes.stream().sorted(ObjectAgeOrder.OLDEST_FIRST).toList();
-    List<ObjectProblem> problems = new ArrayList<>();
+    List<Node> byAge = nodes.stream().sorted(ProxyConflictAgeOrder.OLDEST_FIRST).toList();
+    List<ProxySkippedObjectWarning> problems = new ArrayList<>();
     Map<String, Service> loadBalancers = new HashMap<>();
     for (Service service : services) {
       LoadBalancerAnnouncements.poolAddresses(service)
@@ -119,7 +119,7 @@ public final class NodeNetworkValidator {
           new NodeNetwork(
               name(node), podCidrs(node, taken, problems), ownedAddresses, ownsKey ? key : ""));
     }
-    return new ProxyTranslation<>(List.copyOf(accepted), problems);
+    return new ServiceProxyInputResult<>(List.copyOf(accepted), problems);
   }
 
   private static String name(Node node) {
@@ -127,20 +127,20 @@ public final class NodeNetworkValidator {
   }
 
   private List<String> addresses(
-      Node node, Map<String, Service> loadBalancers, List<ObjectProblem> problems) {
+      Node node, Map<String, Service> loadBalancers, List<ProxySkippedObjectWarning> problems) {
     List<String> addresses = new ArrayList<>();
     for (NodeAddress claim : claims(node).addresses()) {
       if (!"InternalIP".equals(claim.getType())) {
         continue;
       }
-      String subject = "InternalIP " + ObjectProblem.quote(claim.getAddress());
+      String subject = "InternalIP " + ProxySkippedObjectWarning.quote(claim.getAddress());
       String address = IpAddressParser.parseUnicast(claim.getAddress()).orElse("");
       Service service = loadBalancers.get(address);
       if (address.isEmpty()) {
         problems.add(skipped(node, subject, "it is not a unicast IP address"));
       } else if (reserved.stream().anyMatch(cidr -> cidr.contains(address))) {
         problems.add(skipped(node, subject, "it is in the pod or Service CIDR"));
-      } else if (service != null && ObjectAgeOrder.OLDEST_FIRST.compare(service, node) < 0) {
+      } else if (service != null && ProxyConflictAgeOrder.OLDEST_FIRST.compare(service, node) < 0) {
         problems.add(skipped(node, subject, "it is the address of a load balancer"));
       } else if (!addresses.contains(address)) {
         addresses.add(address);
@@ -168,7 +168,8 @@ public final class NodeNetworkValidator {
     }
   }
 
-  private boolean owns(Node node, String subject, String claim, List<ObjectProblem> problems) {
+  private boolean owns(
+      Node node, String subject, String claim, List<ProxySkippedObjectWarning> problems) {
     String owner = Objects.requireNonNull(owners.get(claim));
     if (!owner.equals(name(node))) {
       problems.add(skipped(node, subject, "it belongs to node " + owner));
@@ -179,10 +180,10 @@ public final class NodeNetworkValidator {
   private List<String> podCidrs(
       Node node,
       Map<IpFamily, NavigableMap<BigInteger, Cidr>> taken,
-      List<ObjectProblem> problems) {
+      List<ProxySkippedObjectWarning> problems) {
     Map<IpFamily, Cidr> accepted = new LinkedHashMap<>();
     for (String text : claims(node).podCidrs()) {
-      String subject = "podCIDR " + ObjectProblem.quote(text);
+      String subject = "podCIDR " + ProxySkippedObjectWarning.quote(text);
       Cidr cidr = Cidr.parse(text).orElse(null);
       if (cidr == null || cidr.family().bits() - cidr.prefixLength() < MIN_HOST_BITS) {
         problems.add(skipped(node, subject, "it is not a CIDR with room for pods"));
@@ -212,8 +213,8 @@ public final class NodeNetworkValidator {
         .map(other -> "it overlaps " + other + " of an older node");
   }
 
-  private static ObjectProblem skipped(Node node, String subject, String reason) {
-    return new ObjectProblem(
+  private static ProxySkippedObjectWarning skipped(Node node, String subject, String reason) {
+    return new ProxySkippedObjectWarning(
         node, "NodeNetworkRejected", "other nodes ignore " + subject + ": " + reason);
   }
 }

@@ -24,7 +24,7 @@ import kontiki.node.proxy.rules.NftRuleSet.VerdictMap;
  * chains. A packet that still has a destination in the Service CIDR afterwards matches no Service,
  * and is rejected rather than forwarded.
  */
-public final class ServiceTableBuilder {
+public final class ServiceNftTableBuilder {
 
   /** The nftables table reserved for Services. */
   public static final String TABLE = "kontiki-proxy";
@@ -48,7 +48,7 @@ public final class ServiceTableBuilder {
    */
   private boolean hasConflict;
 
-  public ServiceTableBuilder(ClusterCidrs cidrs) {
+  public ServiceNftTableBuilder(ClusterCidrs cidrs) {
     this.entries = new ServiceNftEntries(cidrs);
     this.baseRules = new NftBaseRules(cidrs);
     this.family = cidrs.family().keyword();
@@ -57,7 +57,7 @@ public final class ServiceTableBuilder {
 
   /** Builds the rules for these plans from scratch. */
   public static NftRuleSet of(Collection<ServicePlan> services, ClusterCidrs cidrs) {
-    return new ServiceTableBuilder(cidrs).update(services);
+    return new ServiceNftTableBuilder(cidrs).update(services);
   }
 
   /** Returns the rules for these plans, computed incrementally from the previous call. */
@@ -80,7 +80,7 @@ public final class ServiceTableBuilder {
     sets = new TreeMap<>(sets);
     copiedMaps.clear();
     List<ServicePlan> next = List.copyOf(services);
-    IdentityDiff<ServicePlan> difference = IdentityDiff.between(plans, next);
+    ListDiffByReference<ServicePlan> difference = ListDiffByReference.between(plans, next);
     // If this update fails, the next one rebuilds from scratch.
     plans = List.of();
     Set<ServicePlan> removed = new HashSet<>(difference.removed());

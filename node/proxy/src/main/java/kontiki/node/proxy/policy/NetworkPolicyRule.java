@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import kontiki.node.proxy.input.Cidr;
-import kontiki.node.proxy.policy.IntervalSet.Interval;
+import kontiki.node.proxy.policy.NftIntervalSet.Interval;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /** One parsed entry of a policy's {@code ingress} or {@code egress}. Immutable. */
-record PolicyRule(PolicyDirection direction, Peers peers, Ports ports) {
+record NetworkPolicyRule(PolicyDirection direction, Peers peers, Ports ports) {
   private static final int MAX_PORT = 65_535;
 
   /**
@@ -28,14 +28,14 @@ record PolicyRule(PolicyDirection direction, Peers peers, Ports ports) {
    * @param blocks the union of the ipBlocks, each without its own exceptions
    */
   record Peers(
-      boolean isAll, List<NetworkPolicyPeer> selectors, Map<IpFamily, IntervalSet> blocks) {
-    IntervalSet blocks(IpFamily family) {
-      return blocks.getOrDefault(family, IntervalSet.NONE);
+      boolean isAll, List<NetworkPolicyPeer> selectors, Map<IpFamily, NftIntervalSet> blocks) {
+    NftIntervalSet blocks(IpFamily family) {
+      return blocks.getOrDefault(family, NftIntervalSet.NONE);
     }
   }
 
   /** The {@code ports} of a rule. */
-  record Ports(boolean isAll, SortedMap<Protocol, IntervalSet> numbers, Set<PortName> names) {}
+  record Ports(boolean isAll, SortedMap<Protocol, NftIntervalSet> numbers, Set<PortName> names) {}
 
   /** A named port, which is resolved for each pod. */
   record PortName(String name, Protocol protocol) {}
@@ -45,9 +45,9 @@ record PolicyRule(PolicyDirection direction, Peers peers, Ports ports) {
    *
    * @throws IllegalArgumentException if a CIDR, port or protocol is not valid
    */
-  static PolicyRule of(
+  static NetworkPolicyRule of(
       PolicyDirection direction, List<NetworkPolicyPeer> peers, List<NetworkPolicyPort> ports) {
-    return new PolicyRule(direction, peers(peers), ports(ports));
+    return new NetworkPolicyRule(direction, peers(peers), ports(ports));
   }
 
   private static Peers peers(List<NetworkPolicyPeer> peers) {
@@ -65,15 +65,15 @@ record PolicyRule(PolicyDirection direction, Peers peers, Ports ports) {
                 .toList();
         allowed
             .computeIfAbsent(cidr.family(), _ -> new ArrayList<>())
-            .addAll(IntervalSet.of(except).subtractFrom(Interval.of(cidr)));
+            .addAll(NftIntervalSet.of(except).subtractFrom(Interval.of(cidr)));
       } else if (peer.getPodSelector() != null || peer.getNamespaceSelector() != null) {
         selectors.add(peer);
       } else {
         throw new IllegalArgumentException("a peer has neither a selector nor an ipBlock");
       }
     }
-    Map<IpFamily, IntervalSet> blocks = new EnumMap<>(IpFamily.class);
-    allowed.forEach((family, intervals) -> blocks.put(family, IntervalSet.of(intervals)));
+    Map<IpFamily, NftIntervalSet> blocks = new EnumMap<>(IpFamily.class);
+    allowed.forEach((family, intervals) -> blocks.put(family, NftIntervalSet.of(intervals)));
     return new Peers(peers.isEmpty(), selectors, blocks);
   }
 
@@ -88,8 +88,8 @@ record PolicyRule(PolicyDirection direction, Peers peers, Ports ports) {
         ranges.computeIfAbsent(protocol, _ -> new ArrayList<>()).add(range(port));
       }
     }
-    SortedMap<Protocol, IntervalSet> numbers = new TreeMap<>();
-    ranges.forEach((protocol, intervals) -> numbers.put(protocol, IntervalSet.of(intervals)));
+    SortedMap<Protocol, NftIntervalSet> numbers = new TreeMap<>();
+    ranges.forEach((protocol, intervals) -> numbers.put(protocol, NftIntervalSet.of(intervals)));
     return new Ports(ports.isEmpty(), numbers, names);
   }
 

@@ -20,8 +20,8 @@ import kontiki.pki.transport.Reach.Obstacle;
  * @param roundTrip the round-trip time of the last successful probe; zero if there was none
  * @param since when this state began
  */
-public record PeerReachability(
-    PeerNode peer,
+public record NodeProbeResult(
+    ConnectivityProbeTarget peer,
     Optional<Obstacle> parseFailure,
     String detail,
     Duration roundTrip,
@@ -54,13 +54,13 @@ public record PeerReachability(
    *
    * @throws IllegalArgumentException if they are malformed
    */
-  public static List<PeerReachability> of(JsonObject report) {
-    return report.objects("ways").stream().map(PeerReachability::fromJson).toList();
+  public static List<NodeProbeResult> of(JsonObject report) {
+    return report.objects("ways").stream().map(NodeProbeResult::fromJson).toList();
   }
 
-  private static PeerReachability fromJson(JsonObject json) {
-    return new PeerReachability(
-        new PeerNode(json.string("node", ""), json.string("address", "")),
+  private static NodeProbeResult fromJson(JsonObject json) {
+    return new NodeProbeResult(
+        new ConnectivityProbeTarget(json.string("node", ""), json.string("address", "")),
         json.bool("reached") ? Optional.empty() : Optional.of(parseFailure(json)),
         json.string("detail", ""),
         Duration.of(json.integer("roundTripMicros", 0), ChronoUnit.MICROS),
@@ -76,12 +76,12 @@ public record PeerReachability(
   }
 
   /** Returns all results of one node, as served to clients with a node-to-node certificate. */
-  static JsonObject toReport(String node, List<PeerReachability> results) {
+  static JsonObject toReport(String node, List<NodeProbeResult> results) {
     return JsonObject.of(
         "node",
         node,
         "ways",
-        JsonArray.copyOf(results.stream().map(PeerReachability::toJson).toList()));
+        JsonArray.copyOf(results.stream().map(NodeProbeResult::toJson).toList()));
   }
 
   /** Returns the name used in JSON and metrics. */

@@ -20,29 +20,29 @@ import kontiki.node.proxy.ProxySyncLoop.Stage;
 import kontiki.node.proxy.dns.ClusterDnsServer;
 import kontiki.node.proxy.dns.ServiceDnsInfo;
 import kontiki.node.proxy.dns.ServiceDnsTranslator;
-import kontiki.node.proxy.input.ObjectProblem;
-import kontiki.node.proxy.input.ProblemReporter;
-import kontiki.node.proxy.input.ProxyTranslation;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
+import kontiki.node.proxy.input.ProxyWarningEventRecorder;
+import kontiki.node.proxy.input.ServiceProxyInputResult;
 import kontiki.node.proxy.network.CniPluginDetector;
 import kontiki.node.proxy.network.ExternalCniPlugin;
 import kontiki.node.proxy.network.LoadBalancerIpAnnouncer;
+import kontiki.node.proxy.network.NodeRoutesRejectedException;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkModeWatcher;
 import kontiki.node.proxy.network.PodNetworkPlan;
 import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
-import kontiki.node.proxy.network.UnreachableNodesException;
-import kontiki.node.proxy.peers.PeerNode;
+import kontiki.node.proxy.peers.ConnectivityProbeTarget;
 import kontiki.node.proxy.policy.NetworkPolicyEnforcer;
 import kontiki.node.proxy.policy.PolicyEnforcementScope;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.ConntrackCleanupPlanner;
-import kontiki.node.proxy.rules.IdentityDiff;
+import kontiki.node.proxy.rules.ListDiffByReference;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
-import kontiki.node.proxy.rules.ServiceProxy;
+import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.Health;
@@ -55,9 +55,9 @@ import org.slf4j.LoggerFactory;
  * Syncs one node's Service rules, DNS, network policies and routes with the cluster state, on the
  * thread that calls {@link #run}.
  */
-public final class NodeProxy implements AutoCloseable {
+public final class NodeNetworkSyncer implements AutoCloseable {
   private static final Duration SYNC_LOG_INTERVAL = Duration.ofSeconds(10);
-  private static final Logger LOG = LoggerFactory.getLogger(NodeProxy.class);
+  private static final Logger LOG = LoggerFactory.getLogger(NodeNetworkSyncer.class);
 
   /**
    * The components that apply changes to the node.
@@ -69,10 +69,10 @@ public final class NodeProxy implements AutoCloseable {
    * @param condition reports policy failures on the Node
    */
   public record Backends(
-      NetworkNamespace node,
+      NetworkNamespaceCommandRunner node,
       List<ClusterCidrs> ranges,
       ProxyMode mode,
-      ServiceProxy proxy,
+      ServiceProxyModeBackend proxy,
       PodNetwork network,
       Optional<CniPluginDetector> plugins,
       Optional<ClusterDnsServer> dns,
@@ -83,11 +83,11 @@ public final class NodeProxy implements AutoCloseable {
   private final ProxySyncLoop loop = new ProxySyncLoop(this::apply, System::nanoTime);
   private final ServiceHealthServer healthServer =
       new ServiceHealthServer(loop::isServiceProxyHealthy);
-  private final PerServiceCache<ProxyTranslation<Optional<ServiceDnsInfo>>> dnsServices =
+  private final PerServiceCache<ServiceProxyInputResult<Optional<ServiceDnsInfo>>> dnsServices =
       new PerServiceCache<>(ServiceDnsTranslator::translate);
-  private final Map<Stage, ProblemReporter> reporters = new EnumMap<>(Stage.class);
+  private final Map<Stage, ProxyWarningEventRecorder> reporters = new EnumMap<>(Stage.class);
   private final ConntrackCleaner conntrack;
-  private final NodeNetworkValidator nodeNetworks;
+  private final NodeNetworkConflictResolver nodeNetworks;
   private final EventRecorder events;
   private final ServicePlanner servicePlanner;
   private final LoadBalancerIpAnnouncer balancers;
@@ -95,8 +95,8 @@ public final class NodeProxy implements AutoCloseable {
   private final ProxyInformers cluster;
   private final NetworkPolicyEnforcer policies;
   private List<ServicePlan> appliedPlans = List.of();
-  private volatile ProxyTranslation<List<NodeNetwork>> nodes =
-      new ProxyTranslation<>(List.of(), List.of());
+  private volatile ServiceProxyInputResult<List<NodeNetwork>> nodes =
+      new ServiceProxyInputResult<>(List.of(), List.of());
   private @Nullable PodNetworkPlan network;
   private Optional<ExternalCniPlugin> plugin = Optional.empty();
   private @Nullable SortedSet<String> announced;
@@ -114,13 +114,13 @@ public final class NodeProxy implements AutoCloseable {
    *
    * @param fixedMode overrides the cluster's pod network mode
    */
-  public NodeProxy(
+  public NodeNetworkSyncer(
       ApiClient api, LocalNode localNode, Optional<PodNetworkMode> fixedMode, Backends backends) {
     this.localNode = localNode;
     this.backends = backends;
     events = new EventRecorder(api, "kube-proxy", localNode.node(), InstantSource.system());
     conntrack = new ConntrackCleaner(backends.node());
-    nodeNetworks = new NodeNetworkValidator(localNode.node(), backends.ranges());
+    nodeNetworks = new NodeNetworkConflictResolver(localNode.node(), backends.ranges());
     servicePlanner = new ServicePlanner(localNode.node(), backends.ranges());
     balancers = new LoadBalancerIpAnnouncer(backends.node().command("ip"), localNode.address());
     setting =
@@ -161,7 +161,7 @@ public final class NodeProxy implements AutoCloseable {
     return loop.syncError();
   }
 
-  List<PeerNode> peers() {
+  List<ConnectivityProbeTarget> peers() {
     return ProxyObjectReader.peers(nodes.result());
   }
 
@@ -191,7 +191,7 @@ public final class NodeProxy implements AutoCloseable {
 
   private void checkNodes() {
     if (cluster.takeNetworkChange()) {
-      ProxyTranslation<List<NodeNetwork>> next =
+      ServiceProxyInputResult<List<NodeNetwork>> next =
           nodeNetworks.accept(cluster.nodes(), cluster.services());
       if (!next.result().equals(nodes.result())) {
         network = null;
@@ -201,16 +201,16 @@ public final class NodeProxy implements AutoCloseable {
     }
   }
 
-  private void report(Stage stage, List<ObjectProblem> problems) {
+  private void report(Stage stage, List<ProxySkippedObjectWarning> problems) {
     reporters
-        .computeIfAbsent(stage, _ -> new ProblemReporter(events, InstantSource.system()))
+        .computeIfAbsent(stage, _ -> new ProxyWarningEventRecorder(events, InstantSource.system()))
         .report(problems);
   }
 
   private void applyRules(boolean verify) throws IOException {
     long start = System.nanoTime();
     servicePlanner.setZone(cluster.localNode().map(ProxyObjectReader::zone).orElse(""));
-    ProxyTranslation<List<ServicePlan>> applied =
+    ServiceProxyInputResult<List<ServicePlan>> applied =
         servicePlanner.apply(
             cluster.services(), cluster.slices(), cluster.nodes(), backends.proxy());
     report(Stage.RULES, applied.problems());
@@ -221,7 +221,7 @@ public final class NodeProxy implements AutoCloseable {
       loop.markDirty(Stage.BALANCERS);
     }
     List<ServicePlan> plans = applied.result();
-    IdentityDiff<ServicePlan> change = IdentityDiff.between(appliedPlans, plans);
+    ListDiffByReference<ServicePlan> change = ListDiffByReference.between(appliedPlans, plans);
     if (!conntrack.run(
         ConntrackCleanupPlanner.between(ports(change.removed()), ports(change.added())))) {
       loop.markDirty(Stage.RULES);
@@ -245,7 +245,7 @@ public final class NodeProxy implements AutoCloseable {
 
   private void applyDns() throws IOException {
     if (backends.dns().isPresent()) {
-      List<ProxyTranslation<Optional<ServiceDnsInfo>>> all =
+      List<ServiceProxyInputResult<Optional<ServiceDnsInfo>>> all =
           dnsServices.of(cluster.services(), cluster.slices());
       backends.dns().get().apply(all.stream().flatMap(one -> one.result().stream()).toList());
       report(Stage.DNS, all.stream().flatMap(one -> one.problems().stream()).toList());
@@ -316,7 +316,7 @@ public final class NodeProxy implements AutoCloseable {
       plugin = found;
       loop.markDirty(Stage.POLICIES);
     }
-    List<ObjectProblem> problems = new ArrayList<>(nodes.problems());
+    List<ProxySkippedObjectWarning> problems = new ArrayList<>(nodes.problems());
     try {
       backends
           .network()
@@ -324,12 +324,13 @@ public final class NodeProxy implements AutoCloseable {
               network,
               found,
               enforcedScope.equals(new EnforcedPolicyScope(network.localPodCidrs(), found)));
-    } catch (UnreachableNodesException unreachable) {
+    } catch (NodeRoutesRejectedException unreachable) {
       for (Map.Entry<String, String> error : unreachable.errors().entrySet()) {
         String message = "node " + localNode.node() + " has " + error.getValue();
         cluster
             .node(error.getKey())
-            .ifPresent(node -> problems.add(new ObjectProblem(node, "RouteFailed", message)));
+            .ifPresent(
+                node -> problems.add(new ProxySkippedObjectWarning(node, "RouteFailed", message)));
       }
     }
     report(Stage.NETWORK, problems);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reason the event reason, in UpperCamelCase
  */
-public record ObjectProblem(HasMetadata object, String reason, String message) {
+public record ProxySkippedObjectWarning(HasMetadata object, String reason, String message) {
   private static final int MAX_QUOTED_CHARACTERS = 64;
 
   /** Quotes user input for a message, truncated and limited to printable ASCII. */

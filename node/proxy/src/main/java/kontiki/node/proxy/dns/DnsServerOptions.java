@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The picocli mixin for the node's DNS server. */
-public final class DnsFlags {
+public final class DnsServerOptions {
 
   private static final int PORT = 53;
 
@@ -44,7 +44,7 @@ public final class DnsFlags {
   private String upstream = "";
 
   /** Called by picocli. */
-  public DnsFlags() {}
+  public DnsServerOptions() {}
 
   /** Returns the DNS address, or an empty string if DNS is disabled. */
   public String address() {

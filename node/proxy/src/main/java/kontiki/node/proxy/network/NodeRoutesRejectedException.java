@@ -7,12 +7,12 @@ import java.util.TreeMap;
 /**
  * Thrown when the kernel rejects the routes to some nodes. The rest of the pod network is in place.
  */
-public final class UnreachableNodesException extends IOException {
+public final class NodeRoutesRejectedException extends IOException {
   private static final long serialVersionUID = 1;
 
   private final TreeMap<String, String> errors;
 
-  UnreachableNodesException(Map<String, String> errors) {
+  NodeRoutesRejectedException(Map<String, String> errors) {
     super(String.join("; ", errors.values()));
     this.errors = new TreeMap<>(errors);
   }

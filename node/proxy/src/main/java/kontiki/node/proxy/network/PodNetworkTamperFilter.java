@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import kontiki.node.proxy.program.NetworkNamespace;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.NftRuleSet.Chain;
@@ -18,13 +18,13 @@ import kontiki.orchestrator.api.value.IpFamily;
  * redirects, and VXLAN packets, whose payload a node would accept with any source address. Not
  * thread-safe.
  */
-final class PodTrafficFilter {
+final class PodNetworkTamperFilter {
   private static final String TABLE = "kontiki-pods";
 
   private final Map<IpFamily, NftablesTable> tables = new EnumMap<>(IpFamily.class);
 
-  PodTrafficFilter(NetworkNamespace node) {
-    for (IpFamily family : NetworkNamespace.families()) {
+  PodNetworkTamperFilter(NetworkNamespaceCommandRunner node) {
+    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
       tables.put(family, new NftablesTable(node.command("nft"), NftFamily.of(family), TABLE));
     }
   }

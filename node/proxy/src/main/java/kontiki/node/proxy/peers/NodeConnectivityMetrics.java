@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Node connectivity metrics, with one series per probed node. */
-final class PeerMetrics {
+final class NodeConnectivityMetrics {
   private static final String TO = "to";
   private static final double FIRST_BUCKET_SECONDS = 0.0001;
   private static final double FACTOR = 4;
@@ -21,7 +21,7 @@ final class PeerMetrics {
   private final Counter failures;
   private final Set<String> known = new HashSet<>();
 
-  PeerMetrics(PrometheusRegistry registry) {
+  NodeConnectivityMetrics(PrometheusRegistry registry) {
     reached =
         Gauge.builder()
             .name("kontiki_node_reached")
@@ -58,7 +58,7 @@ final class PeerMetrics {
     known.addAll(nodes);
   }
 
-  void record(PeerReachability result) {
+  void record(NodeProbeResult result) {
     String to = result.peer().name();
     reached.labelValues(to).set(result.isReachable() ? 1 : 0);
     if (result.isReachable()) {

@@ -11,23 +11,24 @@ import kontiki.orchestrator.api.value.Sha256;
  *
  * @param address the address at which they reach it
  */
-public record PeerNode(String name, String address) {
+public record ConnectivityProbeTarget(String name, String address) {
 
   /** The number of nodes that each node probes, and is probed by. */
   public static final int MAX_WATCHED = 8;
 
-  private static final Comparator<PeerNode> RING_ORDER =
-      Comparator.comparing((PeerNode peer) -> Sha256.hex(peer.name()))
-          .thenComparing(PeerNode::name);
+  private static final Comparator<ConnectivityProbeTarget> RING_ORDER =
+      Comparator.comparing((ConnectivityProbeTarget peer) -> Sha256.hex(peer.name()))
+          .thenComparing(ConnectivityProbeTarget::name);
 
   /**
    * Returns the nodes that the local node probes: all others in a small cluster, or else its
    * successors in a hash ring. Hashing spreads out nodes with similar names, which may share a
    * rack.
    */
-  public static List<PeerNode> watchedBy(String localNode, Collection<PeerNode> nodes) {
-    List<PeerNode> ring = nodes.stream().sorted(RING_ORDER).toList();
-    int self = ring.stream().map(PeerNode::name).toList().indexOf(localNode);
+  public static List<ConnectivityProbeTarget> watchedBy(
+      String localNode, Collection<ConnectivityProbeTarget> nodes) {
+    List<ConnectivityProbeTarget> ring = nodes.stream().sorted(RING_ORDER).toList();
+    int self = ring.stream().map(ConnectivityProbeTarget::name).toList().indexOf(localNode);
     if (self < 0) {
       return List.of();
     }

@@ -14,11 +14,12 @@ import kontiki.orchestrator.api.value.IpFamily;
  * @param commandPrefix the arguments to put before each command, such as {@code nsenter
  *     --net=/run/netns/kn1 --}
  */
-public record NetworkNamespace(List<String> commandPrefix) {
+public record NetworkNamespaceCommandRunner(List<String> commandPrefix) {
   /** The network namespace of this process. */
-  public static final NetworkNamespace CURRENT = new NetworkNamespace(List.of());
+  public static final NetworkNamespaceCommandRunner CURRENT =
+      new NetworkNamespaceCommandRunner(List.of());
 
-  public NetworkNamespace {
+  public NetworkNamespaceCommandRunner {
     commandPrefix = List.copyOf(commandPrefix);
   }
 

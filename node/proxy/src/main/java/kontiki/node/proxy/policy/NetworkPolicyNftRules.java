@@ -11,9 +11,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import kontiki.node.proxy.policy.NetworkPolicyRule.PortName;
 import kontiki.node.proxy.policy.PolicyPeerIndex.IndexedPod;
 import kontiki.node.proxy.policy.PolicyPeerIndex.PodPort;
-import kontiki.node.proxy.policy.PolicyRule.PortName;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -27,7 +27,7 @@ import kontiki.orchestrator.api.value.Sha256;
  * <p>A set is named after its content and never changes, because nft 1.0.2 cannot reliably change
  * the intervals of an existing set. Not thread-safe.
  */
-final class NamespacePolicyRules {
+final class NetworkPolicyNftRules {
   /**
    * The limit on set elements per namespace and node, after selectors and port names are resolved.
    */
@@ -60,7 +60,7 @@ final class NamespacePolicyRules {
   private int elements;
   private long size;
 
-  NamespacePolicyRules(PolicyPeerIndex peers, IpFamily family, long maxSize) {
+  NetworkPolicyNftRules(PolicyPeerIndex peers, IpFamily family, long maxSize) {
     this.maxSize = maxSize;
     this.peers = peers;
     this.family = family;
@@ -95,13 +95,13 @@ final class NamespacePolicyRules {
    */
   void add(ParsedPolicy policy, List<IndexedPod> selected) {
     Draft draft = new Draft();
-    IntervalSet pods = IntervalSet.of(selected.stream().map(IndexedPod::address).toList());
-    for (PolicyRule rule : policy.rules()) {
+    NftIntervalSet pods = NftIntervalSet.of(selected.stream().map(IndexedPod::address).toList());
+    for (NetworkPolicyRule rule : policy.rules()) {
       add(draft, rule, policy.namespace(), pods);
     }
     long next =
         size
-            + draft.sets.values().stream().mapToLong(NamespacePolicyRules::size).sum()
+            + draft.sets.values().stream().mapToLong(NetworkPolicyNftRules::size).sum()
             + RULE_WEIGHT * draft.rules.values().stream().mapToLong(Set::size).sum();
     if (next > maxSize) {
       throw new IllegalArgumentException(
@@ -115,12 +115,12 @@ final class NamespacePolicyRules {
     elements += draft.elements;
   }
 
-  private void add(Draft draft, PolicyRule rule, String namespace, IntervalSet pods) {
+  private void add(Draft draft, NetworkPolicyRule rule, String namespace, NftIntervalSet pods) {
     PolicyDirection direction = rule.direction();
-    IntervalSet peerAddresses = peers.addresses(rule.peers(), namespace, family);
+    NftIntervalSet peerAddresses = peers.addresses(rule.peers(), namespace, family);
     boolean isIngress = direction == PolicyDirection.INGRESS;
-    IntervalSet gateways =
-        isIngress ? peers.gateways(rule.peers(), namespace, family) : IntervalSet.NONE;
+    NftIntervalSet gateways =
+        isIngress ? peers.gateways(rule.peers(), namespace, family) : NftIntervalSet.NONE;
     Predicate<IndexedPod> isServer =
         isIngress
             ? member -> pods.contains(member.address())
@@ -157,7 +157,7 @@ final class NamespacePolicyRules {
 
   /** Returns one match per protocol, and one for all named ports. */
   private List<Function<ConntrackDirection, String>> ports(
-      Draft draft, PolicyRule.Ports ports, Predicate<IndexedPod> isServer) {
+      Draft draft, NetworkPolicyRule.Ports ports, Predicate<IndexedPod> isServer) {
     if (ports.isAll()) {
       return List.of(_ -> "");
     }
@@ -186,7 +186,7 @@ final class NamespacePolicyRules {
     return matches;
   }
 
-  private String addresses(Draft draft, IntervalSet addresses) {
+  private String addresses(Draft draft, NftIntervalSet addresses) {
     List<String> texts = addresses.elements(number -> IpAddresses.text(number, family));
     return intervals(draft, "addresses", nft.addressType(), texts);
   }

@@ -6,8 +6,8 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import java.util.List;
-import kontiki.node.proxy.input.ObjectProblem;
-import kontiki.node.proxy.input.ProxyTranslation;
+import kontiki.node.proxy.input.ProxySkippedObjectWarning;
+import kontiki.node.proxy.input.ServiceProxyInputResult;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.node.proxy.network.WireGuardKeys;
 import org.junit.jupiter.api.Test;
@@ -18,13 +18,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that a node cannot control the routes of other nodes. The result is the same in every pod
  * network mode.
  */
-class NodeNetworkValidatorTest {
+class NodeNetworkConflictResolverTest {
   private static final String KEY = "A".repeat(43) + "= signature";
   private static final NodeNetwork GOOD =
       new NodeNetwork("b", List.of("10.244.2.0/24"), List.of("10.200.0.12"), KEY);
 
-  private final NodeNetworkValidator networks =
-      new NodeNetworkValidator("own", ServicePlannerTest.RANGES);
+  private final NodeNetworkConflictResolver networks =
+      new NodeNetworkConflictResolver("own", ServicePlannerTest.RANGES);
   private final Node good = node("b", "10.244.2.0/24", "10.200.0.12", KEY);
   private final Service balanced =
       ServicePlannerTest.read(
@@ -52,7 +52,7 @@ class NodeNetworkValidatorTest {
         .build();
   }
 
-  private ProxyTranslation<List<NodeNetwork>> accept(Node... nodes) {
+  private ServiceProxyInputResult<List<NodeNetwork>> accept(Node... nodes) {
     return networks.accept(List.of(nodes), List.of(balanced));
   }
 
@@ -69,10 +69,12 @@ class NodeNetworkValidatorTest {
       })
   void podCidrMustBeFreeAndInsideClusterCidr(String cidr) {
     Node bad = node("c", cidr, "10.200.0.13", "");
-    ProxyTranslation<List<NodeNetwork>> accepted = accept(bad, good);
+    ServiceProxyInputResult<List<NodeNetwork>> accepted = accept(bad, good);
     assertThat(accepted.result())
         .containsExactly(GOOD, new NodeNetwork("c", List.of(), List.of("10.200.0.13"), ""));
-    assertThat(accepted.problems()).extracting(ObjectProblem::object).containsExactly(bad);
+    assertThat(accepted.problems())
+        .extracting(ProxySkippedObjectWarning::object)
+        .containsExactly(bad);
   }
 
   @ParameterizedTest
@@ -90,10 +92,12 @@ class NodeNetworkValidatorTest {
       })
   void internalIpMustBeValidAndUnused(String address) {
     Node bad = node("c", "10.244.3.0/24", address, "");
-    ProxyTranslation<List<NodeNetwork>> accepted = accept(bad, good);
+    ServiceProxyInputResult<List<NodeNetwork>> accepted = accept(bad, good);
     assertThat(accepted.result())
         .containsExactly(GOOD, new NodeNetwork("c", List.of("10.244.3.0/24"), List.of(), ""));
-    assertThat(accepted.problems()).extracting(ObjectProblem::object).containsExactly(bad);
+    assertThat(accepted.problems())
+        .extracting(ProxySkippedObjectWarning::object)
+        .containsExactly(bad);
   }
 
   @Test

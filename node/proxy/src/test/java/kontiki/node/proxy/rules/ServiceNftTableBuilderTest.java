@@ -15,13 +15,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class ServiceTableBuilderTest {
+class ServiceNftTableBuilderTest {
 
   private static final Path GOLDEN =
       Path.of(System.getProperty("kontiki.root"), "node/proxy/src/test/resources/golden");
 
   private static NftRuleSet rules(ServicePortInfo... services) {
-    return ServiceTableBuilder.of(
+    return ServiceNftTableBuilder.of(
         Stream.of(services).map(ServicePlan::of).toList(),
         new ClusterCidrs(ServiceFixtures.PODS, ServiceFixtures.SERVICES, ""));
   }
@@ -71,7 +71,7 @@ class ServiceTableBuilderTest {
     ClusterCidrs ranges = new ClusterCidrs(ServiceFixtures.PODS, ServiceFixtures.SERVICES, "");
     for (int seed = 0; seed < 20; seed++) {
       Random random = new Random(seed);
-      ServiceTableBuilder kept = new ServiceTableBuilder(ranges);
+      ServiceNftTableBuilder kept = new ServiceNftTableBuilder(ranges);
       for (int step = 0; step < 30; step++) {
         List<ServicePlan> plans = new ArrayList<>();
         for (int number = 0; number < 6; number++) {
@@ -81,7 +81,7 @@ class ServiceTableBuilderTest {
         }
         assertThat(kept.update(plans))
             .as("seed %d, step %d", seed, step)
-            .isEqualTo(ServiceTableBuilder.of(plans, ranges));
+            .isEqualTo(ServiceNftTableBuilder.of(plans, ranges));
       }
     }
   }
