@@ -49,7 +49,7 @@ public final class ProcessTopology {
 
   /** A component, with the JVM options that it uses when it has its own process. */
   private record ComponentConfig(
-      String name, JvmOptions options, CommandLineBuilder arguments, HealthProbe probe) {}
+      String name, JvmOptions options, ComponentArgsBuilder arguments, HealthProbe probe) {}
 
   private final ClusterSpec spec;
   private final ClusterDataDirLayout layout;
@@ -142,8 +142,8 @@ public final class ProcessTopology {
                             + "="
                             + url(host, ClusterNetworkDefaults.peerPort(index)))
                     .collect(Collectors.joining(",")));
-    CommandLineBuilder arguments =
-        new CommandLineBuilder("etcd")
+    ComponentArgsBuilder arguments =
+        new ComponentArgsBuilder("etcd")
             .add("--name", spec.joined().isPresent() ? network.node() : member)
             .add("--data-dir", layout.store(member))
             .add("--listen-client-urls", client.equals(local) ? local : local + "," + client)
@@ -166,8 +166,8 @@ public final class ProcessTopology {
   }
 
   private ComponentConfig apiServer() {
-    CommandLineBuilder arguments =
-        new CommandLineBuilder("apiserver")
+    ComponentArgsBuilder arguments =
+        new ComponentArgsBuilder("apiserver")
             .add(
                 "--etcd-servers",
                 spec.joined()
@@ -214,8 +214,8 @@ public final class ProcessTopology {
   }
 
   private ComponentConfig controllers() {
-    CommandLineBuilder arguments =
-        new CommandLineBuilder("controllers")
+    ComponentArgsBuilder arguments =
+        new ComponentArgsBuilder("controllers")
             .add("--kubeconfig", layout.kubeconfig("controllers"))
             .add("--root-ca-file", pki.authority(CertificateSet.API_SERVER))
             .add("--service-account-private-key-file", pki.serviceAccountKey())
@@ -242,8 +242,8 @@ public final class ProcessTopology {
   }
 
   private ComponentConfig scheduler() {
-    CommandLineBuilder arguments =
-        new CommandLineBuilder("scheduler")
+    ComponentArgsBuilder arguments =
+        new ComponentArgsBuilder("scheduler")
             .add("--kubeconfig", layout.kubeconfig("scheduler"))
             .leaderElection(spec)
             .healthEndpoint(
@@ -287,8 +287,8 @@ public final class ProcessTopology {
 
   private ComponentConfig kubelet(LocalNode place) {
     String node = place.name();
-    CommandLineBuilder arguments =
-        new CommandLineBuilder("kubelet")
+    ComponentArgsBuilder arguments =
+        new ComponentArgsBuilder("kubelet")
             .add("--kubeconfig", layout.kubeconfig(node + "-kubelet"))
             .add("--node-name", node)
             .add("--node-ip", String.join(",", spec.addresses(place)))
@@ -316,8 +316,8 @@ public final class ProcessTopology {
   private ComponentConfig proxy(LocalNode place) {
     String node = place.name();
     String address = place.address();
-    CommandLineBuilder arguments =
-        new CommandLineBuilder("proxy")
+    ComponentArgsBuilder arguments =
+        new ComponentArgsBuilder("proxy")
             .add("--kubeconfig", layout.kubeconfig(node + "-proxy"))
             .add("--node-name", node)
             .add("--node-ip", address)
@@ -356,8 +356,8 @@ public final class ProcessTopology {
 
   /** The gateway listens on the node's ports, so it publishes the node's addresses. */
   private ComponentConfig gateway(LocalNode place) {
-    CommandLineBuilder arguments =
-        new CommandLineBuilder("gateway")
+    ComponentArgsBuilder arguments =
+        new ComponentArgsBuilder("gateway")
             .add("--kubeconfig", layout.kubeconfig("gateway"))
             .add("--listen-address", network.families().contains(IpFamily.IPV6) ? "::" : "0.0.0.0")
             .add("--cluster-domain", network.domain())

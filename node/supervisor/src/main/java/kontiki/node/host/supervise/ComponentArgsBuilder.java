@@ -11,17 +11,17 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
 /** Builds a component's command line, flag by flag. */
-record CommandLineBuilder(List<String> args) {
-  CommandLineBuilder(String command) {
+record ComponentArgsBuilder(List<String> args) {
+  ComponentArgsBuilder(String command) {
     this(new ArrayList<>(List.of(command)));
   }
 
-  CommandLineBuilder add(String flag, Object value) {
+  ComponentArgsBuilder add(String flag, Object value) {
     args.add(flag + "=" + value);
     return this;
   }
 
-  CommandLineBuilder add(String flag, Path value) {
+  ComponentArgsBuilder add(String flag, Path value) {
     return add(flag, (Object) value);
   }
 
@@ -30,7 +30,7 @@ record CommandLineBuilder(List<String> args) {
    * identity is fixed and a restarted instance regains its lease immediately. The lease is long
    * enough to survive an API server restart on a busy host.
    */
-  CommandLineBuilder leaderElection(ClusterSpec spec) {
+  ComponentArgsBuilder leaderElection(ClusterSpec spec) {
     return add("--leader-elect-identity", spec.id())
         .add("--leader-elect-lease-duration", "60s")
         .add("--leader-elect-renew-deadline", "45s")
@@ -38,7 +38,7 @@ record CommandLineBuilder(List<String> args) {
   }
 
   /** Adds the flags that sign approved CSRs with a set's CA, if the CA key is on this host. */
-  CommandLineBuilder csrSigner(String signer, CertificateSet set, PkiDirectory pki) {
+  ComponentArgsBuilder csrSigner(String signer, CertificateSet set, PkiDirectory pki) {
     if (!Files.exists(pki.authorityKey(set))) {
       return this;
     }
@@ -47,7 +47,7 @@ record CommandLineBuilder(List<String> args) {
   }
 
   /** Adds the flags that serve health endpoints to clients with a node-to-node certificate. */
-  CommandLineBuilder healthEndpoint(
+  ComponentArgsBuilder healthEndpoint(
       String address, int port, String certificate, PkiDirectory pki) {
     return healthEndpoint(address, port, CertificateSet.NODE, certificate, pki);
   }
@@ -55,7 +55,7 @@ record CommandLineBuilder(List<String> args) {
   /**
    * Adds the flags that serve health endpoints to clients with a certificate from the given set.
    */
-  CommandLineBuilder healthEndpoint(
+  ComponentArgsBuilder healthEndpoint(
       String address, int port, CertificateSet set, String certificate, PkiDirectory pki) {
     return add("--bind-address", address)
         .add("--secure-port", port)
@@ -78,7 +78,7 @@ record CommandLineBuilder(List<String> args) {
         .toList();
   }
 
-  CommandLineBuilder flag(String flag) {
+  ComponentArgsBuilder flag(String flag) {
     args.add(flag);
     return this;
   }
