@@ -20,12 +20,12 @@ public final class Tables {
     Map<String, TableLayout> all = new HashMap<>();
     PodTables.addTo(all);
     WorkloadTables.addTo(all);
-    ServiceTables.addTo(all);
+    ServicePrinterColumns.addTo(all);
     CoreTables.addTo(all);
     StorageTables.addTo(all);
     RbacAndExtensionTables.addTo(all);
-    PolicyTables.addTo(all);
-    DeviceTables.addTo(all);
+    PolicyPrinterColumns.addTo(all);
+    DraPrinterColumns.addTo(all);
     ResourceMetricsTables.addTo(all);
     return Map.copyOf(all);
   }

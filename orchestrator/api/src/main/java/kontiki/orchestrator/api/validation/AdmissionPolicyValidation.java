@@ -21,14 +21,14 @@ final class AdmissionPolicyValidation {
 
   private AdmissionPolicyValidation() {}
 
-  static void validating(FieldValidator policy, @Nullable JsonObject old) {
-    FieldValidator spec = policy.child("spec");
+  static void validating(ValidatedObjectView policy, @Nullable JsonObject old) {
+    ValidatedObjectView spec = policy.child("spec");
     if (old != null && spec.fields().equals(old.object("spec"))) {
       return;
     }
     PolicyScope scope = scope(spec);
-    List<FieldValidator> validations = spec.children("validations");
-    List<FieldValidator> annotations = spec.children("auditAnnotations");
+    List<ValidatedObjectView> validations = spec.children("validations");
+    List<ValidatedObjectView> annotations = spec.children("auditAnnotations");
     if (validations.isEmpty() && annotations.isEmpty()) {
       String detail = "validations or auditAnnotations must contain at least one item";
       spec.required("validations", detail);
@@ -43,8 +43,8 @@ final class AdmissionPolicyValidation {
           spec.value("auditAnnotations"),
           "must not have more than " + MAX_AUDIT_ANNOTATIONS + " auditAnnotations");
     }
-    FieldValidator.checkUnique(annotations, "key");
-    for (FieldValidator annotation : annotations) {
+    ValidatedObjectView.checkUnique(annotations, "key");
+    for (ValidatedObjectView annotation : annotations) {
       String key = policy.child("metadata").string("name") + "/" + annotation.string("key");
       annotation.addInvalid("key", key, Names.qualifiedName(key));
       if (scope != null) {
@@ -53,7 +53,8 @@ final class AdmissionPolicyValidation {
     }
   }
 
-  private static void check(FieldValidator part, String name, PolicyScope scope, String... types) {
+  private static void check(
+      ValidatedObjectView part, String name, PolicyScope scope, String... types) {
     part.errors().addAll(scope.check(part.string(name), part.path(name), types));
   }
 
@@ -61,7 +62,7 @@ final class AdmissionPolicyValidation {
    * Validates the fields common to all policies and returns their CEL scope, or null if the
    * variables are invalid.
    */
-  private static @Nullable PolicyScope scope(FieldValidator spec) {
+  private static @Nullable PolicyScope scope(ValidatedObjectView spec) {
     spec.oneOf("failurePolicy", List.of("Fail", "Ignore"));
     if (spec.has("paramKind")) {
       spec.child("paramKind").requireNonEmpty("apiVersion");
@@ -88,7 +89,7 @@ final class AdmissionPolicyValidation {
     return scope;
   }
 
-  private static void resources(FieldValidator matching) {
+  private static void resources(ValidatedObjectView matching) {
     matching.oneOf("matchPolicy", List.of("Equivalent", "Exact"));
     LabelValidation.selector(matching, "namespaceSelector");
     LabelValidation.selector(matching, "objectSelector");
@@ -96,7 +97,7 @@ final class AdmissionPolicyValidation {
     matching.children("excludeResourceRules").forEach(WebhookValidation::rule);
   }
 
-  private static void validation(FieldValidator validation, PolicyScope scope) {
+  private static void validation(ValidatedObjectView validation, PolicyScope scope) {
     if (validation.string("expression").isBlank()) {
       validation.required("expression", "expression is not specified");
     } else {
@@ -117,14 +118,14 @@ final class AdmissionPolicyValidation {
     validation.oneOf("reason", REASONS);
   }
 
-  static void mutating(FieldValidator policy, @Nullable JsonObject old) {
-    FieldValidator spec = policy.child("spec");
+  static void mutating(ValidatedObjectView policy, @Nullable JsonObject old) {
+    ValidatedObjectView spec = policy.child("spec");
     if (old != null && spec.fields().equals(old.object("spec"))) {
       return;
     }
     PolicyScope scope = scope(spec);
     spec.requireOneOf("reinvocationPolicy", List.of("IfNeeded", "Never"));
-    List<FieldValidator> mutations = spec.children("mutations");
+    List<ValidatedObjectView> mutations = spec.children("mutations");
     if (mutations.isEmpty()) {
       spec.required("mutations", "mutations must contain at least one item");
     }
@@ -133,7 +134,7 @@ final class AdmissionPolicyValidation {
     }
   }
 
-  private static void mutation(FieldValidator mutation, PolicyScope scope) {
+  private static void mutation(ValidatedObjectView mutation, PolicyScope scope) {
     if (!mutation.requireNonEmpty("patchType")) {
       return;
     }
@@ -161,9 +162,9 @@ final class AdmissionPolicyValidation {
     }
   }
 
-  static void validatingBinding(FieldValidator binding, @Nullable JsonObject old) {
+  static void validatingBinding(ValidatedObjectView binding, @Nullable JsonObject old) {
     binding(binding, old);
-    FieldValidator spec = binding.child("spec");
+    ValidatedObjectView spec = binding.child("spec");
     List<String> actions = spec.strings("validationActions");
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < actions.size(); i++) {
@@ -187,11 +188,11 @@ final class AdmissionPolicyValidation {
     }
   }
 
-  static void binding(FieldValidator binding, @Nullable JsonObject old) {
-    FieldValidator spec = binding.child("spec");
+  static void binding(ValidatedObjectView binding, @Nullable JsonObject old) {
+    ValidatedObjectView spec = binding.child("spec");
     spec.requireFormat("policyName", Names::dnsSubdomain);
     if (spec.has("paramRef")) {
-      FieldValidator params = spec.child("paramRef");
+      ValidatedObjectView params = spec.child("paramRef");
       if (params.string("name").isEmpty() != params.has("selector")) {
         params.forbidden("name", "name and selector are mutually exclusive, and one is required");
       }

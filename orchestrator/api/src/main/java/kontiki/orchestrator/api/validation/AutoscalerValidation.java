@@ -15,8 +15,8 @@ final class AutoscalerValidation {
 
   private AutoscalerValidation() {}
 
-  static void autoscaler(FieldValidator autoscaler, @Nullable JsonObject old) {
-    FieldValidator spec = autoscaler.child("spec");
+  static void autoscaler(ValidatedObjectView autoscaler, @Nullable JsonObject old) {
+    ValidatedObjectView spec = autoscaler.child("spec");
     long minReplicas = spec.number("minReplicas", 1);
     long maxReplicas = spec.number("maxReplicas", 0);
     if (minReplicas < 1) {
@@ -41,12 +41,12 @@ final class AutoscalerValidation {
     }
   }
 
-  private static void objectReference(FieldValidator reference) {
+  private static void objectReference(ValidatedObjectView reference) {
     reference.requireFormat("kind", Names::pathSegment);
     reference.requireFormat("name", Names::pathSegment);
   }
 
-  private static void metric(FieldValidator metric) {
+  private static void metric(ValidatedObjectView metric) {
     String type = metric.string("type");
     if (type.isEmpty()) {
       metric.required("type", "must specify a metric source type");
@@ -69,13 +69,13 @@ final class AutoscalerValidation {
     }
   }
 
-  private static void source(FieldValidator source, String kind) {
+  private static void source(ValidatedObjectView source, String kind) {
     boolean isResourceMetric = kind.equals("resource") || kind.equals("containerResource");
     if (kind.equals("object")) {
       objectReference(source.child("describedObject"));
     }
     if (!isResourceMetric) {
-      FieldValidator metric = source.child("metric");
+      ValidatedObjectView metric = source.child("metric");
       if (metric.string("name").isEmpty()) {
         metric.required("name", "must specify a metric name");
       }
@@ -86,12 +86,12 @@ final class AutoscalerValidation {
     if (kind.equals("containerResource") && source.string("container").isEmpty()) {
       source.required("container", "must specify a container");
     }
-    FieldValidator target = source.child("target");
+    ValidatedObjectView target = source.child("target");
     target(target);
     requiredTargetFields(target, kind);
   }
 
-  private static void target(FieldValidator target) {
+  private static void target(ValidatedObjectView target) {
     String type = target.string("type");
     if (type.isEmpty()) {
       target.required("type", "must specify a metric target type");
@@ -112,7 +112,7 @@ final class AutoscalerValidation {
   }
 
   /** Checks that the target sets the fields that its metric source type requires. */
-  private static void requiredTargetFields(FieldValidator target, String kind) {
+  private static void requiredTargetFields(ValidatedObjectView target, String kind) {
     boolean average = target.has("averageValue");
     switch (kind) {
       case "pods" -> {
@@ -146,7 +146,7 @@ final class AutoscalerValidation {
     }
   }
 
-  private static void behavior(FieldValidator rules) {
+  private static void behavior(ValidatedObjectView rules) {
     Long window = rules.number("stabilizationWindowSeconds");
     if (window != null && window < 0) {
       rules.invalid("stabilizationWindowSeconds", window, "must be greater than or equal to zero");
@@ -157,11 +157,11 @@ final class AutoscalerValidation {
           "must be less than or equal to " + MAX_STABILIZATION_WINDOW_SECONDS);
     }
     rules.oneOf("selectPolicy", List.of("Disabled", "Max", "Min"));
-    List<FieldValidator> policies = rules.children("policies");
+    List<ValidatedObjectView> policies = rules.children("policies");
     if (policies.isEmpty()) {
       rules.required("policies", "must specify at least one Policy");
     }
-    for (FieldValidator policy : policies) {
+    for (ValidatedObjectView policy : policies) {
       if (!List.of("Percent", "Pods").contains(policy.string("type"))) {
         policy.unsupported("type", policy.string("type"), List.of("Percent", "Pods"));
       }

@@ -12,7 +12,7 @@ final class ClusterIpValidation {
 
   private ClusterIpValidation() {}
 
-  static void check(FieldValidator spec) {
+  static void check(ValidatedObjectView spec) {
     String address = spec.string("clusterIP");
     List<String> all = spec.strings("clusterIPs");
     if (!address.isEmpty() && all.isEmpty()) {
@@ -41,7 +41,7 @@ final class ClusterIpValidation {
     }
   }
 
-  private static void families(FieldValidator spec) {
+  private static void families(ValidatedObjectView spec) {
     List<String> known = List.of("IPv4", "IPv6");
     List<String> families = spec.strings("ipFamilies");
     Set<String> seen = new HashSet<>();
@@ -58,7 +58,7 @@ final class ClusterIpValidation {
   }
 
   /** Validates the cluster IPs and returns whether all of them are well-formed. */
-  private static boolean addresses(FieldValidator spec, List<String> all) {
+  private static boolean addresses(ValidatedObjectView spec, List<String> all) {
     int before = spec.errors().size();
     for (int i = 0; i < all.size(); i++) {
       if (i > 0 || !all.get(i).equals("None")) {
@@ -75,7 +75,7 @@ final class ClusterIpValidation {
   }
 
   /** Cluster IPs are immutable unless the Service changes to or from type ExternalName. */
-  static void update(FieldValidator spec, JsonObject old) {
+  static void update(ValidatedObjectView spec, JsonObject old) {
     boolean externalName =
         spec.string("type").equals("ExternalName") || old.string("type", "").equals("ExternalName");
     List<String> before = old.strings("clusterIPs");

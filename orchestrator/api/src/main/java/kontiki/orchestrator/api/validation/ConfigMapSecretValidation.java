@@ -28,7 +28,7 @@ final class ConfigMapSecretValidation {
 
   private ConfigMapSecretValidation() {}
 
-  static void configMap(FieldValidator map, @Nullable JsonObject old) {
+  static void configMap(ValidatedObjectView map, @Nullable JsonObject old) {
     if (old != null) {
       checkImmutable(map, old, List.of("data", "binaryData"));
     }
@@ -53,7 +53,7 @@ final class ConfigMapSecretValidation {
   /**
    * Validates the keys of a base64-encoded map and returns the decoded size of its values in bytes.
    */
-  private static long checkEncodedData(FieldValidator object, String name) {
+  private static long checkEncodedData(ValidatedObjectView object, String name) {
     JsonObject data = object.child(name).fields();
     long size = 0;
     for (int i = 0; i < data.size(); i++) {
@@ -66,14 +66,15 @@ final class ConfigMapSecretValidation {
     return size;
   }
 
-  private static void key(FieldValidator object, String list, String key) {
+  private static void key(ValidatedObjectView object, String list, String key) {
     List<String> errors = Names.configMapKey(key);
     if (!errors.isEmpty()) {
       object.addInvalid(list + "[" + key + "]", key, errors);
     }
   }
 
-  private static void checkImmutable(FieldValidator object, JsonObject old, List<String> keys) {
+  private static void checkImmutable(
+      ValidatedObjectView object, JsonObject old, List<String> keys) {
     if (!old.bool("immutable")) {
       return;
     }
@@ -87,7 +88,7 @@ final class ConfigMapSecretValidation {
     }
   }
 
-  static void secret(FieldValidator secret, @Nullable JsonObject old) {
+  static void secret(ValidatedObjectView secret, @Nullable JsonObject old) {
     if (old != null) {
       secret.checkImmutable("type", old);
       checkImmutable(secret, old, List.of("data"));

@@ -30,11 +30,11 @@ final class ContainerValidation {
    */
   private static Set<String> regularContainers(PodValidationContext pod) {
     Set<String> names = new HashSet<>();
-    List<FieldValidator> containers = pod.spec().children("containers");
+    List<ValidatedObjectView> containers = pod.spec().children("containers");
     if (containers.isEmpty()) {
       pod.spec().required("containers", "");
     }
-    for (FieldValidator container : containers) {
+    for (ValidatedObjectView container : containers) {
       common(container, pod);
       if (!names.add(container.string("name"))) {
         container.duplicate("name", container.string("name"));
@@ -49,7 +49,7 @@ final class ContainerValidation {
   }
 
   private static void initContainers(PodValidationContext pod, Set<String> names) {
-    for (FieldValidator container : pod.spec().children("initContainers")) {
+    for (ValidatedObjectView container : pod.spec().children("initContainers")) {
       common(container, pod);
       container.oneOf("restartPolicy", List.of("Always"));
       String name = container.string("name");
@@ -82,7 +82,7 @@ final class ContainerValidation {
 
   private static void ephemeralContainers(PodValidationContext pod, Set<String> others) {
     Set<String> names = new HashSet<>(others);
-    for (FieldValidator container : pod.spec().children("ephemeralContainers")) {
+    for (ValidatedObjectView container : pod.spec().children("ephemeralContainers")) {
       common(container, pod);
       image(container);
       if (!names.add(container.string("name"))) {
@@ -106,7 +106,7 @@ final class ContainerValidation {
           container.forbidden(key, NOT_EPHEMERAL);
         }
       }
-      for (FieldValidator mount : container.children("volumeMounts")) {
+      for (ValidatedObjectView mount : container.children("volumeMounts")) {
         for (String key : List.of("subPath", "subPathExpr")) {
           if (!mount.string(key).isEmpty()) {
             mount.forbidden(key, NOT_EPHEMERAL);
@@ -123,14 +123,14 @@ final class ContainerValidation {
   }
 
   /** Rejects whitespace around the image name. Applies to pods but not to pod templates. */
-  static void image(FieldValidator container) {
+  static void image(ValidatedObjectView container) {
     String image = container.string("image");
     if (!image.strip().equals(image)) {
       container.invalid("image", image, "must not have leading or trailing whitespace");
     }
   }
 
-  private static void common(FieldValidator container, PodValidationContext pod) {
+  private static void common(ValidatedObjectView container, PodValidationContext pod) {
     container.requireFormat("name", Names::dnsLabel);
     container.requireNonEmpty("image");
     container.requireOneOf("terminationMessagePolicy", List.of("File", "FallbackToLogsOnError"));
@@ -143,9 +143,9 @@ final class ContainerValidation {
     SecurityContextValidation.container(container, pod.hostUsers());
   }
 
-  private static void ports(FieldValidator container) {
+  private static void ports(ValidatedObjectView container) {
     Set<String> names = new HashSet<>();
-    for (FieldValidator port : container.children("ports")) {
+    for (ValidatedObjectView port : container.children("ports")) {
       String name = port.string("name");
       if (!name.isEmpty()) {
         List<String> errors = Names.portName(name);
@@ -166,7 +166,7 @@ final class ContainerValidation {
     }
   }
 
-  static void portNumber(FieldValidator part, String name) {
+  static void portNumber(ValidatedObjectView part, String name) {
     long number = part.number(name, 0);
     for (String problem : Names.portNumber(number)) {
       part.invalid(name, number, problem);
@@ -174,10 +174,10 @@ final class ContainerValidation {
   }
 
   /** Checks that containers that run at the same time do not use the same host port. */
-  private static void hostPorts(List<FieldValidator> containers) {
+  private static void hostPorts(List<ValidatedObjectView> containers) {
     Set<String> taken = new HashSet<>();
-    for (FieldValidator container : containers) {
-      for (FieldValidator port : container.children("ports")) {
+    for (ValidatedObjectView container : containers) {
+      for (ValidatedObjectView port : container.children("ports")) {
         long number = port.number("hostPort", 0);
         if (number != 0) {
           String hostPortKey = port.string("protocol") + "/" + port.string("hostIP") + "/" + number;
@@ -189,10 +189,10 @@ final class ContainerValidation {
     }
   }
 
-  private static void resizePolicy(FieldValidator container, String restartPolicy) {
+  private static void resizePolicy(ValidatedObjectView container, String restartPolicy) {
     Set<String> seen = new HashSet<>();
     int index = 0;
-    for (FieldValidator policy : container.children("resizePolicy")) {
+    for (ValidatedObjectView policy : container.children("resizePolicy")) {
       String resource = policy.string("resourceName");
       if (!seen.add(resource)) {
         container.duplicate("resizePolicy[" + index + "]", resource);
@@ -210,7 +210,7 @@ final class ContainerValidation {
 
   /** Kubernetes reports an invalid item at the path of the whole list. */
   private static void checkResizePolicyValue(
-      FieldValidator container, String value, List<String> supported) {
+      ValidatedObjectView container, String value, List<String> supported) {
     if (value.isEmpty()) {
       container.required("resizePolicy", "");
     } else if (!supported.contains(value)) {

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 final class CrdSpecValidation {
   private CrdSpecValidation() {}
 
-  static void crd(FieldValidator crd, @Nullable JsonObject old) {
-    FieldValidator spec = crd.child("spec");
-    FieldValidator names = spec.child("names");
+  static void crd(ValidatedObjectView crd, @Nullable JsonObject old) {
+    ValidatedObjectView spec = crd.child("spec");
+    ValidatedObjectView names = spec.child("names");
     String group = spec.string("group");
     String name = crd.child("metadata").string("name");
     if (!name.equals(names.string("plural") + "." + group)) {
@@ -38,16 +38,16 @@ final class CrdSpecValidation {
     }
   }
 
-  private static void versions(FieldValidator spec) {
-    List<FieldValidator> versions = spec.children("versions");
-    FieldValidator.checkUnique(versions, "name");
+  private static void versions(ValidatedObjectView spec) {
+    List<ValidatedObjectView> versions = spec.children("versions");
+    ValidatedObjectView.checkUnique(versions, "name");
     if (versions.stream().filter(version -> version.bool("storage")).count() != 1) {
       spec.invalid(
           "versions",
           spec.value("versions"),
           "must have exactly one version marked as storage version");
     }
-    for (FieldValidator version : versions) {
+    for (ValidatedObjectView version : versions) {
       version.addInvalid(
           "name", version.string("name"), Names.dns1035Label(version.string("name")));
       if (!version.child("schema").has("openAPIV3Schema")) {

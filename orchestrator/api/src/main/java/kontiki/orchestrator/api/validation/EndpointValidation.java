@@ -15,25 +15,25 @@ final class EndpointValidation {
 
   private EndpointValidation() {}
 
-  static void endpoints(FieldValidator endpoints, @Nullable JsonObject old) {
+  static void endpoints(ValidatedObjectView endpoints, @Nullable JsonObject old) {
     if (old != null && endpoints.fields().equals(old)) {
       return;
     }
-    for (FieldValidator subset : endpoints.children("subsets")) {
+    for (ValidatedObjectView subset : endpoints.children("subsets")) {
       if (subset.children("addresses").isEmpty()
           && subset.children("notReadyAddresses").isEmpty()) {
         subset.required("", "must specify `addresses` or `notReadyAddresses`");
       }
       for (String list : List.of("addresses", "notReadyAddresses")) {
-        for (FieldValidator address : subset.children(list)) {
+        for (ValidatedObjectView address : subset.children(list)) {
           PodSpecValidation.address(address, "ip", address.string("ip"));
           address.checkFormat("hostname", Names::dnsLabel);
           address.checkFormat("nodeName", Names::dnsSubdomain);
           checkNonSpecialIp(address, "ip", address.string("ip"));
         }
       }
-      List<FieldValidator> ports = subset.children("ports");
-      for (FieldValidator port : ports) {
+      List<ValidatedObjectView> ports = subset.children("ports");
+      for (ValidatedObjectView port : ports) {
         if (ports.size() > 1) {
           port.requireNonEmpty("name");
         }
@@ -46,7 +46,7 @@ final class EndpointValidation {
   }
 
   /** Rejects unspecified, loopback and link-local addresses, which cannot be endpoints. */
-  static void checkNonSpecialIp(FieldValidator part, String at, String ip) {
+  static void checkNonSpecialIp(ValidatedObjectView part, String at, String ip) {
     if (!IpAddresses.isAddress(ip)) {
       return;
     }
@@ -64,12 +64,12 @@ final class EndpointValidation {
     }
   }
 
-  static void slice(FieldValidator slice, @Nullable JsonObject old) {
+  static void slice(ValidatedObjectView slice, @Nullable JsonObject old) {
     slice.requireOneOf("addressType", List.of("FQDN", "IPv4", "IPv6"));
-    List<FieldValidator> endpoints = slice.children("endpoints");
+    List<ValidatedObjectView> endpoints = slice.children("endpoints");
     slice.tooMany("endpoints", endpoints.size(), ENDPOINTS_MAX);
     String type = slice.string("addressType");
-    for (FieldValidator endpoint : endpoints) {
+    for (ValidatedObjectView endpoint : endpoints) {
       List<String> addresses = endpoint.strings("addresses");
       if (addresses.isEmpty()) {
         endpoint.required("addresses", "must contain at least 1 address");
@@ -82,9 +82,9 @@ final class EndpointValidation {
       LabelValidation.labels(endpoint, "deprecatedTopology");
       endpoint.checkFormat("hostname", Names::dnsLabel);
     }
-    List<FieldValidator> ports = slice.children("ports");
+    List<ValidatedObjectView> ports = slice.children("ports");
     slice.tooMany("ports", ports.size(), PORTS_MAX);
-    for (FieldValidator port : ports) {
+    for (ValidatedObjectView port : ports) {
       port.checkFormat("name", Names::dnsLabel);
       port.requireOneOf("protocol", ContainerValidation.PROTOCOLS);
       if (port.has("port")) {
@@ -92,13 +92,14 @@ final class EndpointValidation {
       }
       port.checkFormat("appProtocol", Names::qualifiedName);
     }
-    FieldValidator.checkUnique(ports, "name");
+    ValidatedObjectView.checkUnique(ports, "name");
     if (old != null) {
       slice.checkImmutable("addressType", old);
     }
   }
 
-  private static void address(FieldValidator endpoint, int index, String address, String type) {
+  private static void address(
+      ValidatedObjectView endpoint, int index, String address, String type) {
     switch (type) {
       case "IPv4", "IPv6" -> {
         boolean valid = type.equals("IPv4") ? IpAddresses.isV4(address) : IpAddresses.isV6(address);

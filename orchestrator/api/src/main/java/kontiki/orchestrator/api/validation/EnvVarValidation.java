@@ -67,14 +67,14 @@ final class EnvVarValidation {
 
   private EnvVarValidation() {}
 
-  static void check(FieldValidator container) {
-    for (FieldValidator variable : container.children("env")) {
+  static void check(ValidatedObjectView container) {
+    for (ValidatedObjectView variable : container.children("env")) {
       variable.requireFormat("name", Names::relaxedEnvVarName);
       if (variable.has("valueFrom")) {
         source(variable.child("valueFrom"), !variable.string("value").isEmpty());
       }
     }
-    for (FieldValidator from : container.children("envFrom")) {
+    for (ValidatedObjectView from : container.children("envFrom")) {
       from.checkFormat("prefix", Names::relaxedEnvVarName);
       int sources = 0;
       for (String kind : List.of("configMapRef", "secretRef")) {
@@ -91,7 +91,7 @@ final class EnvVarValidation {
     }
   }
 
-  private static void source(FieldValidator source, boolean hasValue) {
+  private static void source(ValidatedObjectView source, boolean hasValue) {
     int sources = 0;
     if (source.has("fieldRef")) {
       sources++;
@@ -104,14 +104,14 @@ final class EnvVarValidation {
     for (String kind : List.of("configMapKeyRef", "secretKeyRef")) {
       if (source.has(kind)) {
         sources++;
-        FieldValidator key = source.child(kind);
+        ValidatedObjectView key = source.child(kind);
         key.addInvalid("name", key.string("name"), Names.dnsSubdomain(key.string("name")));
         key.requireFormat("key", Names::configMapKey);
       }
     }
     if (source.has("fileKeyRef")) {
       sources++;
-      FieldValidator file = source.child("fileKeyRef");
+      ValidatedObjectView file = source.child("fileKeyRef");
       file.requireFormat("key", Names::relaxedEnvVarName);
       file.requireFormat("volumeName", Names::dnsLabel);
       if (file.requireNonEmpty("path")) {
@@ -132,7 +132,7 @@ final class EnvVarValidation {
   }
 
   /** Validates a {@code fieldRef}, which may select a single label or annotation. */
-  static void field(FieldValidator reference, List<String> supported) {
+  static void field(ValidatedObjectView reference, List<String> supported) {
     if (!reference.requireNonEmpty("apiVersion") || !reference.requireNonEmpty("fieldPath")) {
       return;
     }
@@ -168,7 +168,7 @@ final class EnvVarValidation {
    *
    * @param requireContainerName whether {@code containerName} is required
    */
-  static void resource(FieldValidator reference, boolean requireContainerName) {
+  static void resource(ValidatedObjectView reference, boolean requireContainerName) {
     String resource = reference.string("resource");
     boolean isHugePages =
         resource.startsWith("limits.hugepages-") || resource.startsWith("requests.hugepages-");

@@ -12,8 +12,8 @@ final class FlowControlValidation {
 
   private FlowControlValidation() {}
 
-  static void flowSchema(FieldValidator schema, @Nullable JsonObject old) {
-    FieldValidator spec = schema.child("spec");
+  static void flowSchema(ValidatedObjectView schema, @Nullable JsonObject old) {
+    ValidatedObjectView spec = schema.child("spec");
     long precedence = spec.number("matchingPrecedence", 0);
     if (precedence < 1 || precedence > MAX_PRECEDENCE) {
       spec.invalid(
@@ -32,11 +32,11 @@ final class FlowControlValidation {
     spec.children("rules").forEach(FlowControlValidation::rule);
   }
 
-  private static void rule(FieldValidator rule) {
+  private static void rule(ValidatedObjectView rule) {
     if (rule.children("subjects").isEmpty()) {
       rule.required("subjects", "subjects must contain at least one value");
     }
-    for (FieldValidator subject : rule.children("subjects")) {
+    for (ValidatedObjectView subject : rule.children("subjects")) {
       subject.oneOf("kind", List.of("Group", "ServiceAccount", "User"));
     }
     if (rule.children("resourceRules").isEmpty() && rule.children("nonResourceRules").isEmpty()) {
@@ -44,8 +44,8 @@ final class FlowControlValidation {
     }
   }
 
-  static void priorityLevel(FieldValidator level, @Nullable JsonObject old) {
-    FieldValidator spec = level.child("spec");
+  static void priorityLevel(ValidatedObjectView level, @Nullable JsonObject old) {
+    ValidatedObjectView spec = level.child("spec");
     spec.oneOf("type", List.of("Exempt", "Limited"));
     if (spec.string("type").equals("Exempt")) {
       if (spec.has("limited")) {
@@ -58,18 +58,18 @@ final class FlowControlValidation {
       spec.required("limited", "must not be empty when type is Limited");
       return;
     }
-    FieldValidator limited = spec.child("limited");
+    ValidatedObjectView limited = spec.child("limited");
     shares(limited);
     limited.notNegative("borrowingLimitPercent");
     response(limited.child("limitResponse"));
   }
 
-  private static void shares(FieldValidator level) {
+  private static void shares(ValidatedObjectView level) {
     level.notNegative("nominalConcurrencyShares");
     level.checkRange("lendablePercent", 0, 100);
   }
 
-  private static void response(FieldValidator response) {
+  private static void response(ValidatedObjectView response) {
     response.oneOf("type", List.of("Queue", "Reject"));
     if (!response.string("type").equals("Queue")) {
       if (response.has("queuing")) {
@@ -81,7 +81,7 @@ final class FlowControlValidation {
       response.required("queuing", "must not be empty if limited.limitResponse.type is Queue");
       return;
     }
-    FieldValidator queuing = response.child("queuing");
+    ValidatedObjectView queuing = response.child("queuing");
     long queues = queuing.number("queues", 0);
     long handSize = queuing.number("handSize", 0);
     for (String name : List.of("queues", "handSize", "queueLengthLimit")) {

@@ -16,7 +16,7 @@ final class JobStatusValidation {
   private static final String FAILURE_TARGET = "FailureTarget";
   private static final String CRITERIA_MET = "SuccessCriteriaMet";
 
-  private final FieldValidator status;
+  private final ValidatedObjectView status;
   private final JsonObject newStatus;
   private final JsonObject oldStatus;
   private final JsonObject spec;
@@ -26,7 +26,7 @@ final class JobStatusValidation {
   private final boolean failedChanged;
   private final boolean finishedChanged;
 
-  private JobStatusValidation(FieldValidator job, JsonObject old) {
+  private JobStatusValidation(ValidatedObjectView job, JsonObject old) {
     this.status = job.child("status");
     this.newStatus = status.fields();
     this.oldStatus = Validation.objectOrEmpty(old, "status");
@@ -40,7 +40,7 @@ final class JobStatusValidation {
     this.finishedChanged = (complete || failed) != (wasComplete || hadFailed);
   }
 
-  static void update(FieldValidator job, JsonObject old) {
+  static void update(ValidatedObjectView job, JsonObject old) {
     JobStatusValidation rules = new JobStatusValidation(job, old);
     rules.status.notNegative("active", "succeeded", "failed", "ready", "terminating");
     rules.checkUncountedPods();
@@ -76,7 +76,7 @@ final class JobStatusValidation {
 
   /** Validates the UIDs of terminated pods that are not yet included in the counters. */
   private void checkUncountedPods() {
-    FieldValidator uncounted = status.child("uncountedTerminatedPods");
+    ValidatedObjectView uncounted = status.child("uncountedTerminatedPods");
     Set<String> seen = new HashSet<>();
     for (String list : List.of("succeeded", "failed")) {
       List<String> uids = uncounted.strings(list);
@@ -148,7 +148,7 @@ final class JobStatusValidation {
     if ((finishedChanged || changed("startTime")) && !neverStarts && !status.has("startTime")) {
       status.required("startTime", "startTime is required for finished job");
     }
-    FieldValidator uncounted = status.child("uncountedTerminatedPods");
+    ValidatedObjectView uncounted = status.child("uncountedTerminatedPods");
     if ((finishedChanged || changed("uncountedTerminatedPods"))
         && !(uncounted.strings("succeeded").isEmpty() && uncounted.strings("failed").isEmpty())) {
       status.invalid(
@@ -254,7 +254,8 @@ final class JobStatusValidation {
     if (status.has("completionTime")
         && oldStatus.get("completionTime") != null
         && changed("completionTime")) {
-      status.invalid("completionTime", status.value("completionTime"), FieldValidator.IMMUTABLE);
+      status.invalid(
+          "completionTime", status.value("completionTime"), ValidatedObjectView.IMMUTABLE);
     }
     boolean resumes =
         isConditionTrue(oldStatus, "Suspended") && hasCondition(newStatus, "Suspended", "False");

@@ -25,8 +25,8 @@ final class JobValidation {
 
   private JobValidation() {}
 
-  static void job(FieldValidator job, @Nullable JsonObject old) {
-    FieldValidator spec = job.child("spec");
+  static void job(ValidatedObjectView job, @Nullable JsonObject old) {
+    ValidatedObjectView spec = job.child("spec");
     common(spec);
     if (spec.has("selector")) {
       LabelValidation.selector(spec, "selector");
@@ -44,7 +44,7 @@ final class JobValidation {
     }
   }
 
-  private static void update(FieldValidator spec, JsonObject old) {
+  private static void update(ValidatedObjectView spec, JsonObject old) {
     JsonObject before = Validation.objectOrEmpty(old, "spec");
     Object completions = spec.value("completions");
     if (!Objects.equals(completions, before.get("completions"))) {
@@ -62,7 +62,7 @@ final class JobValidation {
     JsonObject oldTemplate = Validation.objectOrEmpty(before, "template");
     if (!(suspendedBeforeStart ? withoutSchedulingDirectives(template) : template)
         .equals(suspendedBeforeStart ? withoutSchedulingDirectives(oldTemplate) : oldTemplate)) {
-      spec.invalid("template", template, FieldValidator.IMMUTABLE);
+      spec.invalid("template", template, ValidatedObjectView.IMMUTABLE);
     }
     for (String name :
         List.of(
@@ -92,13 +92,13 @@ final class JobValidation {
     return stripped;
   }
 
-  static void cronJob(FieldValidator object, @Nullable JsonObject old) {
-    FieldValidator metadata = object.child("metadata");
+  static void cronJob(ValidatedObjectView object, @Nullable JsonObject old) {
+    ValidatedObjectView metadata = object.child("metadata");
     if (old == null && metadata.string("name").length() > CRON_NAME_MAX) {
       metadata.invalid(
           "name", metadata.string("name"), "must be no more than " + CRON_NAME_MAX + " characters");
     }
-    FieldValidator spec = object.child("spec");
+    ValidatedObjectView spec = object.child("spec");
     String schedule = spec.string("schedule");
     if (schedule.isEmpty()) {
       spec.required("schedule", "");
@@ -123,7 +123,7 @@ final class JobValidation {
     }
     spec.notNegative("startingDeadlineSeconds");
     spec.requireOneOf("concurrencyPolicy", List.of("Allow", "Forbid", "Replace"));
-    FieldValidator template = spec.child("jobTemplate").child("spec");
+    ValidatedObjectView template = spec.child("jobTemplate").child("spec");
     common(template);
     if (template.has("selector")) {
       template.invalid("selector", template.value("selector"), "`selector` will be auto-generated");
@@ -134,7 +134,7 @@ final class JobValidation {
     spec.notNegative("successfulJobsHistoryLimit", "failedJobsHistoryLimit");
   }
 
-  private static void common(FieldValidator spec) {
+  private static void common(ValidatedObjectView spec) {
     spec.notNegative(
         "parallelism",
         "completions",
@@ -176,7 +176,7 @@ final class JobValidation {
     restartPolicy(spec.child("template").child("spec"), hasFailurePolicy);
   }
 
-  private static void restartPolicy(FieldValidator pod, boolean hasFailurePolicy) {
+  private static void restartPolicy(ValidatedObjectView pod, boolean hasFailurePolicy) {
     String restart = pod.string("restartPolicy");
     if (restart.isEmpty() || restart.equals("Always")) {
       pod.required("restartPolicy", "valid values: \"OnFailure\", \"Never\"");
@@ -190,7 +190,7 @@ final class JobValidation {
     }
   }
 
-  private static void indexed(FieldValidator spec) {
+  private static void indexed(ValidatedObjectView spec) {
     Long completions = spec.number("completions");
     if (completions == null) {
       spec.required("completions", "when completion mode is Indexed");
@@ -208,9 +208,9 @@ final class JobValidation {
     }
   }
 
-  private static void failurePolicy(FieldValidator spec) {
-    FieldValidator policy = spec.child("podFailurePolicy");
-    List<FieldValidator> rules = policy.children("rules");
+  private static void failurePolicy(ValidatedObjectView spec) {
+    ValidatedObjectView policy = spec.child("podFailurePolicy");
+    List<ValidatedObjectView> rules = policy.children("rules");
     policy.tooMany("rules", rules.size(), RULES_MAX);
     Set<String> names = new HashSet<>();
     for (String list : List.of("containers", "initContainers")) {
@@ -219,15 +219,15 @@ final class JobValidation {
           .children(list)
           .forEach(each -> names.add(each.string("name")));
     }
-    for (FieldValidator rule : rules) {
+    for (ValidatedObjectView rule : rules) {
       requireOneOf(rule, "action", List.of("Count", "FailIndex", "FailJob", "Ignore"));
       boolean codes = rule.has("onExitCodes");
-      List<FieldValidator> conditions = rule.children("onPodConditions");
+      List<ValidatedObjectView> conditions = rule.children("onPodConditions");
       if (codes) {
         exitCodes(rule.child("onExitCodes"), names);
       }
       rule.tooMany("onPodConditions", conditions.size(), RULES_MAX);
-      for (FieldValidator condition : conditions) {
+      for (ValidatedObjectView condition : conditions) {
         LabelValidation.key(condition, "type");
         requireOneOf(condition, "status", List.of("False", "True", "Unknown"));
       }
@@ -245,14 +245,14 @@ final class JobValidation {
     }
   }
 
-  private static void successPolicy(FieldValidator policy, long completions) {
-    List<FieldValidator> rules = policy.children("rules");
+  private static void successPolicy(ValidatedObjectView policy, long completions) {
+    List<ValidatedObjectView> rules = policy.children("rules");
     if (rules.isEmpty()) {
       policy.required(
           "rules", "at least one rules must be specified when the successPolicy is specified");
     }
     policy.tooMany("rules", rules.size(), RULES_MAX);
-    for (FieldValidator rule : rules) {
+    for (ValidatedObjectView rule : rules) {
       Long count = rule.number("succeededCount");
       String indexes = rule.string("succeededIndexes");
       boolean listed = rule.has("succeededIndexes");
@@ -281,7 +281,7 @@ final class JobValidation {
     }
   }
 
-  private static void atMost(FieldValidator rule, long count, long max, String description) {
+  private static void atMost(ValidatedObjectView rule, long count, long max, String description) {
     if (count > max) {
       rule.invalid(
           "succeededCount",
@@ -290,7 +290,7 @@ final class JobValidation {
     }
   }
 
-  private static void exitCodes(FieldValidator codes, Set<String> containers) {
+  private static void exitCodes(ValidatedObjectView codes, Set<String> containers) {
     requireOneOf(codes, "operator", List.of("In", "NotIn"));
     String container = codes.string("containerName");
     if (!container.isEmpty() && !containers.contains(container)) {
@@ -322,7 +322,7 @@ final class JobValidation {
     }
   }
 
-  private static void requireOneOf(FieldValidator part, String name, List<String> supported) {
+  private static void requireOneOf(ValidatedObjectView part, String name, List<String> supported) {
     if (part.string(name).isEmpty()) {
       part.required(name, "valid values: [\"" + String.join("\" \"", supported) + "\"]");
     } else {

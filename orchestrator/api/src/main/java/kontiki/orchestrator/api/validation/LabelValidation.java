@@ -10,7 +10,7 @@ final class LabelValidation {
   private LabelValidation() {}
 
   /** Validates the label map in the given field. */
-  static void labels(FieldValidator part, String name) {
+  static void labels(ValidatedObjectView part, String name) {
     JsonObject labels = part.fields().object(name);
     for (int i = 0; labels != null && i < labels.size(); i++) {
       String key = labels.keyAt(i);
@@ -21,15 +21,15 @@ final class LabelValidation {
   }
 
   /** Validates a label selector (matchLabels and matchExpressions) if the field is set. */
-  static void selector(FieldValidator part, String name) {
+  static void selector(ValidatedObjectView part, String name) {
     if (part.has(name)) {
       selector(part.child(name));
     }
   }
 
-  static void selector(FieldValidator selector) {
+  static void selector(ValidatedObjectView selector) {
     labels(selector, "matchLabels");
-    for (FieldValidator expression : selector.children("matchExpressions")) {
+    for (ValidatedObjectView expression : selector.children("matchExpressions")) {
       operator(expression);
       key(expression, "key");
       values(expression);
@@ -37,7 +37,7 @@ final class LabelValidation {
   }
 
   /** Validates the operator of a selector requirement, and whether it has values to match. */
-  static void operator(FieldValidator expression) {
+  static void operator(ValidatedObjectView expression) {
     List<String> values = expression.strings("values");
     switch (expression.string("operator")) {
       case "In", "NotIn" -> {
@@ -58,12 +58,12 @@ final class LabelValidation {
   }
 
   /** Validates a label key. An empty key is invalid. */
-  static void key(FieldValidator part, String name) {
+  static void key(ValidatedObjectView part, String name) {
     part.addInvalid(name, part.string(name), Names.qualifiedName(part.string(name)));
   }
 
   /** Checks that each value of a selector requirement is a valid label value. */
-  static void values(FieldValidator expression) {
+  static void values(ValidatedObjectView expression) {
     List<String> values = expression.strings("values");
     for (int i = 0; i < values.size(); i++) {
       expression.addInvalid("values[" + i + "]", values.get(i), Names.labelValue(values.get(i)));

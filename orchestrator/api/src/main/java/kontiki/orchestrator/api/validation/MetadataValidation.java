@@ -43,7 +43,7 @@ final class MetadataValidation {
 
   private MetadataValidation() {}
 
-  static void create(ResourceType type, FieldValidator metadata) {
+  static void create(ResourceType type, ValidatedObjectView metadata) {
     Function<String, List<String>> nameValidator =
         NAME_VALIDATORS.getOrDefault(type.groupResource(), Names::dnsSubdomain);
     String prefix = metadata.string("generateName");
@@ -69,7 +69,7 @@ final class MetadataValidation {
         : prefix;
   }
 
-  static void update(ResourceType type, FieldValidator metadata, JsonObject old) {
+  static void update(ResourceType type, ValidatedObjectView metadata, JsonObject old) {
     if (old.get("deletionTimestamp") != null) {
       Set<String> added = new TreeSet<>(metadata.strings("finalizers"));
       old.strings("finalizers").forEach(added::remove);
@@ -89,13 +89,13 @@ final class MetadataValidation {
     finalizers(type, metadata);
   }
 
-  private static void common(FieldValidator metadata) {
+  private static void common(ValidatedObjectView metadata) {
     LabelValidation.labels(metadata, "labels");
     annotations(metadata, "annotations");
     owners(metadata);
   }
 
-  static void annotations(FieldValidator metadata, String name) {
+  static void annotations(ValidatedObjectView metadata, String name) {
     JsonObject annotations = metadata.fields().object(name);
     long size = 0;
     for (int i = 0; annotations != null && i < annotations.size(); i++) {
@@ -112,9 +112,9 @@ final class MetadataValidation {
     }
   }
 
-  private static void owners(FieldValidator metadata) {
+  private static void owners(ValidatedObjectView metadata) {
     String controller = "";
-    for (FieldValidator owner : metadata.children("ownerReferences")) {
+    for (ValidatedObjectView owner : metadata.children("ownerReferences")) {
       for (String key : List.of("apiVersion", "kind", "name", "uid")) {
         if (owner.string(key).isEmpty()) {
           metadata.invalid(
@@ -138,7 +138,7 @@ final class MetadataValidation {
     }
   }
 
-  private static void finalizers(ResourceType type, FieldValidator metadata) {
+  private static void finalizers(ResourceType type, ValidatedObjectView metadata) {
     List<String> finalizers = metadata.strings("finalizers");
     boolean requiresDomain = type.builtin() && !EXTENSION_GROUPS.contains(type.group());
     for (int i = 0; i < finalizers.size(); i++) {

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 final class MiscKindValidation {
   private MiscKindValidation() {}
 
-  static void podTemplate(FieldValidator object, @Nullable JsonObject old) {
+  static void podTemplate(ValidatedObjectView object, @Nullable JsonObject old) {
     PodValidation.template(object.child("template"));
   }
 
-  static void controllerRevision(FieldValidator revision, @Nullable JsonObject old) {
+  static void controllerRevision(ValidatedObjectView revision, @Nullable JsonObject old) {
     if (!revision.has("data")) {
       revision.required("data", "data is mandatory");
     }
@@ -27,13 +27,13 @@ final class MiscKindValidation {
     }
   }
 
-  static void ipAddress(FieldValidator address, @Nullable JsonObject old) {
-    FieldValidator spec = address.child("spec");
+  static void ipAddress(ValidatedObjectView address, @Nullable JsonObject old) {
+    ValidatedObjectView spec = address.child("spec");
     if (!spec.has("parentRef")) {
       spec.required("parentRef", "");
       return;
     }
-    FieldValidator parent = spec.child("parentRef");
+    ValidatedObjectView parent = spec.child("parentRef");
     parent.checkFormat("group", Names::dnsSubdomain);
     parent.requireFormat("resource", Names::pathSegment);
     parent.requireFormat("name", Names::pathSegment);
@@ -43,8 +43,8 @@ final class MiscKindValidation {
     }
   }
 
-  static void serviceCidr(FieldValidator serviceCidr, @Nullable JsonObject old) {
-    FieldValidator spec = serviceCidr.child("spec");
+  static void serviceCidr(ValidatedObjectView serviceCidr, @Nullable JsonObject old) {
+    ValidatedObjectView spec = serviceCidr.child("spec");
     if (old == null) {
       cidrs(spec);
       return;
@@ -53,12 +53,12 @@ final class MiscKindValidation {
     List<String> before = Validation.objectOrEmpty(old, "spec").strings("cidrs");
     boolean addsSecondCidr = before.size() == 1 && given.size() == 2;
     if (given.size() != before.size() && !addsSecondCidr) {
-      spec.invalid("cidrs", given, FieldValidator.IMMUTABLE);
+      spec.invalid("cidrs", given, ValidatedObjectView.IMMUTABLE);
       return;
     }
     for (int i = 0; i < before.size(); i++) {
       if (!given.get(i).equals(before.get(i))) {
-        spec.invalid("cidrs[" + i + "]", given.get(i), FieldValidator.IMMUTABLE);
+        spec.invalid("cidrs[" + i + "]", given.get(i), ValidatedObjectView.IMMUTABLE);
       }
     }
     if (addsSecondCidr) {
@@ -67,7 +67,7 @@ final class MiscKindValidation {
   }
 
   /** Checks that there is one CIDR, or one per IP family. */
-  private static void cidrs(FieldValidator spec) {
+  private static void cidrs(ValidatedObjectView spec) {
     List<String> cidrs = spec.strings("cidrs");
     if (cidrs.isEmpty()) {
       spec.required("cidrs", "at least one CIDR required");

@@ -16,16 +16,16 @@ final class NetworkValidation {
 
   private NetworkValidation() {}
 
-  static void ingress(FieldValidator ingress, @Nullable JsonObject old) {
-    FieldValidator spec = ingress.child("spec");
-    List<FieldValidator> rules = spec.children("rules");
+  static void ingress(ValidatedObjectView ingress, @Nullable JsonObject old) {
+    ValidatedObjectView spec = ingress.child("spec");
+    List<ValidatedObjectView> rules = spec.children("rules");
     if (rules.isEmpty() && !spec.has("defaultBackend")) {
       spec.invalid("", spec.value("rules"), "either `defaultBackend` or `rules` must be specified");
     }
     if (spec.has("defaultBackend")) {
       backend(spec.child("defaultBackend"));
     }
-    for (FieldValidator rule : rules) {
+    for (ValidatedObjectView rule : rules) {
       String host = rule.string("host");
       if (IpAddresses.isAddress(host)) {
         rule.invalid("host", host, "must be a DNS name, not an IP address");
@@ -37,7 +37,7 @@ final class NetworkValidation {
         paths(rule.child("http"));
       }
     }
-    for (FieldValidator tls : spec.children("tls")) {
+    for (ValidatedObjectView tls : spec.children("tls")) {
       List<String> hosts = tls.strings("hosts");
       for (int i = 0; i < hosts.size(); i++) {
         tls.addInvalid("hosts[" + i + "]", hosts.get(i), Names.dnsName(hosts.get(i)));
@@ -58,12 +58,12 @@ final class NetworkValidation {
     }
   }
 
-  private static void paths(FieldValidator http) {
-    List<FieldValidator> paths = http.children("paths");
+  private static void paths(ValidatedObjectView http) {
+    List<ValidatedObjectView> paths = http.children("paths");
     if (paths.isEmpty()) {
       http.required("paths", "");
     }
-    for (FieldValidator each : paths) {
+    for (ValidatedObjectView each : paths) {
       String path = each.string("path");
       String type = each.string("pathType");
       if (type.isEmpty()) {
@@ -82,7 +82,7 @@ final class NetworkValidation {
     }
   }
 
-  private static void checkPathSequences(FieldValidator part, String path) {
+  private static void checkPathSequences(ValidatedObjectView part, String path) {
     for (String sequence : List.of("//", "/./", "/../", "%2f", "%2F")) {
       if (path.contains(sequence)) {
         part.invalid("path", path, "must not contain '" + sequence + "'");
@@ -95,15 +95,15 @@ final class NetworkValidation {
     }
   }
 
-  private static void backend(FieldValidator backend) {
+  private static void backend(ValidatedObjectView backend) {
     if (backend.has("resource") && backend.has("service")) {
       backend.invalid("", "", "cannot set both resource and service backends");
     } else if (backend.has("resource")) {
       reference(backend.child("resource"));
     } else if (backend.has("service")) {
-      FieldValidator service = backend.child("service");
+      ValidatedObjectView service = backend.child("service");
       service.requireFormat("name", Names::dns1035Label);
-      FieldValidator port = service.child("port");
+      ValidatedObjectView port = service.child("port");
       boolean named = !port.string("name").isEmpty();
       boolean numbered = port.number("number", 0) != 0;
       if (named && numbered) {
@@ -120,7 +120,7 @@ final class NetworkValidation {
     }
   }
 
-  private static void reference(FieldValidator reference) {
+  private static void reference(ValidatedObjectView reference) {
     reference.checkFormat("apiGroup", Names::dnsSubdomain);
     for (String name : List.of("kind", "name")) {
       if (reference.string(name).isEmpty()) {
@@ -131,8 +131,8 @@ final class NetworkValidation {
     }
   }
 
-  static void ingressClass(FieldValidator type, @Nullable JsonObject old) {
-    FieldValidator spec = type.child("spec");
+  static void ingressClass(ValidatedObjectView type, @Nullable JsonObject old) {
+    ValidatedObjectView spec = type.child("spec");
     if (old != null) {
       spec.checkImmutable("controller", Validation.objectOrEmpty(old, "spec"));
     }
@@ -155,7 +155,7 @@ final class NetworkValidation {
     }
   }
 
-  private static void parameters(FieldValidator parameters) {
+  private static void parameters(ValidatedObjectView parameters) {
     reference(parameters);
     String scope = parameters.string("scope");
     parameters.requireOneOf("scope", List.of("Cluster", "Namespace"));
@@ -169,8 +169,8 @@ final class NetworkValidation {
     }
   }
 
-  static void networkPolicy(FieldValidator policy, @Nullable JsonObject old) {
-    FieldValidator spec = policy.child("spec");
+  static void networkPolicy(ValidatedObjectView policy, @Nullable JsonObject old) {
+    ValidatedObjectView spec = policy.child("spec");
     LabelValidation.selector(spec, "podSelector");
     direction(spec, "ingress", "from");
     direction(spec, "egress", "to");
@@ -186,14 +186,14 @@ final class NetworkValidation {
     }
   }
 
-  private static void direction(FieldValidator spec, String list, String peers) {
-    for (FieldValidator rule : spec.children(list)) {
+  private static void direction(ValidatedObjectView spec, String list, String peers) {
+    for (ValidatedObjectView rule : spec.children(list)) {
       rule.children("ports").forEach(NetworkValidation::port);
       rule.children(peers).forEach(NetworkValidation::peer);
     }
   }
 
-  private static void port(FieldValidator port) {
+  private static void port(ValidatedObjectView port) {
     port.oneOf("protocol", List.of("TCP", "UDP", "SCTP"));
     Long end = port.number("endPort");
     if (port.value("port") instanceof Long first) {
@@ -218,7 +218,7 @@ final class NetworkValidation {
     }
   }
 
-  private static void peer(FieldValidator peer) {
+  private static void peer(ValidatedObjectView peer) {
     LabelValidation.selector(peer, "podSelector");
     LabelValidation.selector(peer, "namespaceSelector");
     boolean selects = peer.has("podSelector") || peer.has("namespaceSelector");
@@ -232,7 +232,7 @@ final class NetworkValidation {
     }
   }
 
-  private static void ipBlock(FieldValidator block) {
+  private static void ipBlock(ValidatedObjectView block) {
     String cidr = block.string("cidr");
     if (!block.requireNonEmpty("cidr")) {
       return;

@@ -16,8 +16,8 @@ final class NodeValidation {
 
   private NodeValidation() {}
 
-  static void node(FieldValidator node, @Nullable JsonObject old) {
-    FieldValidator spec = node.child("spec");
+  static void node(ValidatedObjectView node, @Nullable JsonObject old) {
+    ValidatedObjectView spec = node.child("spec");
     taints(spec);
     List<String> podCidrs = spec.strings("podCIDRs");
     for (int i = 0; i < podCidrs.size(); i++) {
@@ -39,9 +39,9 @@ final class NodeValidation {
     }
   }
 
-  private static void taints(FieldValidator spec) {
+  private static void taints(ValidatedObjectView spec) {
     Set<String> seen = new HashSet<>();
-    for (FieldValidator taint : spec.children("taints")) {
+    for (ValidatedObjectView taint : spec.children("taints")) {
       LabelValidation.key(taint, "key");
       List<String> errors = Names.labelValue(taint.string("value"));
       if (!errors.isEmpty()) {
@@ -58,7 +58,7 @@ final class NodeValidation {
     }
   }
 
-  static void runtimeClass(FieldValidator type, @Nullable JsonObject old) {
+  static void runtimeClass(ValidatedObjectView type, @Nullable JsonObject old) {
     type.addInvalid("handler", type.string("handler"), Names.dnsLabel(type.string("handler")));
     type.child("overhead")
         .child("podFixed")
@@ -75,8 +75,8 @@ final class NodeValidation {
     }
   }
 
-  static void priorityClass(FieldValidator type, @Nullable JsonObject old) {
-    FieldValidator metadata = type.child("metadata");
+  static void priorityClass(ValidatedObjectView type, @Nullable JsonObject old) {
+    ValidatedObjectView metadata = type.child("metadata");
     String name = metadata.string("name");
     boolean system = name.equals("system-node-critical") || name.equals("system-cluster-critical");
     if (name.startsWith("system-") && !system) {
@@ -98,8 +98,8 @@ final class NodeValidation {
     }
   }
 
-  static void lease(FieldValidator lease, @Nullable JsonObject old) {
-    FieldValidator spec = lease.child("spec");
+  static void lease(ValidatedObjectView lease, @Nullable JsonObject old) {
+    ValidatedObjectView spec = lease.child("spec");
     Long seconds = spec.number("leaseDurationSeconds");
     if (seconds != null && seconds <= 0) {
       spec.invalid("leaseDurationSeconds", seconds, "must be greater than 0");

@@ -40,13 +40,13 @@ final class PersistentVolumeValidation {
           "storageos",
           "csi");
 
-  private static final Map<String, Consumer<FieldValidator>> RULES =
+  private static final Map<String, Consumer<ValidatedObjectView>> RULES =
       Map.of("local", PersistentVolumeValidation::local, "csi", PersistentVolumeValidation::driver);
 
   private PersistentVolumeValidation() {}
 
-  static void volume(FieldValidator volume, @Nullable JsonObject old) {
-    FieldValidator spec = volume.child("spec");
+  static void volume(ValidatedObjectView volume, @Nullable JsonObject old) {
+    ValidatedObjectView spec = volume.child("spec");
     if (spec.strings("accessModes").isEmpty()) {
       spec.required("accessModes", "");
     }
@@ -54,7 +54,7 @@ final class PersistentVolumeValidation {
     capacity(spec);
     spec.oneOf("persistentVolumeReclaimPolicy", List.of("Delete", "Recycle", "Retain"));
     if (spec.has("nodeAffinity")) {
-      FieldValidator affinity = spec.child("nodeAffinity");
+      ValidatedObjectView affinity = spec.child("nodeAffinity");
       if (affinity.has("required")) {
         SchedulingValidation.nodeSelector(affinity.child("required"));
       } else {
@@ -77,20 +77,21 @@ final class PersistentVolumeValidation {
     }
   }
 
-  private static void volumeUpdate(FieldValidator volume, FieldValidator spec, JsonObject before) {
+  private static void volumeUpdate(
+      ValidatedObjectView volume, ValidatedObjectView spec, JsonObject before) {
     if (!source(spec.fields()).equals(source(before))) {
       spec.forbidden(
           "persistentvolumesource", "spec.persistentvolumesource is immutable after creation");
     }
     if (!Objects.equals(spec.value("volumeMode"), before.get("volumeMode"))) {
-      volume.invalid("volumeMode", spec.value("volumeMode"), FieldValidator.IMMUTABLE);
+      volume.invalid("volumeMode", spec.value("volumeMode"), ValidatedObjectView.IMMUTABLE);
     }
     if (before.has("nodeAffinity")
         && !Objects.equals(spec.value("nodeAffinity"), before.get("nodeAffinity"))) {
       volume.invalid(
           "nodeAffinity",
           spec.value("nodeAffinity"),
-          FieldValidator.IMMUTABLE + ", except for updating from beta label to GA");
+          ValidatedObjectView.IMMUTABLE + ", except for updating from beta label to GA");
     }
   }
 
@@ -109,7 +110,7 @@ final class PersistentVolumeValidation {
     return source;
   }
 
-  private static void capacity(FieldValidator spec) {
+  private static void capacity(ValidatedObjectView spec) {
     JsonObject capacity = spec.child("capacity").fields();
     if (capacity.isEmpty()) {
       spec.required("capacity", "");
@@ -120,13 +121,13 @@ final class PersistentVolumeValidation {
     capacity.forEach((name, amount) -> positive(spec, "capacity[" + name + "]", amount));
   }
 
-  private static void positive(FieldValidator part, String at, @Nullable Object amount) {
+  private static void positive(ValidatedObjectView part, String at, @Nullable Object amount) {
     if (amount != null && Quantity.ofTree(amount).signum() <= 0) {
       part.invalid(at, amount, "must be greater than zero");
     }
   }
 
-  private static void modes(FieldValidator spec) {
+  private static void modes(ValidatedObjectView spec) {
     List<String> modes = spec.strings("accessModes");
     for (String mode : modes) {
       if (!ACCESS_MODES.contains(mode)) {
@@ -139,13 +140,13 @@ final class PersistentVolumeValidation {
     }
   }
 
-  private static void local(FieldValidator source) {
+  private static void local(ValidatedObjectView source) {
     if (source.requireNonEmpty("path")) {
       VolumeValidation.noBackstep(source, "path");
     }
   }
 
-  private static void driver(FieldValidator source) {
+  private static void driver(ValidatedObjectView source) {
     VolumeSourceValidation.driver(source, "driver");
     source.requireNonEmpty("volumeHandle");
     for (String name :
@@ -161,7 +162,7 @@ final class PersistentVolumeValidation {
     }
   }
 
-  static void claim(FieldValidator claim, @Nullable JsonObject old) {
+  static void claim(ValidatedObjectView claim, @Nullable JsonObject old) {
     claimSpec(claim.child("spec"));
     if (old != null) {
       claimUpdate(claim, old);
@@ -169,7 +170,7 @@ final class PersistentVolumeValidation {
   }
 
   /** Validates the spec of a PVC, or of the PVC template of an ephemeral volume. */
-  static void claimSpec(FieldValidator spec) {
+  static void claimSpec(ValidatedObjectView spec) {
     if (spec.strings("accessModes").isEmpty()) {
       spec.required("accessModes", "at least 1 access mode is required");
     }
@@ -191,7 +192,7 @@ final class PersistentVolumeValidation {
     spec.checkFormat("volumeAttributesClassName", Names::dnsSubdomain);
   }
 
-  private static void dataSource(FieldValidator source) {
+  private static void dataSource(ValidatedObjectView source) {
     source.requireNonEmpty("name");
     source.requireNonEmpty("kind");
     if (source.string("apiGroup").isEmpty()
@@ -204,7 +205,7 @@ final class PersistentVolumeValidation {
     source.checkFormat("apiGroup", Names::dnsSubdomain);
   }
 
-  private static void claimUpdate(FieldValidator claim, JsonObject old) {
+  private static void claimUpdate(ValidatedObjectView claim, JsonObject old) {
     JsonObject before = Validation.objectOrEmpty(old, "spec").deepCopy();
     JsonObject after = claim.child("spec").fields().deepCopy();
     Object oldSize = before.at("resources", "requests", "storage");
@@ -243,7 +244,7 @@ final class PersistentVolumeValidation {
       }
     }
     if (!Objects.equals(mode, modeBefore)) {
-      claim.invalid("volumeMode", mode, FieldValidator.IMMUTABLE);
+      claim.invalid("volumeMode", mode, ValidatedObjectView.IMMUTABLE);
     }
   }
 }

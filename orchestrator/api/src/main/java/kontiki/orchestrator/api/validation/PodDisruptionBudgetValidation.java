@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 final class PodDisruptionBudgetValidation {
   private PodDisruptionBudgetValidation() {}
 
-  static void disruptionBudget(FieldValidator budget, @Nullable JsonObject old) {
-    FieldValidator spec = budget.child("spec");
+  static void disruptionBudget(ValidatedObjectView budget, @Nullable JsonObject old) {
+    ValidatedObjectView spec = budget.child("spec");
     if (spec.has("minAvailable") && spec.has("maxUnavailable")) {
       spec.invalid("", spec.fields(), "minAvailable and maxUnavailable cannot be both set");
     }

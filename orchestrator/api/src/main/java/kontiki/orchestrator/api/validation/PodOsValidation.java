@@ -36,7 +36,7 @@ final class PodOsValidation {
 
   private PodOsValidation() {}
 
-  static void check(FieldValidator spec) {
+  static void check(ValidatedObjectView spec) {
     if (!spec.has("os")) {
       return;
     }
@@ -56,15 +56,15 @@ final class PodOsValidation {
     }
   }
 
-  private static void containers(FieldValidator spec, List<String> names, String os) {
+  private static void containers(ValidatedObjectView spec, List<String> names, String os) {
     for (String list : List.of("initContainers", "containers", "ephemeralContainers")) {
-      for (FieldValidator container : spec.children(list)) {
+      for (ValidatedObjectView container : spec.children(list)) {
         forbid(container.child("securityContext"), names, os);
       }
     }
   }
 
-  private static void forbid(FieldValidator part, List<String> names, String os) {
+  private static void forbid(ValidatedObjectView part, List<String> names, String os) {
     for (String name : names) {
       if (part.has(name)) {
         part.forbidden(

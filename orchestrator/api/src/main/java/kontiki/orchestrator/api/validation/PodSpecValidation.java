@@ -32,7 +32,7 @@ final class PodSpecValidation {
   /**
    * @param podName empty for a pod template
    */
-  static void check(FieldValidator spec, String podName) {
+  static void check(ValidatedObjectView spec, String podName) {
     PodValidationContext pod = PodValidationContext.of(spec, VolumeValidation.check(spec, podName));
     claims(spec);
     ContainerValidation.check(pod);
@@ -45,7 +45,7 @@ final class PodSpecValidation {
     SecurityContextValidation.pod(spec);
     SchedulingValidation.affinity(spec);
     dns(spec);
-    for (FieldValidator gate : spec.children("readinessGates")) {
+    for (ValidatedObjectView gate : spec.children("readinessGates")) {
       LabelValidation.key(gate, "conditionType");
     }
     SchedulingValidation.gates(spec);
@@ -66,13 +66,13 @@ final class PodSpecValidation {
     PodOsValidation.check(spec);
   }
 
-  private static void name(FieldValidator spec, String key) {
+  private static void name(ValidatedObjectView spec, String key) {
     spec.checkFormat(key, NAME_VALIDATORS.getOrDefault(key, name -> List.of()));
   }
 
-  private static void claims(FieldValidator spec) {
-    List<FieldValidator> claims = spec.children("resourceClaims");
-    for (FieldValidator claim : claims) {
+  private static void claims(ValidatedObjectView spec) {
+    List<ValidatedObjectView> claims = spec.children("resourceClaims");
+    for (ValidatedObjectView claim : claims) {
       claim.requireFormat("name", Names::dnsLabel);
       boolean named = claim.has("resourceClaimName");
       boolean fromTemplate = claim.has("resourceClaimTemplateName");
@@ -90,16 +90,16 @@ final class PodSpecValidation {
       claim.checkFormat("resourceClaimName", Names::dnsSubdomain);
       claim.checkFormat("resourceClaimTemplateName", Names::dnsSubdomain);
     }
-    FieldValidator.checkUnique(claims, "name");
+    ValidatedObjectView.checkUnique(claims, "name");
   }
 
   /** Checks that hostPort equals containerPort if the pod uses the host network. */
-  private static void hostNetworkPorts(FieldValidator spec, boolean isPod) {
+  private static void hostNetworkPorts(ValidatedObjectView spec, boolean isPod) {
     if (!spec.bool("hostNetwork")) {
       return;
     }
-    for (FieldValidator container : spec.children("containers")) {
-      for (FieldValidator port : container.children("ports")) {
+    for (ValidatedObjectView container : spec.children("containers")) {
+      for (ValidatedObjectView port : container.children("ports")) {
         long host = port.number("hostPort", 0);
         if ((isPod || host != 0) && host != port.number("containerPort", 0)) {
           port.invalid("hostPort", host, "must match `containerPort` when `hostNetwork` is true");
@@ -108,8 +108,8 @@ final class PodSpecValidation {
     }
   }
 
-  private static void dns(FieldValidator spec) {
-    FieldValidator config = spec.child("dnsConfig");
+  private static void dns(ValidatedObjectView spec) {
+    ValidatedObjectView config = spec.child("dnsConfig");
     List<String> servers = config.strings("nameservers");
     if (spec.string("dnsPolicy").equals("None") && servers.isEmpty()) {
       if (spec.has("dnsConfig")) {
@@ -131,7 +131,7 @@ final class PodSpecValidation {
     }
     searches(config, config.strings("searches"));
     int index = 0;
-    for (FieldValidator option : config.children("options")) {
+    for (ValidatedObjectView option : config.children("options")) {
       if (option.string("name").isEmpty()) {
         config.required("options[" + index + "]", "must not be empty");
       }
@@ -139,7 +139,7 @@ final class PodSpecValidation {
     }
   }
 
-  private static void searches(FieldValidator config, List<String> searches) {
+  private static void searches(ValidatedObjectView config, List<String> searches) {
     if (searches.size() > SEARCHES_MAX) {
       config.invalid(
           "searches",
@@ -163,13 +163,13 @@ final class PodSpecValidation {
     }
   }
 
-  static void address(FieldValidator part, String name, String address) {
+  static void address(ValidatedObjectView part, String name, String address) {
     if (!IpAddresses.isAddress(address)) {
       part.invalid(name, address, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)");
     }
   }
 
-  private static void hostUsers(FieldValidator spec, PodValidationContext pod) {
+  private static void hostUsers(ValidatedObjectView spec, PodValidationContext pod) {
     if (pod.hostUsers()) {
       return;
     }
@@ -183,7 +183,7 @@ final class PodSpecValidation {
       spec.forbidden("HostIPC", HOST_USERS_FALSE);
     }
     for (String list : List.of("initContainers", "containers", "ephemeralContainers")) {
-      for (FieldValidator container : spec.children(list)) {
+      for (ValidatedObjectView container : spec.children(list)) {
         if (!container.children("volumeDevices").isEmpty()) {
           container.forbidden("volumeDevices", HOST_USERS_FALSE);
         }
@@ -191,7 +191,7 @@ final class PodSpecValidation {
     }
   }
 
-  private static void hostnameOverride(FieldValidator spec) {
+  private static void hostnameOverride(ValidatedObjectView spec) {
     if (!spec.has("hostnameOverride")) {
       return;
     }
@@ -207,8 +207,8 @@ final class PodSpecValidation {
     spec.addInvalid("hostnameOverride", name, Names.dnsSubdomain(name));
   }
 
-  private static void hostAliases(FieldValidator spec) {
-    for (FieldValidator alias : spec.children("hostAliases")) {
+  private static void hostAliases(ValidatedObjectView spec) {
+    for (ValidatedObjectView alias : spec.children("hostAliases")) {
       address(alias, "ip", alias.string("ip"));
       List<String> names = alias.strings("hostnames");
       for (int i = 0; i < names.size(); i++) {
@@ -217,7 +217,7 @@ final class PodSpecValidation {
     }
   }
 
-  private static void overhead(FieldValidator spec) {
+  private static void overhead(ValidatedObjectView spec) {
     spec.child("overhead")
         .fields()
         .forEach((name, amount) -> {

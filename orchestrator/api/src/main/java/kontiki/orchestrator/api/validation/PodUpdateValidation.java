@@ -24,8 +24,8 @@ final class PodUpdateValidation {
 
   private PodUpdateValidation() {}
 
-  static void check(FieldValidator pod, JsonObject old) {
-    FieldValidator spec = pod.child("spec");
+  static void check(ValidatedObjectView pod, JsonObject old) {
+    ValidatedObjectView spec = pod.child("spec");
     JsonObject before = Validation.objectOrEmpty(old, "spec");
     for (String list : List.of("containers", "initContainers")) {
       if (spec.children(list).size() != before.objects(list).size()) {
@@ -57,7 +57,7 @@ final class PodUpdateValidation {
    * Validates a change of activeDeadlineSeconds. Returns false if the remaining checks should be
    * skipped.
    */
-  private static boolean checkActiveDeadline(FieldValidator spec, @Nullable Long before) {
+  private static boolean checkActiveDeadline(ValidatedObjectView spec, @Nullable Long before) {
     String key = "activeDeadlineSeconds";
     Long after = spec.number(key);
     if (after == null) {
@@ -72,7 +72,7 @@ final class PodUpdateValidation {
   }
 
   /** Existing tolerations may change only their tolerationSeconds. New ones may be added. */
-  private static void tolerations(FieldValidator spec, JsonObject old) {
+  private static void tolerations(ValidatedObjectView spec, JsonObject old) {
     Set<JsonObject> after = new HashSet<>();
     spec.children("tolerations")
         .forEach(each -> after.add(withoutTolerationSeconds(each.fields())));
@@ -91,10 +91,10 @@ final class PodUpdateValidation {
     return copy;
   }
 
-  private static void gates(FieldValidator spec, JsonObject old) {
+  private static void gates(ValidatedObjectView spec, JsonObject old) {
     Set<String> existing = new HashSet<>();
     old.objects("schedulingGates").forEach(gate -> existing.add(gate.string("name", "")));
-    for (FieldValidator gate : spec.children("schedulingGates")) {
+    for (ValidatedObjectView gate : spec.children("schedulingGates")) {
       if (!existing.contains(gate.string("name"))) {
         gate.forbidden(
             "name",
@@ -124,7 +124,7 @@ final class PodUpdateValidation {
 
   /** A pod with scheduling gates may tighten its node selector and node affinity. */
   private static void checkGatedPodUpdate(
-      FieldValidator spec, JsonObject comparable, JsonObject old) {
+      ValidatedObjectView spec, JsonObject comparable, JsonObject old) {
     JsonObject selector = Validation.objectOrEmpty(old, "nodeSelector");
     for (String key : selector.keys()) {
       if (!Objects.equals(spec.child("nodeSelector").value(key), selector.get(key))) {
@@ -149,15 +149,15 @@ final class PodUpdateValidation {
     }
   }
 
-  private static void nodeAffinity(FieldValidator spec, JsonObject old) {
+  private static void nodeAffinity(ValidatedObjectView spec, JsonObject old) {
     String required = "requiredDuringSchedulingIgnoredDuringExecution";
     JsonObject before = old.objectAt("affinity", "nodeAffinity", required);
     List<JsonObject> terms = before == null ? List.of() : before.objects("nodeSelectorTerms");
     if (terms.isEmpty()) {
       return;
     }
-    FieldValidator selector = spec.child("affinity").child("nodeAffinity").child(required);
-    List<FieldValidator> after = selector.children("nodeSelectorTerms");
+    ValidatedObjectView selector = spec.child("affinity").child("nodeAffinity").child(required);
+    List<ValidatedObjectView> after = selector.children("nodeSelectorTerms");
     if (after.size() != terms.size()) {
       selector.invalid(
           "nodeSelectorTerms",
@@ -200,14 +200,14 @@ final class PodUpdateValidation {
   }
 
   /** Ephemeral containers can be added, but not changed or removed. */
-  static void ephemeral(FieldValidator pod, JsonObject old) {
+  static void ephemeral(ValidatedObjectView pod, JsonObject old) {
     if (PodValidation.isMirror(old)) {
       pod.forbidden("<nil>", "static pods do not support ephemeral containers");
       return;
     }
     PodValidation.checkCommon(pod);
     Map<String, JsonObject> after = new HashMap<>();
-    FieldValidator spec = pod.child("spec");
+    ValidatedObjectView spec = pod.child("spec");
     spec.children("ephemeralContainers")
         .forEach(each -> after.put(each.string("name"), each.fields()));
     for (JsonObject before : Validation.objectOrEmpty(old, "spec").objects("ephemeralContainers")) {
@@ -223,16 +223,16 @@ final class PodUpdateValidation {
   }
 
   /** Validates an in-place resize, which may change only the CPU and memory of containers. */
-  static void resize(FieldValidator pod, JsonObject old) {
+  static void resize(ValidatedObjectView pod, JsonObject old) {
     PodValidation.checkCommon(pod);
-    FieldValidator spec = pod.child("spec");
+    ValidatedObjectView spec = pod.child("spec");
     JsonObject before = Validation.objectOrEmpty(old, "spec");
     if (PodValidation.isMirror(old)) {
       pod.forbidden("<nil>", "static pods cannot be resized");
       return;
     }
     for (String list : List.of("initContainers", "containers")) {
-      List<FieldValidator> containers = spec.children(list);
+      List<ValidatedObjectView> containers = spec.children(list);
       List<JsonObject> existing = before.objects(list);
       for (int i = 0; i < Math.min(containers.size(), existing.size()); i++) {
         container(spec, containers.get(i), existing.get(i), list.equals("initContainers"));
@@ -241,7 +241,10 @@ final class PodUpdateValidation {
   }
 
   private static void container(
-      FieldValidator spec, FieldValidator container, JsonObject old, boolean isInitContainer) {
+      ValidatedObjectView spec,
+      ValidatedObjectView container,
+      JsonObject old,
+      boolean isInitContainer) {
     JsonObject after = container.child("resources").fields();
     JsonObject before = Validation.objectOrEmpty(old, "resources");
     if (isInitContainer && !ContainerValidation.isSidecar(old)) {

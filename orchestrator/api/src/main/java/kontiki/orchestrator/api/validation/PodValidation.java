@@ -14,9 +14,9 @@ final class PodValidation {
 
   private PodValidation() {}
 
-  static void pod(FieldValidator pod, @Nullable JsonObject old) {
+  static void pod(ValidatedObjectView pod, @Nullable JsonObject old) {
     checkCommon(pod);
-    FieldValidator spec = pod.child("spec");
+    ValidatedObjectView spec = pod.child("spec");
     if (old != null) {
       PodUpdateValidation.check(pod, old);
       return;
@@ -30,14 +30,14 @@ final class PodValidation {
   }
 
   /** Runs the checks that apply on both create and update. */
-  static void checkCommon(FieldValidator pod) {
-    FieldValidator spec = pod.child("spec");
+  static void checkCommon(ValidatedObjectView pod) {
+    ValidatedObjectView spec = pod.child("spec");
     annotations(pod.child("metadata"), spec);
     String name = pod.child("metadata").string("name");
     PodSpecValidation.check(spec, name.isEmpty() ? "pod" : name);
     if (spec.string("serviceAccountName").isEmpty()) {
-      for (FieldValidator volume : spec.children("volumes")) {
-        for (FieldValidator source : volume.child("projected").children("sources")) {
+      for (ValidatedObjectView volume : spec.children("volumes")) {
+        for (ValidatedObjectView source : volume.child("projected").children("sources")) {
           if (source.has("serviceAccountToken")) {
             source.forbidden(
                 "serviceAccountToken", "must not be specified when serviceAccountName is not set");
@@ -50,7 +50,7 @@ final class PodValidation {
   }
 
   /** Validates the pod template in a workload's spec. */
-  static void template(FieldValidator template) {
+  static void template(ValidatedObjectView template) {
     LabelValidation.labels(template.child("metadata", ""), "labels");
     MetadataValidation.annotations(template.child("metadata", ""), "annotations");
     annotations(template.child("metadata", ""), template.child("spec"));
@@ -62,7 +62,7 @@ final class PodValidation {
   }
 
   /** Validates the well-known pod annotations. */
-  private static void annotations(FieldValidator metadata, FieldValidator spec) {
+  private static void annotations(ValidatedObjectView metadata, ValidatedObjectView spec) {
     JsonObject annotations = metadata.fields().object("annotations");
     if (annotations == null) {
       return;
@@ -89,8 +89,8 @@ final class PodValidation {
    * Checks that the template of a long-running workload has restartPolicy Always and no
    * activeDeadlineSeconds.
    */
-  static void checkLongRunningTemplate(FieldValidator template, String kind) {
-    FieldValidator spec = template.child("spec");
+  static void checkLongRunningTemplate(ValidatedObjectView template, String kind) {
+    ValidatedObjectView spec = template.child("spec");
     if (!spec.string("restartPolicy").equals("Always")) {
       spec.unsupported("restartPolicy", spec.string("restartPolicy"), List.of("Always"));
     }

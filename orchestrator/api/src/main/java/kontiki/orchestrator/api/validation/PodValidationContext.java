@@ -13,8 +13,9 @@ import java.util.TreeSet;
  * @param claims the names of the pod's resource claims
  */
 record PodValidationContext(
-    FieldValidator spec, Map<String, FieldValidator> volumes, Set<String> claims) {
-  static PodValidationContext of(FieldValidator spec, Map<String, FieldValidator> volumes) {
+    ValidatedObjectView spec, Map<String, ValidatedObjectView> volumes, Set<String> claims) {
+  static PodValidationContext of(
+      ValidatedObjectView spec, Map<String, ValidatedObjectView> volumes) {
     Set<String> claims = new TreeSet<>();
     spec.children("resourceClaims").forEach(claim -> claims.add(claim.string("name")));
     claims.remove("");

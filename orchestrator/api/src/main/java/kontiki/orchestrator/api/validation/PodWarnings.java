@@ -65,11 +65,11 @@ final class PodWarnings {
           "cephfs", "deprecated in v1.28, non-functional in v1.31+",
           "rbd", "deprecated in v1.28, non-functional in v1.31+");
 
-  private final FieldValidator pod;
-  private final FieldValidator spec;
+  private final ValidatedObjectView pod;
+  private final ValidatedObjectView spec;
   private final List<String> warnings;
 
-  private PodWarnings(FieldValidator pod, List<String> warnings) {
+  private PodWarnings(ValidatedObjectView pod, List<String> warnings) {
     this.pod = pod;
     this.spec = pod.child("spec");
     this.warnings = warnings;
@@ -78,7 +78,7 @@ final class PodWarnings {
   /**
    * @param pod a pod or a pod template
    */
-  static void add(FieldValidator pod, List<String> warnings) {
+  static void add(ValidatedObjectView pod, List<String> warnings) {
     PodWarnings checker = new PodWarnings(pod, warnings);
     checker.nodes();
     checker.annotations();
@@ -98,7 +98,7 @@ final class PodWarnings {
     UnsupportedPodFields.add(checker.spec, warnings);
   }
 
-  private void warn(FieldValidator part, String name, String message) {
+  private void warn(ValidatedObjectView part, String name, String message) {
     warnings.add(part.path(name) + ": " + message);
   }
 
@@ -108,10 +108,10 @@ final class PodWarnings {
         warn(spec, "nodeSelector[" + key + "]", DEPRECATED_NODE_LABELS.getOrDefault(key, ""));
       }
     }
-    FieldValidator affinity = spec.child("affinity").child("nodeAffinity");
+    ValidatedObjectView affinity = spec.child("affinity").child("nodeAffinity");
     affinity.child(REQUIRED).children("nodeSelectorTerms").forEach(this::term);
     affinity.children(PREFERRED).forEach(each -> term(each.child("preference")));
-    for (FieldValidator constraint : spec.children("topologySpreadConstraints")) {
+    for (ValidatedObjectView constraint : spec.children("topologySpreadConstraints")) {
       deprecatedKey(constraint, "topologyKey");
       if (!constraint.has("labelSelector")) {
         warn(constraint, "labelSelector", NULL_SELECTOR_WARNING);
@@ -119,11 +119,11 @@ final class PodWarnings {
     }
   }
 
-  private void term(FieldValidator term) {
+  private void term(ValidatedObjectView term) {
     term.children("matchExpressions").forEach(expression -> deprecatedKey(expression, "key"));
   }
 
-  private void deprecatedKey(FieldValidator part, String name) {
+  private void deprecatedKey(ValidatedObjectView part, String name) {
     String key = part.string(name);
     if (DEPRECATED_NODE_LABELS.containsKey(key)) {
       warn(part, name, key + " is " + DEPRECATED_NODE_LABELS.get(key));
@@ -148,7 +148,7 @@ final class PodWarnings {
    * Warns about a seccomp annotation, which has no effect, unless the {@code seccompProfile} field
    * is also set.
    */
-  private void warnSeccompAnnotation(String annotation, FieldValidator podOrContainer) {
+  private void warnSeccompAnnotation(String annotation, ValidatedObjectView podOrContainer) {
     if (pod.child("metadata").child("annotations").has(annotation)
         && !podOrContainer.child("securityContext").has("seccompProfile")) {
       warn(
@@ -159,21 +159,21 @@ final class PodWarnings {
   }
 
   private void volumes() {
-    for (FieldValidator volume : spec.children("volumes")) {
+    for (ValidatedObjectView volume : spec.children("volumes")) {
       for (String kind : volume.fields().keys()) {
         if (DEPRECATED_VOLUME_TYPES.containsKey(kind)) {
           String pathName = kind.equals("storageos") ? "storageOS" : kind;
           warn(volume, pathName, DEPRECATED_VOLUME_TYPES.getOrDefault(kind, ""));
         }
       }
-      FieldValidator template = volume.child("ephemeral").child("volumeClaimTemplate");
+      ValidatedObjectView template = volume.child("ephemeral").child("volumeClaimTemplate");
       Warnings.claimSpec(template.child("spec"), warnings);
     }
   }
 
   private void warnDuplicates(String list, String name) {
     Set<String> seen = new HashSet<>();
-    for (FieldValidator item : spec.children(list)) {
+    for (ValidatedObjectView item : spec.children(list)) {
       String value = item.string(name);
       if (!seen.add(value)) {
         warn(item, name, "duplicate " + name + " " + Json.writeText(value));
@@ -189,7 +189,7 @@ final class PodWarnings {
         amount -> Warnings.warnFractionalBytes(spec.child("overhead"), amount, warnings));
     warnSeccompAnnotation("seccomp.security.alpha.kubernetes.io/pod", spec);
     for (String list : CONTAINERS) {
-      for (FieldValidator container : spec.children(list)) {
+      for (ValidatedObjectView container : spec.children(list)) {
         warnSeccompAnnotation(CONTAINER_SECCOMP_PREFIX + container.string("name"), container);
         for (String amount : BYTE_RESOURCES) {
           Warnings.warnFractionalBytes(
@@ -203,7 +203,7 @@ final class PodWarnings {
   }
 
   /** Warns about a duplicate variable that hides an earlier definition instead of extending it. */
-  private void environment(FieldValidator container) {
+  private void environment(ValidatedObjectView container) {
     List<JsonObject> variables = container.fields().objects("env");
     Set<String> seen = new HashSet<>();
     for (int i = 0; variables.size() > 1 && i < variables.size(); i++) {
@@ -225,26 +225,26 @@ final class PodWarnings {
   }
 
   private void ports() {
-    List<FieldValidator> ports = new ArrayList<>();
+    List<ValidatedObjectView> ports = new ArrayList<>();
     for (String list : CONTAINERS) {
       spec.children(list).forEach(container -> ports.addAll(container.children("ports")));
     }
-    Map<String, List<FieldValidator>> portsByNumber = new HashMap<>();
-    Map<String, FieldValidator> named = new HashMap<>();
-    for (FieldValidator port : ports) {
+    Map<String, List<ValidatedObjectView>> portsByNumber = new HashMap<>();
+    Map<String, ValidatedObjectView> named = new HashMap<>();
+    for (ValidatedObjectView port : ports) {
       if (!port.string("hostIP").isEmpty() && port.number("hostPort", 0) == 0) {
         warn(port, "", "hostIP set without hostPort: " + formatPort(port));
       }
       String key = port.number("containerPort", 0) + "/" + port.string("protocol");
-      List<FieldValidator> others = portsByNumber.computeIfAbsent(key, _ -> new ArrayList<>());
+      List<ValidatedObjectView> others = portsByNumber.computeIfAbsent(key, _ -> new ArrayList<>());
       others.forEach(other -> overlap(port, other));
       if (others.size() < MAX_PORTS_COMPARED) {
         others.add(port);
       }
     }
-    for (FieldValidator port : ports) {
+    for (ValidatedObjectView port : ports) {
       String name = port.string("name");
-      FieldValidator other = name.isEmpty() ? null : named.putIfAbsent(name, port);
+      ValidatedObjectView other = name.isEmpty() ? null : named.putIfAbsent(name, port);
       if (other != null) {
         warn(
             port,
@@ -260,7 +260,7 @@ final class PodWarnings {
   }
 
   /** Formats the port as Go prints the struct. */
-  private static String formatPort(FieldValidator port) {
+  private static String formatPort(ValidatedObjectView port) {
     return "{Name:%s HostPort:0 ContainerPort:%d Protocol:%s HostIP:%s}"
         .formatted(
             port.string("name"),
@@ -269,7 +269,7 @@ final class PodWarnings {
             port.string("hostIP"));
   }
 
-  private void overlap(FieldValidator port, FieldValidator other) {
+  private void overlap(ValidatedObjectView port, ValidatedObjectView other) {
     long host = port.number("hostPort", 0);
     long otherHost = other.number("hostPort", 0);
     String address = port.string("hostIP");
@@ -284,12 +284,12 @@ final class PodWarnings {
   }
 
   private void affinity(String kind) {
-    FieldValidator affinity = spec.child("affinity").child(kind);
+    ValidatedObjectView affinity = spec.child("affinity").child(kind);
     affinity.children(REQUIRED).forEach(this::warnNullSelector);
     affinity.children(PREFERRED).forEach(each -> warnNullSelector(each.child("podAffinityTerm")));
   }
 
-  private void warnNullSelector(FieldValidator term) {
+  private void warnNullSelector(ValidatedObjectView term) {
     if (!term.has("labelSelector")) {
       warn(term, "labelSelector", NULL_SELECTOR_WARNING);
     }

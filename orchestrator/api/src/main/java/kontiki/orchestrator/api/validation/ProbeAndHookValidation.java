@@ -17,9 +17,9 @@ final class ProbeAndHookValidation {
 
   private ProbeAndHookValidation() {}
 
-  static void check(FieldValidator container, PodValidationContext pod) {
+  static void check(ValidatedObjectView container, PodValidationContext pod) {
     Long grace = pod.spec().number("terminationGracePeriodSeconds");
-    FieldValidator lifecycle = container.child("lifecycle");
+    ValidatedObjectView lifecycle = container.child("lifecycle");
     for (String hook : List.of("postStart", "preStop")) {
       if (lifecycle.has(hook)) {
         handler(lifecycle.child(hook), grace);
@@ -33,7 +33,7 @@ final class ProbeAndHookValidation {
     probe(container, "startupProbe", grace);
   }
 
-  private static void stopSignal(FieldValidator lifecycle, String os) {
+  private static void stopSignal(ValidatedObjectView lifecycle, String os) {
     if (os.isEmpty()) {
       lifecycle.forbidden("stopSignal", "may not be set for containers with empty `spec.os.name`");
     } else if (os.equals("windows")) {
@@ -47,11 +47,11 @@ final class ProbeAndHookValidation {
     }
   }
 
-  private static void probe(FieldValidator container, String name, @Nullable Long grace) {
+  private static void probe(ValidatedObjectView container, String name, @Nullable Long grace) {
     if (!container.has(name)) {
       return;
     }
-    FieldValidator probe = container.child(name);
+    ValidatedObjectView probe = container.child(name);
     handler(probe, grace);
     probe.notNegative(
         "initialDelaySeconds",
@@ -75,7 +75,7 @@ final class ProbeAndHookValidation {
     }
   }
 
-  private static void handler(FieldValidator handler, @Nullable Long grace) {
+  private static void handler(ValidatedObjectView handler, @Nullable Long grace) {
     boolean found = false;
     for (String kind : HANDLERS) {
       if (handler.has(kind) && found) {
@@ -90,8 +90,8 @@ final class ProbeAndHookValidation {
     }
   }
 
-  private static void action(FieldValidator handler, String kind, @Nullable Long grace) {
-    FieldValidator action = handler.child(kind);
+  private static void action(ValidatedObjectView handler, String kind, @Nullable Long grace) {
+    ValidatedObjectView action = handler.child(kind);
     switch (kind) {
       case "exec" -> {
         if (action.strings("command").isEmpty()) {
@@ -104,7 +104,7 @@ final class ProbeAndHookValidation {
         if (!List.of("HTTP", "HTTPS").contains(action.string("scheme"))) {
           action.unsupported("scheme", action.string("scheme"), List.of("HTTP", "HTTPS"));
         }
-        for (FieldValidator header : action.children("httpHeaders")) {
+        for (ValidatedObjectView header : action.children("httpHeaders")) {
           String name = header.string("name");
           action.addInvalid("httpHeaders", name, Names.httpHeaderName(name));
         }
@@ -123,7 +123,7 @@ final class ProbeAndHookValidation {
   }
 
   /** Validates a port given as a number or a name. */
-  static void port(FieldValidator part, String name) {
+  static void port(ValidatedObjectView part, String name) {
     if (part.value(name) instanceof String text) {
       part.addInvalid(name, text, Names.portName(text));
     } else {

@@ -11,32 +11,32 @@ final class ProjectedVolumeValidation {
   private static final List<String> KEY_TYPES =
       List.of("RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519");
 
-  private final FieldValidator volume;
+  private final ValidatedObjectView volume;
   private final Set<String> paths = new HashSet<>();
 
-  private ProjectedVolumeValidation(FieldValidator volume) {
+  private ProjectedVolumeValidation(ValidatedObjectView volume) {
     this.volume = volume;
   }
 
-  static void check(FieldValidator volume) {
+  static void check(ValidatedObjectView volume) {
     VolumeValidation.mode(volume, "defaultMode");
     ProjectedVolumeValidation validation = new ProjectedVolumeValidation(volume);
     volume.children("sources").forEach(validation::source);
   }
 
-  private void source(FieldValidator source) {
+  private void source(ValidatedObjectView source) {
     for (String kind : List.of("secret", "configMap")) {
-      FieldValidator keys = source.child(kind);
+      ValidatedObjectView keys = source.child(kind);
       if (source.has(kind)) {
         keys.requireNonEmpty("name");
       }
-      for (FieldValidator item : keys.children("items")) {
+      for (ValidatedObjectView item : keys.children("items")) {
         VolumeValidation.keyToPath(item);
         path(item.string("path"), keys.string("name"));
       }
     }
-    FieldValidator fields = source.child("downwardAPI");
-    for (FieldValidator item : fields.children("items")) {
+    ValidatedObjectView fields = source.child("downwardAPI");
+    for (ValidatedObjectView item : fields.children("items")) {
       VolumeValidation.downwardApiFile(fields, item);
       path(item.string("path"), item.string("path"));
     }
@@ -60,7 +60,7 @@ final class ProjectedVolumeValidation {
     }
   }
 
-  private void token(FieldValidator token) {
+  private void token(ValidatedObjectView token) {
     long seconds = token.number("expirationSeconds", MIN_TOKEN_SECONDS);
     if (seconds < MIN_TOKEN_SECONDS) {
       token.invalid(
@@ -76,7 +76,7 @@ final class ProjectedVolumeValidation {
     }
   }
 
-  private void bundle(FieldValidator bundle) {
+  private void bundle(ValidatedObjectView bundle) {
     boolean named = bundle.has("name");
     boolean hasSignerName = bundle.has("signerName");
     if (named && hasSignerName) {
@@ -102,7 +102,7 @@ final class ProjectedVolumeValidation {
     path(bundle.string("path"), bundle.string("path"));
   }
 
-  private void certificate(FieldValidator certificate) {
+  private void certificate(ValidatedObjectView certificate) {
     SignerNameValidation.check(certificate, "signerName");
     if (!KEY_TYPES.contains(certificate.string("keyType"))) {
       certificate.unsupported("keyType", certificate.string("keyType"), KEY_TYPES);

@@ -29,8 +29,8 @@ final class QuotaAndLimitRangeValidation {
 
   private QuotaAndLimitRangeValidation() {}
 
-  static void quota(FieldValidator quota, @Nullable JsonObject old) {
-    FieldValidator spec = quota.child("spec");
+  static void quota(ValidatedObjectView quota, @Nullable JsonObject old) {
+    ValidatedObjectView spec = quota.child("spec");
     spec.child("hard")
         .fields()
         .forEach((name, amount) -> {
@@ -52,12 +52,12 @@ final class QuotaAndLimitRangeValidation {
     if (old != null) {
       Set<String> before = new HashSet<>(Validation.objectOrEmpty(old, "spec").strings("scopes"));
       if (!before.equals(new HashSet<>(scopes))) {
-        spec.invalid("scopes", scopes, FieldValidator.IMMUTABLE);
+        spec.invalid("scopes", scopes, ValidatedObjectView.IMMUTABLE);
       }
     }
   }
 
-  private static void conflicts(FieldValidator spec, String at, Set<String> scopes) {
+  private static void conflicts(ValidatedObjectView spec, String at, Set<String> scopes) {
     if (scopes.containsAll(Set.of("BestEffort", "NotBestEffort"))
         || scopes.containsAll(Set.of("Terminating", "NotTerminating"))) {
       spec.invalid(at, spec.value("scopes"), "conflicting scopes");
@@ -65,10 +65,10 @@ final class QuotaAndLimitRangeValidation {
   }
 
   /** Kubernetes omits the expression index from these field paths. */
-  private static void scopeSelector(FieldValidator spec) {
-    FieldValidator selector = spec.child("scopeSelector");
+  private static void scopeSelector(ValidatedObjectView spec) {
+    ValidatedObjectView selector = spec.child("scopeSelector");
     Set<String> scopes = new HashSet<>();
-    for (FieldValidator expression : selector.children("matchExpressions")) {
+    for (ValidatedObjectView expression : selector.children("matchExpressions")) {
       String scope = expression.string("scopeName");
       String operator = expression.string("operator");
       List<String> values = expression.strings("values");
@@ -109,9 +109,9 @@ final class QuotaAndLimitRangeValidation {
     conflicts(spec, "scopeSelector.matchExpressions", scopes);
   }
 
-  static void limitRange(FieldValidator range, @Nullable JsonObject old) {
-    List<FieldValidator> limits = range.child("spec").children("limits");
-    for (FieldValidator item : limits) {
+  static void limitRange(ValidatedObjectView range, @Nullable JsonObject old) {
+    List<ValidatedObjectView> limits = range.child("spec").children("limits");
+    for (ValidatedObjectView item : limits) {
       String type = item.string("type");
       List<String> errors = Names.qualifiedName(type);
       item.addInvalid("type", type, errors);
@@ -129,10 +129,10 @@ final class QuotaAndLimitRangeValidation {
       }
       checkOrdering(item);
     }
-    FieldValidator.checkUnique(limits, "type");
+    ValidatedObjectView.checkUnique(limits, "type");
   }
 
-  private static void resourceNames(FieldValidator item, String type) {
+  private static void resourceNames(ValidatedObjectView item, String type) {
     boolean isPodOrContainer = type.equals("Pod") || type.equals("Container");
     for (String list : List.of("max", "min", "default", "defaultRequest", "maxLimitRequestRatio")) {
       if (type.equals("Pod") && list.startsWith("default")) {
@@ -152,7 +152,7 @@ final class QuotaAndLimitRangeValidation {
     }
   }
 
-  private static void checkOrdering(FieldValidator item) {
+  private static void checkOrdering(ValidatedObjectView item) {
     checkNotGreater(item, "min", "max", "min", "min value %s is greater than max value %s");
     checkNotGreater(
         item,
@@ -192,7 +192,11 @@ final class QuotaAndLimitRangeValidation {
    * @param reportedField the field on which to report the error
    */
   private static void checkNotGreater(
-      FieldValidator item, String low, String high, String reportedField, String messageFormat) {
+      ValidatedObjectView item,
+      String low,
+      String high,
+      String reportedField,
+      String messageFormat) {
     JsonObject upperBounds = item.child(high).fields();
     item.child(low)
         .fields()

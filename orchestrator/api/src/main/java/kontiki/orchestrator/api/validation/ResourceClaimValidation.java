@@ -14,27 +14,27 @@ final class ResourceClaimValidation {
 
   private ResourceClaimValidation() {}
 
-  static void claim(FieldValidator claim, @Nullable JsonObject old) {
+  static void claim(ValidatedObjectView claim, @Nullable JsonObject old) {
     requests(claim.child("spec").child("devices"));
     if (old != null) {
       claim.checkImmutable("spec", old);
     }
   }
 
-  static void template(FieldValidator template, @Nullable JsonObject old) {
+  static void template(ValidatedObjectView template, @Nullable JsonObject old) {
     requests(template.child("spec").child("spec").child("devices"));
     if (old != null) {
       template.checkImmutable("spec", old);
     }
   }
 
-  private static void requests(FieldValidator devices) {
-    List<FieldValidator> requests = devices.children("requests");
+  private static void requests(ValidatedObjectView devices) {
+    List<ValidatedObjectView> requests = devices.children("requests");
     devices.tooMany("requests", requests.size(), REQUESTS_MAX);
-    for (FieldValidator request : requests) {
+    for (ValidatedObjectView request : requests) {
       request.requireFormat("name", Names::dnsLabel);
       boolean exact = request.has("exactly");
-      List<FieldValidator> alternatives = request.children("firstAvailable");
+      List<ValidatedObjectView> alternatives = request.children("firstAvailable");
       if (exact && !alternatives.isEmpty()) {
         request.invalid(
             "", FieldError.OMITTED, "exactly one of `exactly` or `firstAvailable` is required");
@@ -45,16 +45,16 @@ final class ResourceClaimValidation {
         device(request.child("exactly"));
       }
       request.tooMany("firstAvailable", alternatives.size(), ALTERNATIVES_MAX);
-      for (FieldValidator alternative : alternatives) {
+      for (ValidatedObjectView alternative : alternatives) {
         alternative.requireFormat("name", Names::dnsLabel);
         device(alternative);
       }
-      FieldValidator.checkUnique(alternatives, "name");
+      ValidatedObjectView.checkUnique(alternatives, "name");
     }
-    FieldValidator.checkUnique(requests, "name");
+    ValidatedObjectView.checkUnique(requests, "name");
   }
 
-  private static void device(FieldValidator device) {
+  private static void device(ValidatedObjectView device) {
     device.requireFormat("deviceClassName", Names::dnsSubdomain);
     String mode = device.string("allocationMode");
     device.oneOf("allocationMode", List.of("All", "ExactCount"));

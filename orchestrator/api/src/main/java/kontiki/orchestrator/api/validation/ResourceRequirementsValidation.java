@@ -50,7 +50,7 @@ final class ResourceRequirementsValidation {
   /**
    * Validates a container's resources. {@code claims} holds the names of the pod's resource claims.
    */
-  static void container(FieldValidator resources, Set<String> claims) {
+  static void container(ValidatedObjectView resources, Set<String> claims) {
     if (resources.isEmpty()) {
       return;
     }
@@ -62,8 +62,8 @@ final class ResourceRequirementsValidation {
   }
 
   /** Validates pod-level resources, which bound those of the containers. */
-  static void pod(FieldValidator spec) {
-    FieldValidator resources = spec.child("resources");
+  static void pod(ValidatedObjectView spec) {
+    ValidatedObjectView resources = spec.child("resources");
     if (resources.isEmpty()) {
       return;
     }
@@ -76,7 +76,7 @@ final class ResourceRequirementsValidation {
     checkCoversContainers(spec, "requests", name -> true);
     checkCoversContainers(spec, "limits", name -> name.startsWith(HUGE_PAGES_PREFIX));
     JsonObject limits = resources.child("limits").fields();
-    List<FieldValidator> containers = spec.children("containers");
+    List<ValidatedObjectView> containers = spec.children("containers");
     for (int i = 0; i < containers.size(); i++) {
       String at = "containers[" + i + "]";
       containers
@@ -97,7 +97,7 @@ final class ResourceRequirementsValidation {
 
   /** Checks that each pod-level quantity is at least the aggregate of the containers. */
   private static void checkCoversContainers(
-      FieldValidator spec, String which, Predicate<String> names) {
+      ValidatedObjectView spec, String which, Predicate<String> names) {
     Amounts podLevel = PodAmounts.of(spec.fields(), which);
     PodAmounts.ofContainers(spec.fields(), which)
         .only(names)
@@ -114,7 +114,7 @@ final class ResourceRequirementsValidation {
         });
   }
 
-  private static void amounts(FieldValidator resources, String list, boolean podLevel) {
+  private static void amounts(ValidatedObjectView resources, String list, boolean podLevel) {
     JsonObject amounts = resources.fields().object(list);
     for (int i = 0; amounts != null && i < amounts.size(); i++) {
       String name = amounts.keyAt(i);
@@ -145,7 +145,7 @@ final class ResourceRequirementsValidation {
   }
 
   /** Checks that a container can request the named resource. */
-  static void containerResource(FieldValidator part, String at, String name) {
+  static void containerResource(ValidatedObjectView part, String at, String name) {
     if (CONTAINER_RESOURCES.contains(name)) {
       return;
     }
@@ -159,7 +159,7 @@ final class ResourceRequirementsValidation {
     }
   }
 
-  private static void podResource(FieldValidator part, String at, String name) {
+  private static void podResource(ValidatedObjectView part, String at, String name) {
     if (checkResourceName(part, at, name)
         && !name.equals("cpu")
         && !name.equals("memory")
@@ -169,7 +169,7 @@ final class ResourceRequirementsValidation {
   }
 
   /** Checks that a resource name is standard or has a domain, and returns whether it passed. */
-  static boolean checkResourceName(FieldValidator part, String at, String name) {
+  static boolean checkResourceName(ValidatedObjectView part, String at, String name) {
     List<String> errors = Names.qualifiedName(name);
     part.addInvalid(at, name, errors);
     if (!errors.isEmpty()) {
@@ -191,13 +191,13 @@ final class ResourceRequirementsValidation {
    * Checks that a quantity is not negative, and is an integer for object counts and extended
    * resources.
    */
-  static void amount(FieldValidator part, String at, String name, @Nullable Object amount) {
+  static void amount(ValidatedObjectView part, String at, String name, @Nullable Object amount) {
     if (amount == null) {
       return;
     }
     Quantity quantity = Quantity.ofTree(amount);
     if (quantity.signum() < 0) {
-      part.invalid(at, amount, FieldValidator.NOT_NEGATIVE);
+      part.invalid(at, amount, ValidatedObjectView.NOT_NEGATIVE);
     }
     boolean counted =
         OBJECT_COUNT_RESOURCES.contains(name) || name.indexOf('/') >= 0 && isExtended(name);
@@ -220,7 +220,7 @@ final class ResourceRequirementsValidation {
    * Checks that requests do not exceed limits, and equal them for resources that cannot be
    * overcommitted.
    */
-  private static void checkRequestsWithinLimits(FieldValidator resources) {
+  private static void checkRequestsWithinLimits(ValidatedObjectView resources) {
     JsonObject requests = resources.fields().object("requests");
     if (requests == null) {
       return;
@@ -249,7 +249,7 @@ final class ResourceRequirementsValidation {
     return amount != null && Quantity.ofTree(amount).compareTo(Quantity.parse(max)) > 0;
   }
 
-  private static void hugePages(FieldValidator resources) {
+  private static void hugePages(ValidatedObjectView resources) {
     boolean pages = false;
     boolean others = false;
     for (String list : List.of("limits", "requests")) {
@@ -263,10 +263,10 @@ final class ResourceRequirementsValidation {
     }
   }
 
-  private static void claims(FieldValidator resources, Set<String> known) {
+  private static void claims(ValidatedObjectView resources, Set<String> known) {
     Set<String> seen = new HashSet<>();
     int index = 0;
-    for (FieldValidator claim : resources.children("claims")) {
+    for (ValidatedObjectView claim : resources.children("claims")) {
       String at = "claims[" + index++ + "]";
       String name = claim.string("name");
       if (name.isEmpty()) {

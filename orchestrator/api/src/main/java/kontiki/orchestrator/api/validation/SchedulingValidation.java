@@ -19,30 +19,30 @@ final class SchedulingValidation {
 
   private SchedulingValidation() {}
 
-  static void affinity(FieldValidator spec) {
+  static void affinity(ValidatedObjectView spec) {
     if (!spec.has("affinity")) {
       return;
     }
-    FieldValidator affinity = spec.child("affinity");
-    FieldValidator nodes = affinity.child("nodeAffinity");
+    ValidatedObjectView affinity = spec.child("affinity");
+    ValidatedObjectView nodes = affinity.child("nodeAffinity");
     if (nodes.has(REQUIRED)) {
       nodeSelector(nodes.child(REQUIRED));
     }
-    for (FieldValidator preference : nodes.children(PREFERRED)) {
+    for (ValidatedObjectView preference : nodes.children(PREFERRED)) {
       weight(preference);
       term(preference.child("preference"), false);
     }
     for (String kind : List.of("podAffinity", "podAntiAffinity")) {
-      FieldValidator pods = affinity.child(kind);
+      ValidatedObjectView pods = affinity.child(kind);
       pods.children(REQUIRED).forEach(SchedulingValidation::podTerm);
-      for (FieldValidator preference : pods.children(PREFERRED)) {
+      for (ValidatedObjectView preference : pods.children(PREFERRED)) {
         weight(preference);
         podTerm(preference.child("podAffinityTerm"));
       }
     }
   }
 
-  private static void weight(FieldValidator preference) {
+  private static void weight(ValidatedObjectView preference) {
     long weight = preference.number("weight", 0);
     if (weight < 1 || weight > WEIGHT_MAX) {
       preference.invalid("weight", weight, "must be in the range 1-" + WEIGHT_MAX);
@@ -50,8 +50,8 @@ final class SchedulingValidation {
   }
 
   /** Validates a node selector, which must have at least one term. */
-  static void nodeSelector(FieldValidator selector) {
-    List<FieldValidator> terms = selector.children("nodeSelectorTerms");
+  static void nodeSelector(ValidatedObjectView selector) {
+    List<ValidatedObjectView> terms = selector.children("nodeSelectorTerms");
     if (terms.isEmpty()) {
       selector.required("nodeSelectorTerms", "must have at least one node selector term");
     }
@@ -61,8 +61,8 @@ final class SchedulingValidation {
   /**
    * @param strict whether the values must be valid label values
    */
-  private static void term(FieldValidator term, boolean strict) {
-    for (FieldValidator expression : term.children("matchExpressions")) {
+  private static void term(ValidatedObjectView term, boolean strict) {
+    for (ValidatedObjectView expression : term.children("matchExpressions")) {
       String operator = expression.string("operator");
       if (!operator.equals("Gt") && !operator.equals("Lt")) {
         LabelValidation.operator(expression);
@@ -75,12 +75,12 @@ final class SchedulingValidation {
         LabelValidation.values(expression);
       }
     }
-    for (FieldValidator field : term.children("matchFields")) {
+    for (ValidatedObjectView field : term.children("matchFields")) {
       nodeField(field);
     }
   }
 
-  private static void nodeField(FieldValidator field) {
+  private static void nodeField(ValidatedObjectView field) {
     List<String> values = field.strings("values");
     if (!List.of("In", "NotIn").contains(field.string("operator"))) {
       field.invalid("operator", field.string("operator"), "not a valid selector operator");
@@ -98,7 +98,7 @@ final class SchedulingValidation {
     }
   }
 
-  private static void podTerm(FieldValidator term) {
+  private static void podTerm(ValidatedObjectView term) {
     LabelValidation.selector(term, "labelSelector");
     LabelValidation.selector(term, "namespaceSelector");
     for (String namespace : term.strings("namespaces")) {
@@ -114,7 +114,7 @@ final class SchedulingValidation {
   /**
    * Validates matchLabelKeys and mismatchLabelKeys, whose values come from the pod's own labels.
    */
-  private static void labelKeys(FieldValidator term) {
+  private static void labelKeys(ValidatedObjectView term) {
     List<String> matchKeys = term.strings("matchLabelKeys");
     List<String> mismatchKeys = term.strings("mismatchLabelKeys");
     for (String name : List.of("matchLabelKeys", "mismatchLabelKeys")) {
@@ -137,10 +137,10 @@ final class SchedulingValidation {
     }
   }
 
-  static void gates(FieldValidator spec) {
+  static void gates(ValidatedObjectView spec) {
     Set<String> seen = new HashSet<>();
     int index = 0;
-    for (FieldValidator gate : spec.children("schedulingGates")) {
+    for (ValidatedObjectView gate : spec.children("schedulingGates")) {
       String at = "schedulingGates[" + index++ + "]";
       String name = gate.string("name");
       spec.addInvalid(at, name, Names.qualifiedName(name));
@@ -150,11 +150,11 @@ final class SchedulingValidation {
     }
   }
 
-  static void topologySpreadConstraints(FieldValidator spec) {
-    List<FieldValidator> constraints = spec.children("topologySpreadConstraints");
+  static void topologySpreadConstraints(ValidatedObjectView spec) {
+    List<ValidatedObjectView> constraints = spec.children("topologySpreadConstraints");
     Map<String, Integer> remaining = new HashMap<>();
     constraints.forEach(constraint -> remaining.merge(pair(constraint), 1, Integer::sum));
-    for (FieldValidator constraint : constraints) {
+    for (ValidatedObjectView constraint : constraints) {
       if (constraint.number("maxSkew", 0) <= 0) {
         constraint.invalid("maxSkew", constraint.number("maxSkew", 0), "must be greater than zero");
       }
@@ -183,7 +183,7 @@ final class SchedulingValidation {
     }
   }
 
-  private static String pair(FieldValidator constraint) {
+  private static String pair(ValidatedObjectView constraint) {
     return "{"
         + constraint.string("topologyKey")
         + ", "
@@ -191,8 +191,8 @@ final class SchedulingValidation {
         + "}";
   }
 
-  static void tolerations(FieldValidator spec) {
-    for (FieldValidator toleration : spec.children("tolerations")) {
+  static void tolerations(ValidatedObjectView spec) {
+    for (ValidatedObjectView toleration : spec.children("tolerations")) {
       String operator = toleration.string("operator");
       String value = toleration.string("value");
       if (!toleration.string("key").isEmpty()) {

@@ -17,11 +17,11 @@ final class SecurityContextValidation {
 
   private SecurityContextValidation() {}
 
-  static void pod(FieldValidator spec) {
+  static void pod(ValidatedObjectView spec) {
     if (!spec.has("securityContext")) {
       return;
     }
-    FieldValidator context = spec.child("securityContext");
+    ValidatedObjectView context = spec.child("securityContext");
     context.checkRange("fsGroup", 0, ID_MAX);
     users(context);
     JsonArray groups = context.fields().list("supplementalGroups");
@@ -47,14 +47,14 @@ final class SecurityContextValidation {
     context.oneOf("seLinuxChangePolicy", List.of("MountOption", "Recursive"));
   }
 
-  private static void users(FieldValidator context) {
+  private static void users(ValidatedObjectView context) {
     context.checkRange("runAsUser", 0, ID_MAX);
     context.checkRange("runAsGroup", 0, ID_MAX);
   }
 
-  private static void sysctls(FieldValidator context, FieldValidator spec) {
-    List<FieldValidator> sysctls = context.children("sysctls");
-    for (FieldValidator sysctl : sysctls) {
+  private static void sysctls(ValidatedObjectView context, ValidatedObjectView spec) {
+    List<ValidatedObjectView> sysctls = context.children("sysctls");
+    for (ValidatedObjectView sysctl : sysctls) {
       String name = sysctl.string("name");
       if (name.isEmpty()) {
         sysctl.required("name", "");
@@ -75,14 +75,14 @@ final class SecurityContextValidation {
         sysctl.invalid("name", name, "may not be specified when 'hostIPC' is true");
       }
     }
-    FieldValidator.checkUnique(sysctls, "name");
+    ValidatedObjectView.checkUnique(sysctls, "name");
   }
 
-  static void container(FieldValidator container, boolean hostUsers) {
+  static void container(ValidatedObjectView container, boolean hostUsers) {
     if (!container.has("securityContext")) {
       return;
     }
-    FieldValidator context = container.child("securityContext");
+    ValidatedObjectView context = container.child("securityContext");
     users(context);
     context.oneOf("procMount", List.of("Default", "Unmasked"));
     if (hostUsers && context.string("procMount").equals("Unmasked")) {
@@ -106,11 +106,11 @@ final class SecurityContextValidation {
     appArmor(context);
   }
 
-  private static void seccomp(FieldValidator context) {
+  private static void seccomp(ValidatedObjectView context) {
     if (!context.has("seccompProfile")) {
       return;
     }
-    FieldValidator profile = context.child("seccompProfile");
+    ValidatedObjectView profile = context.child("seccompProfile");
     type(profile, "type is required when seccompProfile is set");
     if (!profile.string("type").equals("Localhost")) {
       if (profile.has("localhostProfile")) {
@@ -124,7 +124,7 @@ final class SecurityContextValidation {
     }
   }
 
-  private static void type(FieldValidator profile, String missing) {
+  private static void type(ValidatedObjectView profile, String missing) {
     if (profile.string("type").isEmpty()) {
       profile.required("type", missing);
     } else {
@@ -132,11 +132,11 @@ final class SecurityContextValidation {
     }
   }
 
-  private static void appArmor(FieldValidator context) {
+  private static void appArmor(ValidatedObjectView context) {
     if (!context.has("appArmorProfile")) {
       return;
     }
-    FieldValidator profile = context.child("appArmorProfile");
+    ValidatedObjectView profile = context.child("appArmorProfile");
     String name = profile.string("localhostProfile");
     type(profile, "type is required when appArmorProfile is set");
     if (!profile.string("type").equals("Localhost")) {

@@ -19,8 +19,8 @@ final class ServiceValidation {
 
   private ServiceValidation() {}
 
-  static void service(FieldValidator service, @Nullable JsonObject old) {
-    FieldValidator spec = service.child("spec");
+  static void service(ValidatedObjectView service, @Nullable JsonObject old) {
+    ValidatedObjectView spec = service.child("spec");
     String type = spec.string("type");
     if (old != null) {
       ClusterIpValidation.update(spec, Validation.objectOrEmpty(old, "spec"));
@@ -53,7 +53,7 @@ final class ServiceValidation {
     trafficPolicies(spec, type);
   }
 
-  private static void externalName(FieldValidator spec) {
+  private static void externalName(ValidatedObjectView spec) {
     for (String name : List.of("clusterIPs", "ipFamilies", "ipFamilyPolicy")) {
       if (spec.has(name)) {
         spec.forbidden(name, "may not be set for ExternalName services");
@@ -68,9 +68,9 @@ final class ServiceValidation {
     }
   }
 
-  private static void ports(FieldValidator spec) {
-    List<FieldValidator> ports = spec.children("ports");
-    for (FieldValidator port : ports) {
+  private static void ports(ValidatedObjectView spec) {
+    List<ValidatedObjectView> ports = spec.children("ports");
+    for (ValidatedObjectView port : ports) {
       if (ports.size() > 1) {
         port.requireFormat("name", Names::dnsLabel);
       } else {
@@ -83,12 +83,12 @@ final class ServiceValidation {
       }
       port.checkFormat("appProtocol", Names::qualifiedName);
     }
-    FieldValidator.checkUnique(ports, "name");
+    ValidatedObjectView.checkUnique(ports, "name");
   }
 
-  private static void affinity(FieldValidator spec) {
+  private static void affinity(ValidatedObjectView spec) {
     spec.requireOneOf("sessionAffinity", List.of("ClientIP", "None"));
-    FieldValidator config = spec.child("sessionAffinityConfig");
+    ValidatedObjectView config = spec.child("sessionAffinityConfig");
     if (spec.string("sessionAffinity").equals("None") && spec.has("sessionAffinityConfig")) {
       spec.forbidden("sessionAffinityConfig", "must not be set when session affinity is None");
     } else if (spec.string("sessionAffinity").equals("ClientIP")) {
@@ -105,10 +105,10 @@ final class ServiceValidation {
   }
 
   /** Checks that ports and node ports are unique per protocol. */
-  private static void checkDuplicatePorts(FieldValidator spec, String type) {
+  private static void checkDuplicatePorts(ValidatedObjectView spec, String type) {
     Set<String> nodePorts = new HashSet<>();
     Set<String> ports = new HashSet<>();
-    for (FieldValidator port : spec.children("ports")) {
+    for (ValidatedObjectView port : spec.children("ports")) {
       long number = port.number("nodePort", 0);
       if (number != 0 && type.equals("ClusterIP")) {
         port.forbidden("nodePort", "may not be used when `type` is 'ClusterIP'");
@@ -117,7 +117,7 @@ final class ServiceValidation {
         port.duplicate("nodePort", number);
       }
     }
-    for (FieldValidator port : spec.children("ports")) {
+    for (ValidatedObjectView port : spec.children("ports")) {
       if (!ports.add(port.string("protocol") + port.number("port", 0))) {
         port.duplicate(
             "", JsonObject.of("port", port.number("port", 0), "protocol", port.string("protocol")));
@@ -126,7 +126,7 @@ final class ServiceValidation {
   }
 
   private static void loadBalancer(
-      FieldValidator spec, boolean isLoadBalancer, @Nullable JsonObject old) {
+      ValidatedObjectView spec, boolean isLoadBalancer, @Nullable JsonObject old) {
     List<String> cidrs = spec.strings("loadBalancerSourceRanges");
     if (!cidrs.isEmpty() && !isLoadBalancer) {
       spec.forbidden("LoadBalancerSourceRanges", LOAD_BALANCER_ONLY);
@@ -156,7 +156,7 @@ final class ServiceValidation {
     }
   }
 
-  private static void trafficPolicies(FieldValidator spec, String type) {
+  private static void trafficPolicies(ValidatedObjectView spec, String type) {
     List<String> policies = List.of("Cluster", "Local");
     boolean exposed =
         type.equals("LoadBalancer")

@@ -9,7 +9,7 @@ import kontiki.orchestrator.api.value.Names;
 final class SignerNameValidation {
   private SignerNameValidation() {}
 
-  static void check(FieldValidator part, String name) {
+  static void check(ValidatedObjectView part, String name) {
     String signer = part.string(name);
     if (signer.isEmpty()) {
       part.required(name, "");
@@ -33,7 +33,10 @@ final class SignerNameValidation {
 
   /** Reports errors only for the first invalid label. */
   private static void segment(
-      FieldValidator part, String name, String segment, Function<String, List<String>> format) {
+      ValidatedObjectView part,
+      String name,
+      String segment,
+      Function<String, List<String>> format) {
     for (String label : segment.split("\\.", -1)) {
       List<String> errors = format.apply(label);
       for (String detail : errors) {

@@ -16,7 +16,7 @@ final class StorageClassValidation {
 
   private StorageClassValidation() {}
 
-  static void storageClass(FieldValidator type, @Nullable JsonObject old) {
+  static void storageClass(ValidatedObjectView type, @Nullable JsonObject old) {
     if (old != null) {
       for (String name : List.of("parameters", "provisioner", "reclaimPolicy")) {
         if (!Objects.equals(type.value(name), old.get(name))) {
@@ -32,8 +32,8 @@ final class StorageClassValidation {
     parameters(type);
     type.oneOf("reclaimPolicy", List.of("Delete", "Retain"));
     type.requireOneOf("volumeBindingMode", List.of("Immediate", "WaitForFirstConsumer"));
-    for (FieldValidator term : type.children("allowedTopologies")) {
-      for (FieldValidator expression : term.children("matchLabelExpressions")) {
+    for (ValidatedObjectView term : type.children("allowedTopologies")) {
+      for (ValidatedObjectView expression : term.children("matchLabelExpressions")) {
         if (expression.strings("values").isEmpty()) {
           expression.required("values", "");
         }
@@ -42,7 +42,7 @@ final class StorageClassValidation {
     }
   }
 
-  private static void parameters(FieldValidator type) {
+  private static void parameters(ValidatedObjectView type) {
     JsonObject parameters = type.child("parameters").fields();
     if (parameters.size() > PARAMETERS_MAX) {
       type.tooLong("parameters", PARAMETERS_MAX);
@@ -52,8 +52,8 @@ final class StorageClassValidation {
     }
   }
 
-  static void driver(FieldValidator driver, @Nullable JsonObject old) {
-    FieldValidator spec = driver.child("spec");
+  static void driver(ValidatedObjectView driver, @Nullable JsonObject old) {
+    ValidatedObjectView spec = driver.child("spec");
     spec.oneOf("fsGroupPolicy", List.of("File", "None", "ReadWriteOnceWithFSType"));
     for (String mode : spec.strings("volumeLifecycleModes")) {
       if (!mode.equals("Persistent") && !mode.equals("Ephemeral")) {
@@ -65,8 +65,8 @@ final class StorageClassValidation {
     }
   }
 
-  static void attachment(FieldValidator attachment, @Nullable JsonObject old) {
-    FieldValidator spec = attachment.child("spec");
+  static void attachment(ValidatedObjectView attachment, @Nullable JsonObject old) {
+    ValidatedObjectView spec = attachment.child("spec");
     VolumeSourceValidation.driver(spec, "attacher");
     if (!spec.child("source").has("persistentVolumeName")
         && !spec.child("source").has("inlineVolumeSpec")) {
@@ -79,7 +79,7 @@ final class StorageClassValidation {
     }
   }
 
-  static void attributesClass(FieldValidator type, @Nullable JsonObject old) {
+  static void attributesClass(ValidatedObjectView type, @Nullable JsonObject old) {
     VolumeSourceValidation.driver(type, "driverName");
     if (type.child("parameters").isEmpty()) {
       type.required("parameters", "must contain at least one key/value pair");

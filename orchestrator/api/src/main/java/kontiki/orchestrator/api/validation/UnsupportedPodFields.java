@@ -30,14 +30,14 @@ final class UnsupportedPodFields {
     this.warnings = warnings;
   }
 
-  static void add(FieldValidator spec, List<String> warnings) {
+  static void add(ValidatedObjectView spec, List<String> warnings) {
     UnsupportedPodFields fields = new UnsupportedPodFields(warnings);
     fields.pod(spec);
     spec.children("volumes").forEach(fields::volume);
     for (String list : List.of("initContainers", "containers", "ephemeralContainers")) {
       spec.children(list).forEach(fields::container);
     }
-    for (FieldValidator init : spec.children("initContainers")) {
+    for (ValidatedObjectView init : spec.children("initContainers")) {
       if (!ContainerValidation.isSidecar(init.fields()) && !spec.bool("hostNetwork")) {
         init.children("ports")
             .forEach(port ->
@@ -46,13 +46,13 @@ final class UnsupportedPodFields {
     }
   }
 
-  private void pod(FieldValidator spec) {
+  private void pod(ValidatedObjectView spec) {
     ifSet(spec, "resourceClaims", NO_START);
     ifSet(spec, "schedulingGroup", IGNORED + "; each pod is scheduled individually");
     if (Boolean.FALSE.equals(spec.value("hostUsers"))) {
       ifSet(spec, "hostUsers", "user namespaces are " + NO_START);
     }
-    FieldValidator context = spec.child("securityContext");
+    ValidatedObjectView context = spec.child("securityContext");
     ifSet(context, "windowsOptions", "ignored, because nodes run Linux");
     if (context.string("seLinuxChangePolicy").equals("MountOption")) {
       ifSet(
@@ -62,18 +62,18 @@ final class UnsupportedPodFields {
     }
   }
 
-  private void volume(FieldValidator volume) {
+  private void volume(ValidatedObjectView volume) {
     volume.fields().keys().stream()
         .filter(VOLUME_TYPES::contains)
         .forEach(type -> warnings.add(volume.path(type) + ": " + NO_START + "; use a CSI driver"));
-    for (FieldValidator source : volume.child("projected").children("sources")) {
+    for (ValidatedObjectView source : volume.child("projected").children("sources")) {
       ifSet(source, "clusterTrustBundle", NO_START + " unless this source is optional");
       ifSet(source, "podCertificate", NO_START);
       source.child("downwardAPI").children("items").forEach(this::fieldRef);
     }
     volume.child("downwardAPI").children("items").forEach(this::fieldRef);
-    FieldValidator template = volume.child("ephemeral").child("volumeClaimTemplate");
-    FieldValidator metadata = template.child("metadata");
+    ValidatedObjectView template = volume.child("ephemeral").child("volumeClaimTemplate");
+    ValidatedObjectView metadata = template.child("metadata");
     metadata.fields().keys().stream()
         .filter(field -> !field.equals("labels") && !field.equals("annotations"))
         .forEach(
@@ -84,26 +84,26 @@ final class UnsupportedPodFields {
         "ignored; the size is taken from the request");
   }
 
-  private void container(FieldValidator container) {
+  private void container(ValidatedObjectView container) {
     ifSet(container, "restartPolicyRules", IGNORED + "; the pod's restartPolicy applies");
     ifSet(container.child("resources"), "claims", NO_START);
     ifSet(container.child("securityContext"), "windowsOptions", "ignored, because nodes run Linux");
     container.children("env").forEach(variable -> fieldRef(variable.child("valueFrom")));
-    FieldValidator lifecycle = container.child("lifecycle");
+    ValidatedObjectView lifecycle = container.child("lifecycle");
     ifSet(lifecycle, "stopSignal", IGNORED + "; set STOPSIGNAL in the image");
     for (String hook : List.of("postStart", "preStop")) {
       ifSet(lifecycle.child(hook), "tcpSocket", "not supported; the hook will fail");
     }
   }
 
-  private void fieldRef(FieldValidator owner) {
-    FieldValidator reference = owner.child("fieldRef");
+  private void fieldRef(ValidatedObjectView owner) {
+    ValidatedObjectView reference = owner.child("fieldRef");
     if (!reference.string("apiVersion").equals("v1")) {
       ifSet(reference, "apiVersion", "ignored; the path is read as in v1");
     }
   }
 
-  private void ifSet(FieldValidator part, String field, String message) {
+  private void ifSet(ValidatedObjectView part, String field, String message) {
     Object value = part.value(field);
     boolean empty =
         value == null

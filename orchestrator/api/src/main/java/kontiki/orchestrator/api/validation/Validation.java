@@ -19,7 +19,7 @@ public final class Validation {
     /**
      * @param old the existing object, or null on create
      */
-    void check(FieldValidator object, @Nullable JsonObject old);
+    void check(ValidatedObjectView object, @Nullable JsonObject old);
   }
 
   private static final Map<String, KindRules> RULES =
@@ -57,11 +57,11 @@ public final class Validation {
           Map.entry("storage/v1.CSIDriver", StorageClassValidation::driver),
           Map.entry("storage/v1.VolumeAttachment", StorageClassValidation::attachment),
           Map.entry("storage/v1.VolumeAttributesClass", StorageClassValidation::attributesClass),
-          Map.entry("rbac/v1.Role", AccessValidation::role),
-          Map.entry("rbac/v1.ClusterRole", AccessValidation::clusterRole),
-          Map.entry("rbac/v1.RoleBinding", AccessValidation::roleBinding),
-          Map.entry("rbac/v1.ClusterRoleBinding", AccessValidation::clusterRoleBinding),
-          Map.entry("certificates/v1.CertificateSigningRequest", AccessValidation::certificate),
+          Map.entry("rbac/v1.Role", RbacAndCsrValidation::role),
+          Map.entry("rbac/v1.ClusterRole", RbacAndCsrValidation::clusterRole),
+          Map.entry("rbac/v1.RoleBinding", RbacAndCsrValidation::roleBinding),
+          Map.entry("rbac/v1.ClusterRoleBinding", RbacAndCsrValidation::clusterRoleBinding),
+          Map.entry("certificates/v1.CertificateSigningRequest", RbacAndCsrValidation::certificate),
           Map.entry("scheduling/v1.PriorityClass", NodeValidation::priorityClass),
           Map.entry("coordination/v1.Lease", NodeValidation::lease),
           Map.entry("node/v1.RuntimeClass", NodeValidation::runtimeClass),
@@ -141,12 +141,12 @@ public final class Validation {
 
   private static List<FieldError> errors(
       KindRules rules, JsonObject object, @Nullable JsonObject old) {
-    FieldValidator root = FieldValidator.root(object);
+    ValidatedObjectView root = ValidatedObjectView.root(object);
     rules.check(root, old);
     if (old != null
         && root.errors().stream().anyMatch(error -> error.type() == FieldError.Type.TOO_LONG)) {
       // A stored object that already exceeds a size limit must stay updatable.
-      FieldValidator stored = FieldValidator.root(old);
+      ValidatedObjectView stored = ValidatedObjectView.root(old);
       rules.check(stored, old);
       root.errors()
           .removeIf(

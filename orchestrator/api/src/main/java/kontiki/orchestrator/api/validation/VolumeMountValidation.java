@@ -13,9 +13,9 @@ final class VolumeMountValidation {
 
   private VolumeMountValidation() {}
 
-  static void check(FieldValidator container, Map<String, FieldValidator> volumes) {
-    List<FieldValidator> mounts = container.children("volumeMounts");
-    List<FieldValidator> devices = container.children("volumeDevices");
+  static void check(ValidatedObjectView container, Map<String, ValidatedObjectView> volumes) {
+    List<ValidatedObjectView> mounts = container.children("volumeMounts");
+    List<ValidatedObjectView> devices = container.children("volumeDevices");
     if (!mounts.isEmpty()) {
       mounts(container, mounts, pathsByName(devices, "devicePath"), volumes);
     }
@@ -24,19 +24,19 @@ final class VolumeMountValidation {
     }
   }
 
-  private static Map<String, String> pathsByName(List<FieldValidator> items, String path) {
+  private static Map<String, String> pathsByName(List<ValidatedObjectView> items, String path) {
     Map<String, String> pathsByName = new HashMap<>();
     items.forEach(item -> pathsByName.put(item.string("name"), item.string(path)));
     return pathsByName;
   }
 
   private static void mounts(
-      FieldValidator container,
-      List<FieldValidator> mounts,
+      ValidatedObjectView container,
+      List<ValidatedObjectView> mounts,
       Map<String, String> devices,
-      Map<String, FieldValidator> volumes) {
+      Map<String, ValidatedObjectView> volumes) {
     Set<String> paths = new HashSet<>();
-    for (FieldValidator mount : mounts) {
+    for (ValidatedObjectView mount : mounts) {
       String name = mount.string("name");
       String path = mount.string("mountPath");
       mount.requireNonEmpty("name");
@@ -59,7 +59,7 @@ final class VolumeMountValidation {
   }
 
   /** Kubernetes omits the mount's index from these field paths. */
-  private static void subPaths(FieldValidator container, FieldValidator mount) {
+  private static void subPaths(ValidatedObjectView container, ValidatedObjectView mount) {
     String subPath = mount.string("subPath");
     String subPathExpr = mount.string("subPathExpr");
     VolumeValidation.localPath(container, "volumeMounts.subPath", subPath);
@@ -69,7 +69,7 @@ final class VolumeMountValidation {
     VolumeValidation.localPath(container, "volumeMounts.subPathExpr", subPathExpr);
   }
 
-  private static void propagation(FieldValidator container, FieldValidator mount) {
+  private static void propagation(ValidatedObjectView container, ValidatedObjectView mount) {
     String propagation = mount.string("mountPropagation");
     if (mount.has("mountPropagation")) {
       if (!PROPAGATIONS.contains(propagation)) {
@@ -105,19 +105,19 @@ final class VolumeMountValidation {
   }
 
   private static void devices(
-      List<FieldValidator> devices,
+      List<ValidatedObjectView> devices,
       Map<String, String> mounts,
-      Map<String, FieldValidator> volumes) {
+      Map<String, ValidatedObjectView> volumes) {
     Set<String> names = new HashSet<>();
     Set<String> paths = new HashSet<>();
-    for (FieldValidator device : devices) {
+    for (ValidatedObjectView device : devices) {
       String name = device.string("name");
       String path = device.string("devicePath");
       device.requireNonEmpty("name");
       if (!name.isEmpty() && !names.add(name)) {
         device.invalid("name", name, "must be unique");
       }
-      FieldValidator volume = volumes.get(name);
+      ValidatedObjectView volume = volumes.get(name);
       if (volume == null) {
         device.notFound("name", name);
       } else if (!volume.has("persistentVolumeClaim") && !volume.has("ephemeral")) {

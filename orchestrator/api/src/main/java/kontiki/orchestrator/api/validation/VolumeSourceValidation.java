@@ -26,7 +26,7 @@ final class VolumeSourceValidation {
   private static final Map<String, String> ERROR_PATH_NAMES =
       Map.of("gcePersistentDisk", "persistentDisk");
 
-  private static final Map<String, Consumer<FieldValidator>> RULES =
+  private static final Map<String, Consumer<ValidatedObjectView>> RULES =
       Map.ofEntries(
           Map.entry("hostPath", VolumeSourceValidation::hostPath),
           Map.entry("gcePersistentDisk", source -> disk(source, "pdName")),
@@ -58,14 +58,16 @@ final class VolumeSourceValidation {
    * @param extraRules rules for the sources that are specific to pod volumes or to PVs
    */
   static void check(
-      FieldValidator volume, List<String> kinds, Map<String, Consumer<FieldValidator>> extraRules) {
+      ValidatedObjectView volume,
+      List<String> kinds,
+      Map<String, Consumer<ValidatedObjectView>> extraRules) {
     boolean found = false;
     for (String kind : kinds) {
       if (volume.has(kind) && found) {
         volume.forbidden(kind, MULTIPLE_TYPES_MESSAGE);
       } else if (volume.has(kind)) {
         found = true;
-        FieldValidator source = volume.child(kind, ERROR_PATH_NAMES.getOrDefault(kind, kind));
+        ValidatedObjectView source = volume.child(kind, ERROR_PATH_NAMES.getOrDefault(kind, kind));
         extraRules.getOrDefault(kind, RULES.getOrDefault(kind, any -> {})).accept(source);
       }
     }
@@ -74,12 +76,12 @@ final class VolumeSourceValidation {
     }
   }
 
-  static Consumer<FieldValidator> requireFields(String... names) {
+  static Consumer<ValidatedObjectView> requireFields(String... names) {
     List<String> required = Arrays.asList(names);
     return source -> required.forEach(source::requireNonEmpty);
   }
 
-  private static void hostPath(FieldValidator source) {
+  private static void hostPath(ValidatedObjectView source) {
     if (source.requireNonEmpty("path")) {
       VolumeValidation.noBackstep(source, "path");
       source.oneOf(
@@ -96,7 +98,7 @@ final class VolumeSourceValidation {
     }
   }
 
-  private static void disk(FieldValidator source, String name) {
+  private static void disk(ValidatedObjectView source, String name) {
     source.requireNonEmpty(name);
     long partition = source.number("partition", 0);
     if (partition < 0 || partition > 255) {
@@ -104,7 +106,7 @@ final class VolumeSourceValidation {
     }
   }
 
-  private static void nfs(FieldValidator source) {
+  private static void nfs(ValidatedObjectView source) {
     source.requireNonEmpty("server");
     source.requireNonEmpty("path");
     if (!source.string("path").startsWith("/")) {
@@ -112,7 +114,7 @@ final class VolumeSourceValidation {
     }
   }
 
-  private static void iscsi(FieldValidator source) {
+  private static void iscsi(ValidatedObjectView source) {
     source.requireNonEmpty("targetPortal");
     if (source.requireNonEmpty("iqn")) {
       initiator(source, "iqn", source.string("iqn"));
@@ -127,7 +129,7 @@ final class VolumeSourceValidation {
     }
   }
 
-  private static void initiator(FieldValidator source, String field, String name) {
+  private static void initiator(ValidatedObjectView source, String field, String name) {
     boolean known = name.startsWith("iqn") || name.startsWith("eui") || name.startsWith("naa");
     if (!known) {
       source.invalid(field, name, "must be valid format starting with iqn, eui, or naa");
@@ -138,7 +140,7 @@ final class VolumeSourceValidation {
     }
   }
 
-  private static void flocker(FieldValidator source) {
+  private static void flocker(ValidatedObjectView source) {
     String name = source.string("datasetName");
     boolean hasId = !source.string("datasetUUID").isEmpty();
     if (name.isEmpty() && !hasId) {
@@ -152,24 +154,24 @@ final class VolumeSourceValidation {
     }
   }
 
-  private static void monitors(FieldValidator source) {
+  private static void monitors(ValidatedObjectView source) {
     if (source.strings("monitors").isEmpty()) {
       source.required("monitors", "");
     }
   }
 
-  private static void rbd(FieldValidator source) {
+  private static void rbd(ValidatedObjectView source) {
     monitors(source);
     source.requireNonEmpty("image");
   }
 
-  private static void secret(FieldValidator source) {
+  private static void secret(ValidatedObjectView source) {
     if (source.has("secretRef")) {
       source.child("secretRef").requireNonEmpty("name");
     }
   }
 
-  private static void quobyte(FieldValidator source) {
+  private static void quobyte(ValidatedObjectView source) {
     String registry = source.string("registry");
     if (registry.isEmpty()) {
       source.required("registry", INVALID_REGISTRY_MESSAGE);
@@ -185,7 +187,7 @@ final class VolumeSourceValidation {
     source.requireNonEmpty("volume");
   }
 
-  private static void fibreChannel(FieldValidator source) {
+  private static void fibreChannel(ValidatedObjectView source) {
     boolean names = !source.strings("targetWWNs").isEmpty();
     boolean ids = !source.strings("wwids").isEmpty();
     if (!names && !ids) {
@@ -203,7 +205,7 @@ final class VolumeSourceValidation {
     }
   }
 
-  private static void flexVolume(FieldValidator source) {
+  private static void flexVolume(ValidatedObjectView source) {
     source.requireNonEmpty("driver");
     JsonObject options = source.child("options").fields();
     for (String key : options.keys()) {
@@ -215,7 +217,7 @@ final class VolumeSourceValidation {
     }
   }
 
-  private static void azureDisk(FieldValidator source) {
+  private static void azureDisk(ValidatedObjectView source) {
     source.requireNonEmpty("diskName");
     source.requireNonEmpty("diskURI");
     source.oneOf("cachingMode", List.of("None", "ReadOnly", "ReadWrite"));
@@ -233,14 +235,14 @@ final class VolumeSourceValidation {
     }
   }
 
-  private static void storageOs(FieldValidator source) {
+  private static void storageOs(ValidatedObjectView source) {
     source.requireFormat("volumeName", Names::dnsLabel);
     source.checkFormat("volumeNamespace", Names::dnsLabel);
     secret(source);
   }
 
   /** Validates a CSI driver name. */
-  static void driver(FieldValidator source, String name) {
+  static void driver(ValidatedObjectView source, String name) {
     String driver = source.string(name);
     if (driver.isEmpty()) {
       source.required(name, "");

@@ -48,7 +48,7 @@ final class VolumeValidation {
           "ephemeral",
           "image");
 
-  private static final Map<String, Consumer<FieldValidator>> RULES =
+  private static final Map<String, Consumer<ValidatedObjectView>> RULES =
       Map.ofEntries(
           Map.entry("emptyDir", VolumeValidation::emptyDir),
           Map.entry("gitRepo", VolumeValidation::gitRepo),
@@ -68,19 +68,19 @@ final class VolumeValidation {
    *
    * @param podName empty for a pod template
    */
-  static Map<String, FieldValidator> check(FieldValidator spec, String podName) {
-    List<FieldValidator> volumes = spec.children("volumes");
+  static Map<String, ValidatedObjectView> check(ValidatedObjectView spec, String podName) {
+    List<ValidatedObjectView> volumes = spec.children("volumes");
     if (volumes.isEmpty()) {
       return Map.of();
     }
-    Map<String, FieldValidator> validVolumes = new HashMap<>();
+    Map<String, ValidatedObjectView> validVolumes = new HashMap<>();
     Set<String> claims = new HashSet<>();
-    for (FieldValidator volume : volumes) {
+    for (ValidatedObjectView volume : volumes) {
       if (!podName.isEmpty() && volume.has("ephemeral")) {
         claims.add(podName + "-" + volume.string("name"));
       }
     }
-    for (FieldValidator volume : volumes) {
+    for (ValidatedObjectView volume : volumes) {
       int before = volume.errors().size();
       VolumeSourceValidation.check(volume, SOURCE_TYPES, RULES);
       String name = volume.string("name");
@@ -102,33 +102,33 @@ final class VolumeValidation {
     return validVolumes;
   }
 
-  private static void emptyDir(FieldValidator source) {
+  private static void emptyDir(ValidatedObjectView source) {
     String limit = source.string("sizeLimit");
     if (!limit.isEmpty() && Quantity.parse(limit).signum() < 0) {
       source.forbidden("sizeLimit", "SizeLimit field must be a valid resource quantity");
     }
   }
 
-  private static void gitRepo(FieldValidator source) {
+  private static void gitRepo(ValidatedObjectView source) {
     source.requireNonEmpty("repository");
     localPath(source, "directory", source.string("directory"));
   }
 
-  private static void files(FieldValidator source, String name) {
+  private static void files(ValidatedObjectView source, String name) {
     source.requireNonEmpty(name);
     mode(source, "defaultMode");
     source.children("items").forEach(VolumeValidation::keyToPath);
   }
 
   /** Validates a mapping from a ConfigMap or Secret key to a file. */
-  static void keyToPath(FieldValidator item) {
+  static void keyToPath(ValidatedObjectView item) {
     item.requireNonEmpty("key");
     item.requireNonEmpty("path");
     localNonReservedPath(item, "path", item.string("path"));
     mode(item, "mode");
   }
 
-  private static void downwardApi(FieldValidator source) {
+  private static void downwardApi(ValidatedObjectView source) {
     mode(source, "defaultMode");
     source.children("items").forEach(item -> downwardApiFile(source, item));
   }
@@ -137,8 +137,8 @@ final class VolumeValidation {
    * Validates a downward API file. Kubernetes reports its errors at the path of the source, not of
    * the item.
    */
-  static void downwardApiFile(FieldValidator source, FieldValidator item) {
-    FieldValidator file = source.withFields(item.fields());
+  static void downwardApiFile(ValidatedObjectView source, ValidatedObjectView item) {
+    ValidatedObjectView file = source.withFields(item.fields());
     file.requireNonEmpty("path");
     localNonReservedPath(file, "path", file.string("path"));
     if (file.has("fieldRef")) {
@@ -155,14 +155,14 @@ final class VolumeValidation {
     mode(file, "mode");
   }
 
-  private static void driver(FieldValidator source) {
+  private static void driver(ValidatedObjectView source) {
     VolumeSourceValidation.driver(source, "driver");
     if (source.has("nodePublishSecretRef")) {
       source.child("nodePublishSecretRef").requireFormat("name", Names::dnsSubdomain);
     }
   }
 
-  private static void ephemeral(FieldValidator source) {
+  private static void ephemeral(ValidatedObjectView source) {
     if (source.has("volumeClaimTemplate")) {
       PersistentVolumeValidation.claimSpec(source.child("volumeClaimTemplate").child("spec"));
     } else {
@@ -170,11 +170,11 @@ final class VolumeValidation {
     }
   }
 
-  private static void image(FieldValidator source) {
+  private static void image(ValidatedObjectView source) {
     source.requireOneOf("pullPolicy", List.of("Always", "IfNotPresent", "Never"));
   }
 
-  static void mode(FieldValidator part, String name) {
+  static void mode(ValidatedObjectView part, String name) {
     Long mode = part.number(name);
     if (mode != null && (mode < 0 || mode > MODE_MAX)) {
       part.invalid(name, mode, "must be a number between 0 and 0777 (octal), both inclusive");
@@ -182,7 +182,7 @@ final class VolumeValidation {
   }
 
   /** Checks that a path is relative and has no ".." element. */
-  static void localPath(FieldValidator part, String name, String path) {
+  static void localPath(ValidatedObjectView part, String name, String path) {
     if (path.startsWith("/")) {
       part.invalid(name, path, "must be a relative path");
     }
@@ -195,14 +195,14 @@ final class VolumeValidation {
    * Validates a local path and rejects the ".." prefix, which is reserved for the kubelet's own
    * files.
    */
-  static void localNonReservedPath(FieldValidator part, String name, String path) {
+  static void localNonReservedPath(ValidatedObjectView part, String name, String path) {
     localPath(part, name, path);
     if (path.startsWith("..") && !path.startsWith("../")) {
       part.invalid(name, path, "must not start with '..'");
     }
   }
 
-  static void noBackstep(FieldValidator part, String name) {
+  static void noBackstep(ValidatedObjectView part, String name) {
     if (hasBackstep(part.string(name))) {
       part.invalid(name, part.string(name), "must not contain '..'");
     }

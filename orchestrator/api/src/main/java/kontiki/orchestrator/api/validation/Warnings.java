@@ -27,7 +27,7 @@ public final class Warnings {
 
   private static final int PARALLELISM_SOFT_LIMIT = 10_000;
 
-  private static final Map<String, BiConsumer<FieldValidator, List<String>>> KINDS =
+  private static final Map<String, BiConsumer<ValidatedObjectView, List<String>>> KINDS =
       Map.ofEntries(
           Map.entry("core/v1.Pod", PodWarnings::add),
           Map.entry("core/v1.PodTemplate", (all, to) -> PodWarnings.add(all.child("template"), to)),
@@ -63,12 +63,12 @@ public final class Warnings {
    */
   public static List<String> of(StructType type, JsonObject object, @Nullable JsonObject old) {
     String kind = type.home() + "." + type.name();
-    BiConsumer<FieldValidator, List<String>> warnings = KINDS.get(kind);
+    BiConsumer<ValidatedObjectView, List<String>> warnings = KINDS.get(kind);
     boolean changed = old == null || !Objects.equals(object.get("spec"), old.get("spec"));
     if (!changed || warnings == null) {
       return List.of();
     }
-    FieldValidator root = FieldValidator.root(object);
+    ValidatedObjectView root = ValidatedObjectView.root(object);
     List<String> found = new ArrayList<>();
     if (old == null) {
       warnOnCreate(root, kind, found);
@@ -77,8 +77,8 @@ public final class Warnings {
     return found;
   }
 
-  private static void warnOnCreate(FieldValidator root, String kind, List<String> found) {
-    FieldValidator metadata = root.child("metadata");
+  private static void warnOnCreate(ValidatedObjectView root, String kind, List<String> found) {
+    ValidatedObjectView metadata = root.child("metadata");
     String use = NAME_USAGE.get(kind);
     List<String> errors = use == null ? List.of() : Names.dnsLabel(metadata.string("name"));
     if (!errors.isEmpty()) {
@@ -98,13 +98,13 @@ public final class Warnings {
     }
   }
 
-  private static void workload(FieldValidator object, List<String> found) {
+  private static void workload(ValidatedObjectView object, List<String> found) {
     PodWarnings.add(object.child("spec").child("template"), found);
   }
 
-  private static void statefulSet(FieldValidator set, List<String> found) {
+  private static void statefulSet(ValidatedObjectView set, List<String> found) {
     workload(set, found);
-    FieldValidator spec = set.child("spec");
+    ValidatedObjectView spec = set.child("spec");
     spec.children("volumeClaimTemplates").forEach(claim -> claimSpec(claim.child("spec"), found));
     if (spec.number("revisionHistoryLimit", 0) < 0) {
       found.add(
@@ -113,8 +113,8 @@ public final class Warnings {
     }
   }
 
-  private static void job(FieldValidator job, List<String> found) {
-    FieldValidator spec = job.child("spec");
+  private static void job(ValidatedObjectView job, List<String> found) {
+    ValidatedObjectView spec = job.child("spec");
     if (spec.string("completionMode").equals("Indexed")
         && spec.number("completions", 0) > COMPLETIONS_SOFT_LIMIT
         && spec.number("parallelism", 0) > PARALLELISM_SOFT_LIMIT) {
@@ -127,8 +127,8 @@ public final class Warnings {
     workload(job, found);
   }
 
-  private static void service(FieldValidator service, List<String> found) {
-    FieldValidator spec = service.child("spec");
+  private static void service(ValidatedObjectView service, List<String> found) {
+    ValidatedObjectView spec = service.child("spec");
     if (service.child("metadata").child("annotations").has(TOPOLOGY_HINTS_ANNOTATION)) {
       found.add(
           "annotation "
@@ -158,10 +158,10 @@ public final class Warnings {
     }
   }
 
-  private static void ingress(FieldValidator ingress, List<String> found) {
-    List<FieldValidator> backends =
+  private static void ingress(ValidatedObjectView ingress, List<String> found) {
+    List<ValidatedObjectView> backends =
         new ArrayList<>(List.of(ingress.child("spec").child("defaultBackend")));
-    for (FieldValidator rule : ingress.child("spec").children("rules")) {
+    for (ValidatedObjectView rule : ingress.child("spec").children("rules")) {
       rule.child("http").children("paths").forEach(path -> backends.add(path.child("backend")));
     }
     backends.stream()
@@ -172,7 +172,7 @@ public final class Warnings {
                 backend.path("resource") + ": Kontiki's gateway serves only Service backends"));
   }
 
-  private static void storageClass(FieldValidator object, List<String> found) {
+  private static void storageClass(ValidatedObjectView object, List<String> found) {
     if (object.child("metadata").child("annotations").has(STORAGE_CLASS_ANNOTATION)) {
       found.add(
           "metadata.annotations["
@@ -181,7 +181,7 @@ public final class Warnings {
     }
   }
 
-  private static void volume(FieldValidator volume, List<String> found) {
+  private static void volume(ValidatedObjectView volume, List<String> found) {
     storageClass(volume, found);
     if (volume.child("spec").string("persistentVolumeReclaimPolicy").equals("Recycle")) {
       found.add(
@@ -190,18 +190,18 @@ public final class Warnings {
     }
   }
 
-  private static void claim(FieldValidator claim, List<String> found) {
+  private static void claim(ValidatedObjectView claim, List<String> found) {
     storageClass(claim, found);
     claimSpec(claim.child("spec"), found);
   }
 
-  static void claimSpec(FieldValidator spec, List<String> found) {
+  static void claimSpec(ValidatedObjectView spec, List<String> found) {
     warnFractionalBytes(spec.child("resources").child("requests"), "storage", found);
     warnFractionalBytes(spec.child("resources").child("limits"), "storage", found);
   }
 
   /** Warns about a byte quantity that is not an integer. */
-  static void warnFractionalBytes(FieldValidator amounts, String name, List<String> found) {
+  static void warnFractionalBytes(ValidatedObjectView amounts, String name, List<String> found) {
     String amount = amounts.string(name);
     if (amount.endsWith("m") && Quantity.parse(amount).milli() % 1_000 != 0) {
       found.add(

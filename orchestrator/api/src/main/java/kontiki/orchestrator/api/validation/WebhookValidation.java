@@ -14,13 +14,13 @@ final class WebhookValidation {
 
   private WebhookValidation() {}
 
-  static void webhooks(FieldValidator configuration, @Nullable JsonObject old) {
-    List<FieldValidator> webhooks = configuration.children("webhooks");
+  static void webhooks(ValidatedObjectView configuration, @Nullable JsonObject old) {
+    List<ValidatedObjectView> webhooks = configuration.children("webhooks");
     webhooks.forEach(WebhookValidation::webhook);
-    FieldValidator.checkUnique(webhooks, "name");
+    ValidatedObjectView.checkUnique(webhooks, "name");
   }
 
-  private static void webhook(FieldValidator webhook) {
+  private static void webhook(ValidatedObjectView webhook) {
     String name = webhook.string("name");
     if (webhook.requireNonEmpty("name") && name.split("\\.", -1).length < 3) {
       webhook.invalid(
@@ -54,7 +54,7 @@ final class WebhookValidation {
   }
 
   /** Validates a rule that selects the requests for a webhook or an admission policy. */
-  static void rule(FieldValidator rule) {
+  static void rule(ValidatedObjectView rule) {
     for (String name : List.of("operations", "apiGroups", "apiVersions", "resources")) {
       List<String> values = rule.strings(name);
       if (values.isEmpty()) {
@@ -77,7 +77,7 @@ final class WebhookValidation {
     rule.oneOf("scope", List.of("*", "Cluster", "Namespaced"));
   }
 
-  private static void reviewVersions(FieldValidator owner, String name) {
+  private static void reviewVersions(ValidatedObjectView owner, String name) {
     List<String> versions = owner.strings(name);
     if (versions.isEmpty()) {
       owner.required(name, "must specify one of v1, v1beta1");
@@ -86,7 +86,7 @@ final class WebhookValidation {
     }
   }
 
-  private static void clientConfig(FieldValidator client) {
+  private static void clientConfig(ValidatedObjectView client) {
     if (client.has("url") == client.has("service")) {
       client.required("", "exactly one of url or service is required");
     } else if (client.has("service")) {
@@ -96,7 +96,7 @@ final class WebhookValidation {
     }
   }
 
-  private static void url(FieldValidator client, String url) {
+  private static void url(ValidatedObjectView client, String url) {
     URI parsed;
     try {
       parsed = URI.create(url);
@@ -123,8 +123,8 @@ final class WebhookValidation {
   }
 
   /** Validates an APIService, which may be local or served by an extension API server. */
-  static void apiService(FieldValidator api, @Nullable JsonObject old) {
-    FieldValidator spec = api.child("spec");
+  static void apiService(ValidatedObjectView api, @Nullable JsonObject old) {
+    ValidatedObjectView spec = api.child("spec");
     String expected = spec.string("version") + "." + spec.string("group");
     String name = api.child("metadata").string("name");
     if (!name.equals(expected)) {
@@ -149,7 +149,7 @@ final class WebhookValidation {
   }
 
   /** Validates a Service reference. */
-  private static void service(FieldValidator service) {
+  private static void service(ValidatedObjectView service) {
     for (String name : List.of("name", "namespace")) {
       if (service.string(name).isEmpty()) {
         service.required(name, "service " + name + " is required");
@@ -166,9 +166,9 @@ final class WebhookValidation {
   }
 
   /** Validates the conversion settings of a CRD. */
-  static void conversion(FieldValidator conversion) {
+  static void conversion(ValidatedObjectView conversion) {
     conversion.oneOf("strategy", List.of("None", "Webhook"));
-    FieldValidator webhook = conversion.child("webhook");
+    ValidatedObjectView webhook = conversion.child("webhook");
     if (!conversion.string("strategy").equals("Webhook")) {
       if (conversion.has("webhook")) {
         conversion.forbidden("webhook", "should not be set when strategy is not set to Webhook");

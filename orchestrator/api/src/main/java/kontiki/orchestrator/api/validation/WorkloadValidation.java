@@ -26,8 +26,8 @@ final class WorkloadValidation {
 
   private WorkloadValidation() {}
 
-  static void replicationController(FieldValidator object, @Nullable JsonObject old) {
-    FieldValidator spec = object.child("spec");
+  static void replicationController(ValidatedObjectView object, @Nullable JsonObject old) {
+    ValidatedObjectView spec = object.child("spec");
     spec.notNegative("minReadySeconds");
     JsonObject selector = spec.child("selector").fields();
     if (selector.isEmpty()) {
@@ -45,8 +45,8 @@ final class WorkloadValidation {
     PodValidation.checkLongRunningTemplate(spec.child("template"), "ReplicationController");
   }
 
-  static void replicaSet(FieldValidator object, @Nullable JsonObject old) {
-    FieldValidator spec = object.child("spec");
+  static void replicaSet(ValidatedObjectView object, @Nullable JsonObject old) {
+    ValidatedObjectView spec = object.child("spec");
     spec.notNegative("replicas", "minReadySeconds");
     if (selector(spec, "deployment", "invalid label selector")) {
       PodValidation.template(spec.child("template"));
@@ -55,15 +55,15 @@ final class WorkloadValidation {
     checkSelectorImmutable(spec, old);
   }
 
-  static void deployment(FieldValidator object, @Nullable JsonObject old) {
-    FieldValidator spec = object.child("spec");
+  static void deployment(ValidatedObjectView object, @Nullable JsonObject old) {
+    ValidatedObjectView spec = object.child("spec");
     spec.notNegative("replicas");
     if (selector(spec, "deployment", "invalid label selector")) {
       PodValidation.template(spec.child("template"));
       PodValidation.checkLongRunningTemplate(spec.child("template"), "ReplicaSet");
     }
-    FieldValidator strategy = spec.child("strategy");
-    FieldValidator rolling = strategy.child("rollingUpdate");
+    ValidatedObjectView strategy = spec.child("strategy");
+    ValidatedObjectView rolling = strategy.child("rollingUpdate");
     switch (strategy.string("type")) {
       case "Recreate" -> {
         if (strategy.has("rollingUpdate")) {
@@ -94,8 +94,8 @@ final class WorkloadValidation {
     checkSelectorImmutable(spec, old);
   }
 
-  static void daemonSet(FieldValidator object, @Nullable JsonObject old) {
-    FieldValidator spec = object.child("spec");
+  static void daemonSet(ValidatedObjectView object, @Nullable JsonObject old) {
+    ValidatedObjectView spec = object.child("spec");
     LabelValidation.selector(spec, "selector");
     LabelSelector selector = parseSelector(spec);
     if (selector != null) {
@@ -107,7 +107,7 @@ final class WorkloadValidation {
     PodValidation.template(spec.child("template"));
     PodValidation.checkLongRunningTemplate(spec.child("template"), "DaemonSet");
     spec.notNegative("minReadySeconds");
-    FieldValidator strategy = spec.child("updateStrategy");
+    ValidatedObjectView strategy = spec.child("updateStrategy");
     switch (strategy.string("type")) {
       case "OnDelete" -> {
         // OnDelete has no parameters.
@@ -121,12 +121,12 @@ final class WorkloadValidation {
     checkSelectorImmutable(spec, old);
   }
 
-  private static void daemonSetRollingUpdate(FieldValidator strategy) {
+  private static void daemonSetRollingUpdate(ValidatedObjectView strategy) {
     if (!strategy.has("rollingUpdate")) {
       strategy.required("rollingUpdate", "");
       return;
     }
-    FieldValidator rolling = strategy.child("rollingUpdate");
+    ValidatedObjectView rolling = strategy.child("rollingUpdate");
     for (String name : List.of("maxUnavailable", "maxSurge")) {
       checkIntOrPercent(rolling, name);
     }
@@ -143,8 +143,8 @@ final class WorkloadValidation {
     }
   }
 
-  static void statefulSet(FieldValidator object, @Nullable JsonObject old) {
-    FieldValidator spec = object.child("spec");
+  static void statefulSet(ValidatedObjectView object, @Nullable JsonObject old) {
+    ValidatedObjectView spec = object.child("spec");
     String order = spec.string("podManagementPolicy");
     if (order.isEmpty()) {
       spec.required("podManagementPolicy", "");
@@ -152,13 +152,13 @@ final class WorkloadValidation {
       spec.invalid("podManagementPolicy", order, "must be 'OrderedReady' or 'Parallel'");
     }
     statefulStrategy(spec);
-    FieldValidator retention = spec.child("persistentVolumeClaimRetentionPolicy");
+    ValidatedObjectView retention = spec.child("persistentVolumeClaimRetentionPolicy");
     retention.oneOf("whenDeleted", List.of("Retain", "Delete"));
     retention.oneOf("whenScaled", List.of("Retain", "Delete"));
     spec.notNegative("replicas", "minReadySeconds");
     spec.child("ordinals").notNegative("start");
     if (selector(spec, "statefulset", "")) {
-      FieldValidator template = spec.child("template");
+      ValidatedObjectView template = spec.child("template");
       PodValidation.template(template.withFields(withClaims(template.fields(), spec)));
     }
     PodValidation.checkLongRunningTemplate(spec.child("template"), "StatefulSet");
@@ -176,14 +176,14 @@ final class WorkloadValidation {
    * Returns the pod template with a volume added for each volume claim template, as in the actual
    * pods.
    */
-  private static JsonObject withClaims(JsonObject template, FieldValidator spec) {
-    List<FieldValidator> claims = spec.children("volumeClaimTemplates");
+  private static JsonObject withClaims(JsonObject template, ValidatedObjectView spec) {
+    List<ValidatedObjectView> claims = spec.children("volumeClaimTemplates");
     if (claims.isEmpty()) {
       return template;
     }
     JsonObject pod = template.deepCopy();
     JsonArray volumes = pod.ensureObject("spec").ensureList("volumes");
-    for (FieldValidator claim : claims) {
+    for (ValidatedObjectView claim : claims) {
       String name = claim.child("metadata").string("name");
       volumes.removeIf(
           each -> each instanceof JsonObject volume && volume.string("name", "").equals(name));
@@ -193,9 +193,9 @@ final class WorkloadValidation {
     return pod;
   }
 
-  private static void statefulStrategy(FieldValidator spec) {
-    FieldValidator strategy = spec.child("updateStrategy");
-    FieldValidator rolling = strategy.child("rollingUpdate");
+  private static void statefulStrategy(ValidatedObjectView spec) {
+    ValidatedObjectView strategy = spec.child("updateStrategy");
+    ValidatedObjectView rolling = strategy.child("rollingUpdate");
     switch (strategy.string("type")) {
       case "" -> spec.required("updateStrategy", "");
       case "OnDelete" -> {
@@ -235,7 +235,7 @@ final class WorkloadValidation {
   }
 
   /** Validates the selector and returns whether it can be parsed. */
-  private static boolean selector(FieldValidator spec, String kind, String parseErrorDetail) {
+  private static boolean selector(ValidatedObjectView spec, String kind, String parseErrorDetail) {
     JsonObject tree = spec.fields().object("selector");
     if (tree == null) {
       spec.required("selector", "");
@@ -260,7 +260,7 @@ final class WorkloadValidation {
    * Returns the parsed selector, one that matches nothing if it is absent, or null if it is
    * invalid.
    */
-  private static @Nullable LabelSelector parseSelector(FieldValidator spec) {
+  private static @Nullable LabelSelector parseSelector(ValidatedObjectView spec) {
     JsonObject tree = spec.fields().object("selector");
     try {
       return tree == null ? LabelSelector.NOTHING : LabelSelector.of(tree);
@@ -269,7 +269,7 @@ final class WorkloadValidation {
     }
   }
 
-  static void checkSelectorMatchesTemplate(FieldValidator spec, LabelSelector selector) {
+  static void checkSelectorMatchesTemplate(ValidatedObjectView spec, LabelSelector selector) {
     JsonObject labels = spec.child("template").child("metadata").fields().object("labels");
     if (!selector.matches(labels)) {
       spec.invalid(
@@ -277,14 +277,14 @@ final class WorkloadValidation {
     }
   }
 
-  private static void checkSelectorImmutable(FieldValidator spec, @Nullable JsonObject old) {
+  private static void checkSelectorImmutable(ValidatedObjectView spec, @Nullable JsonObject old) {
     if (old != null) {
       spec.checkImmutable("selector", Validation.objectOrEmpty(old, "spec"));
     }
   }
 
   /** Checks that a field is a non-negative integer or percentage. */
-  static void checkIntOrPercent(FieldValidator part, String name) {
+  static void checkIntOrPercent(ValidatedObjectView part, String name) {
     if (part.value(name) instanceof String text) {
       part.addInvalid(name, text, Names.percent(text));
     } else {
@@ -292,12 +292,12 @@ final class WorkloadValidation {
     }
   }
 
-  private static long intOrPercentValue(FieldValidator part, String name) {
+  private static long intOrPercentValue(ValidatedObjectView part, String name) {
     Integer percent = IntOrPercent.percent(part.value(name));
     return percent == null ? part.number(name, 0) : percent;
   }
 
-  static void checkAtMost100Percent(FieldValidator part, String name) {
+  static void checkAtMost100Percent(ValidatedObjectView part, String name) {
     Integer percent = IntOrPercent.percent(part.value(name));
     if (percent != null && percent > 100) {
       part.invalid(name, part.value(name), "must not be greater than 100%");

@@ -72,7 +72,8 @@ public final class Yaml {
    */
   public static List<@Nullable Object> parseManifests(byte[] text, JsonLimits limits) {
     return parseAll(
-        JsonStreamSplitter.asDocuments(decode(text)).getBytes(StandardCharsets.UTF_8), limits);
+        ConcatenatedJsonSplitter.asDocuments(decode(text)).getBytes(StandardCharsets.UTF_8),
+        limits);
   }
 
   /** Serializes a tree as one YAML document with sorted keys and a trailing newline. */

@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  * Table layouts for PDBs, HPAs, PriorityClasses, RuntimeClasses, admission configuration and API
  * Priority and Fairness.
  */
-final class PolicyTables {
+final class PolicyPrinterColumns {
   private static final int MAX_DISPLAYED_TARGETS = 2;
 
-  private PolicyTables() {}
+  private PolicyPrinterColumns() {}
 
   static void addTo(Map<String, TableLayout> all) {
     all.put(
         "PodDisruptionBudget.policy",
         TableLayout.of(
-            PolicyTables::budget,
+            PolicyPrinterColumns::budget,
             "Name",
             "Min Available",
             "Max Unavailable",
@@ -28,7 +28,7 @@ final class PolicyTables {
     all.put(
         "HorizontalPodAutoscaler.autoscaling",
         TableLayout.of(
-            PolicyTables::autoscaler,
+            PolicyPrinterColumns::autoscaler,
             "Name",
             "Reference",
             "Targets",
@@ -51,7 +51,7 @@ final class PolicyTables {
     all.put(
         "PriorityClass.scheduling.k8s.io",
         TableLayout.of(
-            PolicyTables::priorityClass,
+            PolicyPrinterColumns::priorityClass,
             "Name",
             "#Value",
             "Global-Default",
@@ -120,7 +120,7 @@ final class PolicyTables {
     all.put(
         "FlowSchema.flowcontrol.apiserver.k8s.io",
         TableLayout.of(
-            PolicyTables::flowSchema,
+            PolicyPrinterColumns::flowSchema,
             "Name",
             "PriorityLevel",
             "#MatchingPrecedence",
@@ -130,7 +130,7 @@ final class PolicyTables {
     all.put(
         "PriorityLevelConfiguration.flowcontrol.apiserver.k8s.io",
         TableLayout.of(
-            PolicyTables::priorityLevel,
+            PolicyPrinterColumns::priorityLevel,
             "Name",
             "Type",
             "NominalConcurrencyShares",

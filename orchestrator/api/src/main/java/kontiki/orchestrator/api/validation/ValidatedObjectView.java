@@ -19,20 +19,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Fields are addressed by key or by a path relative to this object. An empty key refers to the
  * object itself. Not thread-safe; use one root validator per object.
  */
-final class FieldValidator {
+final class ValidatedObjectView {
   static final String IMMUTABLE = "field is immutable";
   static final String NOT_NEGATIVE = "must be greater than or equal to 0";
   private static final JsonObject EMPTY = new JsonObject(0);
 
   private final JsonObject fields;
-  private final @Nullable FieldValidator parent;
+  private final @Nullable ValidatedObjectView parent;
   private final String key;
   private final int index;
   private final List<FieldError> errors;
 
-  private FieldValidator(
+  private ValidatedObjectView(
       JsonObject fields,
-      @Nullable FieldValidator parent,
+      @Nullable ValidatedObjectView parent,
       String key,
       int index,
       List<FieldError> errors) {
@@ -44,8 +44,8 @@ final class FieldValidator {
   }
 
   /** Returns a validator for the top-level object. */
-  static FieldValidator root(JsonObject object) {
-    return new FieldValidator(object, null, "", -1, new ArrayList<>());
+  static ValidatedObjectView root(JsonObject object) {
+    return new ValidatedObjectView(object, null, "", -1, new ArrayList<>());
   }
 
   List<FieldError> errors() {
@@ -112,7 +112,7 @@ final class FieldValidator {
   }
 
   /** Returns a validator for the object under a key, or for an empty object if there is none. */
-  FieldValidator child(String name) {
+  ValidatedObjectView child(String name) {
     return child(name, name);
   }
 
@@ -120,26 +120,26 @@ final class FieldValidator {
    * Returns a validator for the object under a key that Kubernetes names differently in error
    * paths.
    */
-  FieldValidator child(String name, String pathName) {
+  ValidatedObjectView child(String name, String pathName) {
     JsonObject object = fields.object(name);
-    return new FieldValidator(object == null ? EMPTY : object, this, pathName, -1, errors);
+    return new ValidatedObjectView(object == null ? EMPTY : object, this, pathName, -1, errors);
   }
 
   /** Returns a validator with the same path but different fields. */
-  FieldValidator withFields(JsonObject replacement) {
-    return new FieldValidator(replacement, parent, key, index, errors);
+  ValidatedObjectView withFields(JsonObject replacement) {
+    return new ValidatedObjectView(replacement, parent, key, index, errors);
   }
 
   /** Returns a validator for each object in a list. */
-  List<FieldValidator> children(String name) {
+  List<ValidatedObjectView> children(String name) {
     JsonArray list = fields.list(name);
     if (list == null || list.isEmpty()) {
       return List.of();
     }
-    List<FieldValidator> parts = new ArrayList<>(list.size());
+    List<ValidatedObjectView> parts = new ArrayList<>(list.size());
     for (Object item : list) {
       if (item instanceof JsonObject object) {
-        parts.add(new FieldValidator(object, this, name, parts.size(), errors));
+        parts.add(new ValidatedObjectView(object, this, name, parts.size(), errors));
       }
     }
     return parts;
@@ -266,10 +266,10 @@ final class FieldValidator {
   }
 
   /** Checks that no two list items have the same value for a key. */
-  static void checkUnique(List<FieldValidator> items, String name) {
+  static void checkUnique(List<ValidatedObjectView> items, String name) {
     if (items.size() > 1) {
       Set<String> seen = new HashSet<>();
-      for (FieldValidator item : items) {
+      for (ValidatedObjectView item : items) {
         String value = item.string(name);
         if (!value.isEmpty() && !seen.add(value)) {
           item.duplicate(name, value);

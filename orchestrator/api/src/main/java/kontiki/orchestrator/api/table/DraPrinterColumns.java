@@ -6,8 +6,8 @@ import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** Table layouts for ResourceClaims and ResourceSlices. */
-final class DeviceTables {
-  private DeviceTables() {}
+final class DraPrinterColumns {
+  private DraPrinterColumns() {}
 
   static void addTo(Map<String, TableLayout> all) {
     all.put(

@@ -6,22 +6,22 @@ import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
 /** Validates RBAC roles, role bindings and CertificateSigningRequests. Stateless. */
-final class AccessValidation {
+final class RbacAndCsrValidation {
   private static final String RBAC = "rbac.authorization.k8s.io";
 
-  private AccessValidation() {}
+  private RbacAndCsrValidation() {}
 
-  static void role(FieldValidator role, @Nullable JsonObject old) {
+  static void role(ValidatedObjectView role, @Nullable JsonObject old) {
     role.children("rules").forEach(rule -> rule(rule, true));
   }
 
-  static void clusterRole(FieldValidator role, @Nullable JsonObject old) {
+  static void clusterRole(ValidatedObjectView role, @Nullable JsonObject old) {
     role.children("rules").forEach(rule -> rule(rule, false));
     if (!role.has("aggregationRule")) {
       return;
     }
-    FieldValidator aggregation = role.child("aggregationRule");
-    List<FieldValidator> selectors = aggregation.children("clusterRoleSelectors");
+    ValidatedObjectView aggregation = role.child("aggregationRule");
+    List<ValidatedObjectView> selectors = aggregation.children("clusterRoleSelectors");
     if (selectors.isEmpty()) {
       aggregation.required(
           "clusterRoleSelectors",
@@ -30,7 +30,7 @@ final class AccessValidation {
     selectors.forEach(LabelValidation::selector);
   }
 
-  private static void rule(FieldValidator rule, boolean namespaced) {
+  private static void rule(ValidatedObjectView rule, boolean namespaced) {
     if (rule.strings("verbs").isEmpty()) {
       rule.required("verbs", "verbs must contain at least one value");
     }
@@ -57,17 +57,20 @@ final class AccessValidation {
     }
   }
 
-  static void roleBinding(FieldValidator binding, @Nullable JsonObject old) {
+  static void roleBinding(ValidatedObjectView binding, @Nullable JsonObject old) {
     binding(binding, old, List.of("Role", "ClusterRole"), true);
   }
 
-  static void clusterRoleBinding(FieldValidator binding, @Nullable JsonObject old) {
+  static void clusterRoleBinding(ValidatedObjectView binding, @Nullable JsonObject old) {
     binding(binding, old, List.of("ClusterRole"), false);
   }
 
   private static void binding(
-      FieldValidator binding, @Nullable JsonObject old, List<String> kinds, boolean namespaced) {
-    FieldValidator role = binding.child("roleRef");
+      ValidatedObjectView binding,
+      @Nullable JsonObject old,
+      List<String> kinds,
+      boolean namespaced) {
+    ValidatedObjectView role = binding.child("roleRef");
     requireSupportedValue(role, "apiGroup", List.of(RBAC));
     requireSupportedValue(role, "kind", kinds);
     role.requireFormat("name", Names::pathSegment);
@@ -82,13 +85,13 @@ final class AccessValidation {
    * string.
    */
   private static void requireSupportedValue(
-      FieldValidator part, String name, List<String> supported) {
+      ValidatedObjectView part, String name, List<String> supported) {
     if (!supported.contains(part.string(name))) {
       part.unsupported(name, part.string(name), supported);
     }
   }
 
-  private static void subject(FieldValidator subject, boolean namespaced) {
+  private static void subject(ValidatedObjectView subject, boolean namespaced) {
     subject.requireNonEmpty("name");
     switch (subject.string("kind")) {
       case "ServiceAccount" -> {
@@ -103,8 +106,8 @@ final class AccessValidation {
     }
   }
 
-  static void certificate(FieldValidator request, @Nullable JsonObject old) {
-    FieldValidator spec = request.child("spec");
+  static void certificate(ValidatedObjectView request, @Nullable JsonObject old) {
+    ValidatedObjectView spec = request.child("spec");
     if (spec.string("request").isEmpty()) {
       spec.invalid("request", "", "PEM block type must be CERTIFICATE REQUEST");
     }

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  * Table layouts for Services, Endpoints, EndpointSlices, Ingresses, NetworkPolicies, IPAddresses
  * and ServiceCIDRs.
  */
-final class ServiceTables {
+final class ServicePrinterColumns {
   private static final int MAX_DISPLAYED_ENDPOINTS = 3;
 
-  private ServiceTables() {}
+  private ServicePrinterColumns() {}
 
   static void addTo(Map<String, TableLayout> all) {
     all.put(
         "Service",
         TableLayout.of(
-            ServiceTables::service,
+            ServicePrinterColumns::service,
             "Name",
             "Type",
             "Cluster-IP",
@@ -28,18 +28,25 @@ final class ServiceTables {
             "Port(s)",
             "Age",
             "-Selector"));
-    all.put("Endpoints", TableLayout.of(ServiceTables::endpoints, "Name", "Endpoints", "Age"));
+    all.put(
+        "Endpoints", TableLayout.of(ServicePrinterColumns::endpoints, "Name", "Endpoints", "Age"));
     all.put(
         "EndpointSlice.discovery.k8s.io",
         TableLayout.of(
-            ServiceTables::endpointSlice, "Name", "AddressType", "Ports", "Endpoints", "Age"));
+            ServicePrinterColumns::endpointSlice,
+            "Name",
+            "AddressType",
+            "Ports",
+            "Endpoints",
+            "Age"));
     all.put(
         "Ingress.networking.k8s.io",
         TableLayout.of(
-            ServiceTables::ingress, "Name", "Class", "Hosts", "Address", "Ports", "Age"));
+            ServicePrinterColumns::ingress, "Name", "Class", "Hosts", "Address", "Ports", "Age"));
     all.put(
         "IngressClass.networking.k8s.io",
-        TableLayout.of(ServiceTables::ingressClass, "Name", "Controller", "Parameters", "Age"));
+        TableLayout.of(
+            ServicePrinterColumns::ingressClass, "Name", "Controller", "Parameters", "Age"));
     all.put(
         "NetworkPolicy.networking.k8s.io",
         TableLayout.of(
@@ -52,7 +59,7 @@ final class ServiceTables {
             "Age"));
     all.put(
         "IPAddress.networking.k8s.io",
-        TableLayout.of(ServiceTables::ipAddress, "Name", "ParentRef", "Age"));
+        TableLayout.of(ServicePrinterColumns::ipAddress, "Name", "ParentRef", "Age"));
     all.put(
         "ServiceCIDR.networking.k8s.io",
         TableLayout.of(

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * Sets the defaults of Secrets, Namespaces, Nodes, ResourceQuotas, LimitRanges, role bindings, API
  * Priority and Fairness objects and TokenRequests.
  */
-final class ClusterDefaults {
+final class MiscApiKindDefaults {
   private static final String NAME_LABEL = "kubernetes.io/metadata.name";
   private static final String RBAC = "rbac.authorization.k8s.io";
 
   private static final List<String> LIMITS =
       List.of("max", "min", "default", "defaultRequest", "maxLimitRequestRatio");
 
-  private ClusterDefaults() {}
+  private MiscApiKindDefaults() {}
 
   /** Defaults the type, and moves stringData into data, base64-encoded. */
   static void secret(JsonObject secret) {

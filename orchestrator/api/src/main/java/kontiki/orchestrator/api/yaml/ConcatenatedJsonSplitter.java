@@ -9,8 +9,8 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /** Splits concatenated JSON objects, as {@code jq} prints them, into YAML documents. Stateless. */
-final class JsonStreamSplitter {
-  private JsonStreamSplitter() {}
+final class ConcatenatedJsonSplitter {
+  private ConcatenatedJsonSplitter() {}
 
   /** Returns the objects as YAML documents. Any other text is returned unchanged. */
   static String asDocuments(String text) {
