@@ -8,6 +8,7 @@ import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationMode;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationWebhook;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizerConfig;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
+import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.admission.CertificateSigningAdmission;
 import kontiki.orchestrator.apiserver.admission.CreateOnUpdateAdmission;
 import kontiki.orchestrator.apiserver.admission.CsiTokenAudiences;
@@ -17,7 +18,6 @@ import kontiki.orchestrator.apiserver.admission.LimitRanger;
 import kontiki.orchestrator.apiserver.admission.NamespaceLifecycle;
 import kontiki.orchestrator.apiserver.admission.NodeDeclaredFeatureValidator;
 import kontiki.orchestrator.apiserver.admission.NodeRestriction;
-import kontiki.orchestrator.apiserver.admission.ObjectLookup;
 import kontiki.orchestrator.apiserver.admission.PodTopologyLabels;
 import kontiki.orchestrator.apiserver.admission.PriorityAdmission;
 import kontiki.orchestrator.apiserver.admission.PvcResizeAdmission;
@@ -64,9 +64,9 @@ final class AccessControlFactory {
       Supplier<ResourceRegistry> registry,
       WebhookClient webhookClient,
       InstantSource clock) {
-    ObjectLookup namespaces = lookup("namespaces");
-    ObjectLookup nodes = lookup("nodes");
-    ObjectLookup storageClasses = lookup("storageclasses.storage.k8s.io");
+    AdmissionObjectLookup namespaces = lookup("namespaces");
+    AdmissionObjectLookup nodes = lookup("nodes");
+    AdmissionObjectLookup storageClasses = lookup("storageclasses.storage.k8s.io");
     WebhookPluginFactory webhooks =
         new WebhookPluginFactory(
             namespaces, () -> registry.get().catalog(), authorizer, webhookClient);
@@ -117,8 +117,8 @@ final class AccessControlFactory {
     return resourceNamed(plural + ".admissionregistration.k8s.io").cache();
   }
 
-  private ObjectLookup lookup(String groupResource) {
-    return new ObjectLookup(resourceNamed(groupResource), storage);
+  private AdmissionObjectLookup lookup(String groupResource) {
+    return new AdmissionObjectLookup(resourceNamed(groupResource), storage);
   }
 
   /** Returns a resource by its qualified name, such as {@code leases.coordination.k8s.io}. */

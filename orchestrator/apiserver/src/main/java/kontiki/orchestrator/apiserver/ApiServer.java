@@ -21,7 +21,7 @@ import kontiki.orchestrator.apiserver.fairness.FlowControlLoop;
 import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
 import kontiki.orchestrator.apiserver.reload.ConfigReloaderGroup;
 import kontiki.orchestrator.apiserver.status.StatusException;
-import kontiki.orchestrator.apiserver.storage.ForeignStoreException;
+import kontiki.orchestrator.apiserver.storage.KubeApiserverDataException;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.StorageException;
 import kontiki.pki.transport.TlsIdentity;
@@ -58,7 +58,7 @@ public final class ApiServer implements AutoCloseable {
     FlowControlDefaults flows = FlowControlDefaults.read();
     this.core = new RegistryComponents(configuration, store, identities, ready, clock);
     this.handlers = new HandlerComponents(configuration, core, identities, flows, clock);
-    AccessConfiguration settings = configuration.access();
+    AuthnAuditLimitSettings settings = configuration.access();
     FlowControlDefaultsEnsurer flowObjects =
         new FlowControlDefaultsEnsurer(core.registry, flows, clock);
     ExtensionAuthenticationPublisher extensions =
@@ -180,7 +180,7 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /** Completes if the server will never serve because the datastore belongs to kube-apiserver. */
-  CompletionStage<ForeignStoreException> foreignStoreDetected() {
+  CompletionStage<KubeApiserverDataException> foreignStoreDetected() {
     return core.feed.foreignStoreDetected();
   }
 

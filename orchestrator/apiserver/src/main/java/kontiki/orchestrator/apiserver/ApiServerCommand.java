@@ -9,20 +9,20 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
+import kontiki.orchestrator.apiserver.options.AggregatorClientCertOptions;
+import kontiki.orchestrator.apiserver.options.ApiServerEtcdOptions;
+import kontiki.orchestrator.apiserver.options.ApiServerFlagParser;
 import kontiki.orchestrator.apiserver.options.AuditOptions;
 import kontiki.orchestrator.apiserver.options.AuthenticationOptions;
 import kontiki.orchestrator.apiserver.options.AuthorizationOptions;
 import kontiki.orchestrator.apiserver.options.EncryptionOptions;
-import kontiki.orchestrator.apiserver.options.EtcdOptions;
-import kontiki.orchestrator.apiserver.options.FlagValues;
-import kontiki.orchestrator.apiserver.options.FrontProxyOptions;
-import kontiki.orchestrator.apiserver.options.KubeletOptions;
+import kontiki.orchestrator.apiserver.options.KubeletClientOptions;
 import kontiki.orchestrator.apiserver.options.ServiceAccountOptions;
 import kontiki.orchestrator.apiserver.options.ServingOptions;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
 import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import kontiki.orchestrator.apiserver.storage.EtcdStorage;
-import kontiki.orchestrator.apiserver.storage.ForeignStoreException;
+import kontiki.orchestrator.apiserver.storage.KubeApiserverDataException;
 import kontiki.pki.transport.GrpcChannels;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,15 +59,15 @@ public final class ApiServerCommand implements Callable<Integer> {
 
   private static final int CONNECT_RETRY_MILLIS = 50;
 
-  @Mixin private EtcdOptions store = new EtcdOptions();
+  @Mixin private ApiServerEtcdOptions store = new ApiServerEtcdOptions();
   @Mixin private EncryptionOptions encryption = new EncryptionOptions();
   @Mixin private ServingOptions serving = new ServingOptions();
   @Mixin private ServiceAccountOptions accounts = new ServiceAccountOptions();
-  @Mixin private KubeletOptions kubelets = new KubeletOptions();
+  @Mixin private KubeletClientOptions kubelets = new KubeletClientOptions();
   @Mixin private AuthenticationOptions authentication = new AuthenticationOptions();
   @Mixin private AuthorizationOptions authorization = new AuthorizationOptions();
   @Mixin private AuditOptions audit = new AuditOptions();
-  @Mixin private FrontProxyOptions frontProxy = new FrontProxyOptions();
+  @Mixin private AggregatorClientCertOptions frontProxy = new AggregatorClientCertOptions();
 
   @Option(
       names = "--service-cluster-ip-range",
@@ -150,7 +150,7 @@ public final class ApiServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ApiServer server = start(configuration(), CONNECT_TIMEOUT);
-    CompletableFuture<Optional<ForeignStoreException>> stopped = new CompletableFuture<>();
+    CompletableFuture<Optional<KubeApiserverDataException>> stopped = new CompletableFuture<>();
     var _ =
         server
             .foreignStoreDetected()
@@ -163,7 +163,7 @@ public final class ApiServerCommand implements Callable<Integer> {
                   server.close();
                   stopped.complete(Optional.empty());
                 }));
-    Optional<ForeignStoreException> foreignStore = stopped.join();
+    Optional<KubeApiserverDataException> foreignStore = stopped.join();
     if (foreignStore.isPresent()) {
       throw foreignStore.get();
     }
@@ -178,7 +178,8 @@ public final class ApiServerCommand implements Callable<Integer> {
     }
     AuthenticationSettings settings = authentication.settings();
     List<ServiceCidr> services =
-        FlagValues.parseOrFail("--service-cluster-ip-range", serviceCidrs, ServiceCidr::parseAll);
+        ApiServerFlagParser.parseOrFail(
+            "--service-cluster-ip-range", serviceCidrs, ServiceCidr::parseAll);
     return new ApiServerConfiguration(
         store.store(),
         encryption.settings(),
@@ -190,13 +191,14 @@ public final class ApiServerCommand implements Callable<Integer> {
         serving.nodeCaFiles(),
         accounts.accounts(),
         services,
-        FlagValues.parseOrFail("--service-node-port-range", nodePortRange, PortRange::parse),
+        ApiServerFlagParser.parseOrFail(
+            "--service-node-port-range", nodePortRange, PortRange::parse),
         kubelets.kubelets(),
         frontProxy.configuration(settings.proxy()),
         authorization.authorizers(),
-        new AccessConfiguration(
+        new AuthnAuditLimitSettings(
             maxRequestsInflight + maxMutatingRequestsInflight,
-            FlagValues.duration("--request-timeout", requestTimeout),
+            ApiServerFlagParser.duration("--request-timeout", requestTimeout),
             settings,
             audit.audit()));
   }

@@ -40,7 +40,7 @@ public record ApiServerConfiguration(
     @Nullable Kubelets kubelets,
     @Nullable FrontProxy frontProxy,
     ReloadableConfig<List<AuthorizerConfig>> authorization,
-    AccessConfiguration access) {
+    AuthnAuditLimitSettings access) {
   /**
    * Datastore connection settings.
    *

@@ -13,7 +13,7 @@ import kontiki.orchestrator.apiserver.fairness.FlowControl;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
 import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
 import kontiki.orchestrator.apiserver.health.CertificateMetrics;
-import kontiki.orchestrator.apiserver.http.AccessLog;
+import kontiki.orchestrator.apiserver.http.ApiServerAccessLog;
 import kontiki.orchestrator.apiserver.http.CacheSyncGate;
 import kontiki.orchestrator.apiserver.http.ComponentStatusRoutes;
 import kontiki.orchestrator.apiserver.http.DiscoveryRoutes;
@@ -68,7 +68,7 @@ final class HandlerComponents {
     TableConverter tables = new TableConverter(clock);
     this.responses = new ResponseWriter(tables);
     this.kubeletClient = kubeletClient(configuration.kubelets());
-    AccessConfiguration settings = configuration.access();
+    AuthnAuditLimitSettings settings = configuration.access();
     this.audit = Auditor.start(settings.audit(), clock);
     this.authenticators =
         new AuthenticatorChain(settings.authentication(), identities, registry, clock);
@@ -117,7 +117,7 @@ final class HandlerComponents {
         authenticators.authentication(),
         audit,
         core.authorizer,
-        new AccessLog(metrics),
+        new ApiServerAccessLog(metrics),
         new FlowControlFilter(flowControl, registry),
         new RequestDispatcher(
             List.of(

@@ -45,7 +45,7 @@ class ApiServerCommandFlagsTest {
 
   @Test
   void defaultsMatchKubernetes() {
-    assertThat(parse().access()).isEqualTo(AccessConfiguration.DEFAULT);
+    assertThat(parse().access()).isEqualTo(AuthnAuditLimitSettings.DEFAULT);
   }
 
   @Test

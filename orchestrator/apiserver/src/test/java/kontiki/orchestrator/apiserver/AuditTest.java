@@ -42,7 +42,7 @@ class AuditTest {
         directory,
         EtcdProcess.createPki(directory),
         new MemoryStorage(),
-        new AccessConfiguration(600, AuthenticationSettings.DEFAULT, audit));
+        new AuthnAuditLimitSettings(600, AuthenticationSettings.DEFAULT, audit));
   }
 
   /** Returns the logged events for one kind of request, in order. */

@@ -99,7 +99,7 @@ class AuthConfigFilesTest {
             pki,
             new MemoryStorage(),
             authorization.authorizers(),
-            new AccessConfiguration(600, authentication.settings(), audit.audit()));
+            new AuthnAuditLimitSettings(600, authentication.settings(), audit.audit()));
     client = HttpsClient.create(TlsIdentity.trusting(authority));
   }
 

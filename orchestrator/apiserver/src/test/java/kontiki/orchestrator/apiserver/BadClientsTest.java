@@ -38,8 +38,8 @@ class BadClientsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    AccessConfiguration access =
-        new AccessConfiguration(600, REQUEST_TIMEOUT, AuthenticationSettings.DEFAULT, null);
+    AuthnAuditLimitSettings access =
+        new AuthnAuditLimitSettings(600, REQUEST_TIMEOUT, AuthenticationSettings.DEFAULT, null);
     server =
         TestApiServer.start(
             directory, EtcdProcess.createPki(directory), new MemoryStorage(), access);

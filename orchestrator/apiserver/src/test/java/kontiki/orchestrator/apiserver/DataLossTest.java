@@ -238,7 +238,7 @@ class DataLossTest {
     long revision = foreign.currentRevision();
     try (TestApiServer refusing =
             TestApiServer.startWithoutWaiting(
-                directory, server.pki(), foreign, AccessConfiguration.DEFAULT);
+                directory, server.pki(), foreign, AuthnAuditLimitSettings.DEFAULT);
         TestClient other = new TestClient(refusing)) {
       assertThat(refusing.server().foreignStoreDetected().toCompletableFuture().get())
           .hasMessageContaining("holds a kube-apiserver cluster");

@@ -97,7 +97,7 @@ class OpeningTest {
         directory,
         pki,
         slow,
-        new AccessConfiguration(600, requestTimeout, AuthenticationSettings.DEFAULT, null));
+        new AuthnAuditLimitSettings(600, requestTimeout, AuthenticationSettings.DEFAULT, null));
   }
 
   private static List<Callable<Response>> requests(TestClient client) {

@@ -18,7 +18,7 @@ import kontiki.orchestrator.api.selector.FieldSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.PermissionTable.Cell;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
@@ -77,14 +77,14 @@ class PermissionMatrixTest {
         .ok();
   }
 
-  private static User user(String subject) {
+  private static ApiUserInfo user(String subject) {
     String name = subject.substring(subject.indexOf(' ') + 1);
     return switch (subject.substring(0, subject.indexOf(' '))) {
-      case "role" -> User.of("matrix:" + name);
-      case "user" -> User.of(name);
-      case "account" -> User.of("system:serviceaccount:kube-system:" + name);
-      case "group" -> User.of("somebody", name);
-      case "node" -> User.of("system:node:" + NODE, "system:nodes");
+      case "role" -> ApiUserInfo.of("matrix:" + name);
+      case "user" -> ApiUserInfo.of(name);
+      case "account" -> ApiUserInfo.of("system:serviceaccount:kube-system:" + name);
+      case "group" -> ApiUserInfo.of("somebody", name);
+      case "node" -> ApiUserInfo.of("system:node:" + NODE, "system:nodes");
       default -> throw new IllegalArgumentException(subject);
     };
   }
@@ -201,7 +201,7 @@ class PermissionMatrixTest {
   void accessReviewMatchesRealRequest() throws Exception {
     List<String> differences = new ArrayList<>();
     for (TestCase trial : Boolean.getBoolean("matrix.all") ? allCases() : sample()) {
-      User user = user(trial.subject()).authenticated();
+      ApiUserInfo user = user(trial.subject()).authenticated();
       boolean reviewed = isAllowedByReview(user, trial);
       boolean served = isAllowedByServer(user, trial);
       if (reviewed != trial.isAllowed() || reviewed != served) {
@@ -213,7 +213,7 @@ class PermissionMatrixTest {
     assertThat(differences).isEmpty();
   }
 
-  private static boolean isAllowedByReview(User user, TestCase trial)
+  private static boolean isAllowedByReview(ApiUserInfo user, TestCase trial)
       throws IOException, InterruptedException {
     JsonObject attributes =
         JsonObject.of(
@@ -239,7 +239,7 @@ class PermissionMatrixTest {
    * Returns whether the request passes authorization. It changes nothing, because it is a dry run
    * or is malformed.
    */
-  private static boolean isAllowedByServer(User user, TestCase trial)
+  private static boolean isAllowedByServer(ApiUserInfo user, TestCase trial)
       throws IOException, InterruptedException {
     TestClient client = admin.as(user.name(), user.groups());
     String path = trial.type().path(trial.namespace());

@@ -36,7 +36,8 @@ class PriorityAndFairnessTest {
   static void start() throws Exception {
     PkiDirectory pki = EtcdProcess.createPki(directory);
     // Uses few seats, so that a small burst overloads the server.
-    AccessConfiguration access = new AccessConfiguration(60, AuthenticationSettings.DEFAULT, null);
+    AuthnAuditLimitSettings access =
+        new AuthnAuditLimitSettings(60, AuthenticationSettings.DEFAULT, null);
     server = TestApiServer.start(directory, pki, new MemoryStorage(), access);
     client = new TestClient(server);
   }

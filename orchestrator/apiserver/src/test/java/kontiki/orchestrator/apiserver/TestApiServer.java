@@ -63,13 +63,13 @@ public final class TestApiServer implements AutoCloseable {
     AuthenticationSettings settings =
         new AuthenticationSettings(
             AnonymousAccess.ENABLED, null, false, proxy, ReloadableConfig.fixed(List.of()), null);
-    AccessConfiguration access = new AccessConfiguration(600, settings, null);
+    AuthnAuditLimitSettings access = new AuthnAuditLimitSettings(600, settings, null);
     return start(
         directory, pki, storage, ReloadableConfig.fixed(List.copyOf(authorization)), access);
   }
 
   public static TestApiServer start(
-      Path directory, PkiDirectory pki, Storage storage, AccessConfiguration access)
+      Path directory, PkiDirectory pki, Storage storage, AuthnAuditLimitSettings access)
       throws IOException {
     List<AuthorizerConfig> authorization = List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC);
     return start(directory, pki, storage, ReloadableConfig.fixed(authorization), access);
@@ -80,7 +80,7 @@ public final class TestApiServer implements AutoCloseable {
       PkiDirectory pki,
       Storage storage,
       ReloadableConfig<List<AuthorizerConfig>> authorization,
-      AccessConfiguration access)
+      AuthnAuditLimitSettings access)
       throws IOException {
     ReloadableConfig<EncryptionSettings> encryption =
         ReloadableConfig.fixed(EncryptionSettings.NONE);
@@ -90,7 +90,7 @@ public final class TestApiServer implements AutoCloseable {
 
   /** Starts a server without waiting for it to be ready. */
   static TestApiServer startWithoutWaiting(
-      Path directory, PkiDirectory pki, Storage storage, AccessConfiguration access)
+      Path directory, PkiDirectory pki, Storage storage, AuthnAuditLimitSettings access)
       throws IOException {
     return startWithoutWaiting(
         directory,
@@ -117,7 +117,7 @@ public final class TestApiServer implements AutoCloseable {
             services,
             ReloadableConfig.fixed(EncryptionSettings.NONE),
             ReloadableConfig.fixed(authorization),
-            AccessConfiguration.DEFAULT)
+            AuthnAuditLimitSettings.DEFAULT)
         .ready();
   }
 
@@ -144,7 +144,7 @@ public final class TestApiServer implements AutoCloseable {
             SERVICES,
             encryption,
             ReloadableConfig.fixed(authorization),
-            AccessConfiguration.DEFAULT)
+            AuthnAuditLimitSettings.DEFAULT)
         .ready();
   }
 
@@ -155,7 +155,7 @@ public final class TestApiServer implements AutoCloseable {
       String services,
       ReloadableConfig<EncryptionSettings> encryption,
       ReloadableConfig<List<AuthorizerConfig>> authorization,
-      AccessConfiguration access)
+      AuthnAuditLimitSettings access)
       throws IOException {
     ApiServerConfiguration configuration =
         configuration(pki, List.of(), services, encryption, authorization, access);
@@ -172,7 +172,7 @@ public final class TestApiServer implements AutoCloseable {
             SERVICES,
             ReloadableConfig.fixed(EncryptionSettings.NONE),
             ReloadableConfig.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
-            AccessConfiguration.DEFAULT);
+            AuthnAuditLimitSettings.DEFAULT);
     return new TestApiServer(ApiServerCommand.start(configuration, Duration.ZERO), pki, directory);
   }
 
@@ -182,7 +182,7 @@ public final class TestApiServer implements AutoCloseable {
       String services,
       ReloadableConfig<EncryptionSettings> encryption,
       ReloadableConfig<List<AuthorizerConfig>> authorization,
-      AccessConfiguration access) {
+      AuthnAuditLimitSettings access) {
     return new ApiServerConfiguration(
         store(pki, endpoints),
         encryption,

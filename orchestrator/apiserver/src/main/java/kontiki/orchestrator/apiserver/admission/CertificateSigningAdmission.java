@@ -5,7 +5,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
@@ -52,7 +52,7 @@ public final class CertificateSigningAdmission implements AdmissionPlugin {
                   "use of "
                       + CLIENT_SIGNER
                       + " signer with "
-                      + User.MASTERS_GROUP
+                      + ApiUserInfo.MASTERS_GROUP
                       + " group is not allowed");
         }
       }
@@ -85,7 +85,7 @@ public final class CertificateSigningAdmission implements AdmissionPlugin {
   }
 
   private static boolean requestsMastersGroup(ResourceCall call, JsonObject object) {
-    return parse(call, object).organizations().contains(User.MASTERS_GROUP);
+    return parse(call, object).organizations().contains(ApiUserInfo.MASTERS_GROUP);
   }
 
   /** Parses {@code spec.request} of a CertificateSigningRequest the same way the signer does. */

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the service account token audiences that the CSI drivers of a pod's volumes request. They
  * are listed in the CSIDriver objects, not in the pod.
  */
-public record CsiTokenAudiences(ObjectLookup claims, ObjectLookup volumes, ObjectLookup drivers) {
+public record CsiTokenAudiences(
+    AdmissionObjectLookup claims, AdmissionObjectLookup volumes, AdmissionObjectLookup drivers) {
   boolean includes(JsonObject pod, String audience) {
     String namespace = Objects.toString(pod.stringAt("metadata", "namespace"), "");
     Stream<String> inline =

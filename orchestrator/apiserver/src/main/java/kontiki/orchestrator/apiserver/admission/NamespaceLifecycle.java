@@ -14,9 +14,9 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 public final class NamespaceLifecycle implements AdmissionPlugin {
   private static final Set<String> IMMORTAL = Set.of("default", "kube-system", "kube-public");
 
-  private final ObjectLookup namespaces;
+  private final AdmissionObjectLookup namespaces;
 
-  public NamespaceLifecycle(ObjectLookup namespaces) {
+  public NamespaceLifecycle(AdmissionObjectLookup namespaces) {
     this.namespaces = namespaces;
   }
 

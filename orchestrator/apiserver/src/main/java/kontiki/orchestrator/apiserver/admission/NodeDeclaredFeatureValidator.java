@@ -11,9 +11,9 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 public final class NodeDeclaredFeatureValidator implements AdmissionPlugin {
   private static final String RESIZE = "InPlacePodLevelResourcesVerticalScaling";
 
-  private final ObjectLookup nodes;
+  private final AdmissionObjectLookup nodes;
 
-  public NodeDeclaredFeatureValidator(ObjectLookup nodes) {
+  public NodeDeclaredFeatureValidator(AdmissionObjectLookup nodes) {
     this.nodes = nodes;
   }
 

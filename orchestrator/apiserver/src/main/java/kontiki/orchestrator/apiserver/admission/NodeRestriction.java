@@ -6,12 +6,12 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.Difference;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.authorization.PodReferences;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +44,12 @@ public final class NodeRestriction implements AdmissionPlugin {
    */
   private static final Map<String, String> SIGNERS =
       Map.of(
-          "kubernetes.io/kube-apiserver-client-kubelet", User.NODE_PREFIX,
-          "kubernetes.io/kubelet-serving", User.NODE_PREFIX,
+          "kubernetes.io/kube-apiserver-client-kubelet", ApiUserInfo.NODE_PREFIX,
+          "kubernetes.io/kubelet-serving", ApiUserInfo.NODE_PREFIX,
           "kontiki.io/node-to-node", "");
 
-  private final ObjectLookup nodes;
-  private final ObjectLookup pods;
+  private final AdmissionObjectLookup nodes;
+  private final AdmissionObjectLookup pods;
   private final CsiTokenAudiences drivers;
   private final Authorizer authorizer;
 
@@ -57,7 +57,10 @@ public final class NodeRestriction implements AdmissionPlugin {
    * @param drivers the token audiences that CSI drivers request
    */
   public NodeRestriction(
-      ObjectLookup nodes, ObjectLookup pods, CsiTokenAudiences drivers, Authorizer authorizer) {
+      AdmissionObjectLookup nodes,
+      AdmissionObjectLookup pods,
+      CsiTokenAudiences drivers,
+      Authorizer authorizer) {
     this.drivers = drivers;
     this.nodes = nodes;
     this.pods = pods;
@@ -130,11 +133,12 @@ public final class NodeRestriction implements AdmissionPlugin {
   public void validate(AdmissionRequest request) {
     ResourceCall call = request.call();
     String node = call.user().nodeName();
-    if (call.user().name().equals(User.NODE_PREFIX)
-        && call.user().groups().contains(User.NODES_GROUP)) {
+    if (call.user().name().equals(ApiUserInfo.NODE_PREFIX)
+        && call.user().groups().contains(ApiUserInfo.NODES_GROUP)) {
       throw call.resource()
           .forbidden(
-              call.name(), "could not determine node from user \"" + User.NODE_PREFIX + "\"");
+              call.name(),
+              "could not determine node from user \"" + ApiUserInfo.NODE_PREFIX + "\"");
     }
     if (node.isEmpty()) {
       return;
@@ -165,7 +169,7 @@ public final class NodeRestriction implements AdmissionPlugin {
 
   private static void requireOwnName(AdmissionRequest request, String node) {
     JsonObject object = request.old() == null ? request.object() : request.old();
-    if (object != null && !node.equals(ObjectMeta.name(object))) {
+    if (object != null && !node.equals(ObjectMetadataAccessor.name(object))) {
       throw forbidden(
           request.call(), node, "can only write the object with the same name as the node");
     }
@@ -347,8 +351,8 @@ public final class NodeRestriction implements AdmissionPlugin {
   private static boolean isOwner(JsonObject owner, JsonObject node) {
     return owner.string("apiVersion", "").equals("v1")
         && owner.string("kind", "").equals("Node")
-        && owner.string("name", "").equals(ObjectMeta.name(node))
-        && owner.string("uid", "").equals(ObjectMeta.uid(node))
+        && owner.string("name", "").equals(ObjectMetadataAccessor.name(node))
+        && owner.string("uid", "").equals(ObjectMetadataAccessor.uid(node))
         && owner.bool("controller")
         && !owner.bool("blockOwnerDeletion");
   }

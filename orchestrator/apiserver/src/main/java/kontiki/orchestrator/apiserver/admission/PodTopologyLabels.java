@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.admission;
 
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,9 +13,9 @@ public final class PodTopologyLabels implements AdmissionPlugin {
   private static final List<String> TOPOLOGY_LABELS =
       List.of("topology.kubernetes.io/zone", "topology.kubernetes.io/region");
 
-  private final ObjectLookup nodes;
+  private final AdmissionObjectLookup nodes;
 
-  public PodTopologyLabels(ObjectLookup nodes) {
+  public PodTopologyLabels(AdmissionObjectLookup nodes) {
     this.nodes = nodes;
   }
 
@@ -50,7 +50,7 @@ public final class PodTopologyLabels implements AdmissionPlugin {
     for (String key : TOPOLOGY_LABELS) {
       String value = labels.string(key);
       if (value != null) {
-        ObjectMeta.of(target).ensureObject("labels").put(key, value);
+        ObjectMetadataAccessor.of(target).ensureObject("labels").put(key, value);
       }
     }
   }

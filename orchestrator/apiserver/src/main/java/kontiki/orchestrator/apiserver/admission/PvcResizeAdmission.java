@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Allows a PVC to grow only if it is bound and its storage class allows volume expansion. */
 public final class PvcResizeAdmission implements AdmissionPlugin {
-  private final ObjectLookup classes;
+  private final AdmissionObjectLookup classes;
 
-  public PvcResizeAdmission(ObjectLookup classes) {
+  public PvcResizeAdmission(AdmissionObjectLookup classes) {
     this.classes = classes;
   }
 

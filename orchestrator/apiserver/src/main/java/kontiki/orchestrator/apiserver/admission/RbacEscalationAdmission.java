@@ -3,13 +3,13 @@ package kontiki.orchestrator.apiserver.admission;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.authorization.RbacRule;
 import kontiki.orchestrator.apiserver.authorization.RuleResolver;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 
 /**
@@ -28,11 +28,14 @@ public final class RbacEscalationAdmission implements AdmissionPlugin {
 
   private final Authorizer authorizer;
   private final RuleResolver rules;
-  private final ObjectLookup roles;
-  private final ObjectLookup clusterRoles;
+  private final AdmissionObjectLookup roles;
+  private final AdmissionObjectLookup clusterRoles;
 
   public RbacEscalationAdmission(
-      Authorizer authorizer, RuleResolver rules, ObjectLookup roles, ObjectLookup clusterRoles) {
+      Authorizer authorizer,
+      RuleResolver rules,
+      AdmissionObjectLookup roles,
+      AdmissionObjectLookup clusterRoles) {
     this.authorizer = authorizer;
     this.rules = rules;
     this.roles = roles;
@@ -48,7 +51,7 @@ public final class RbacEscalationAdmission implements AdmissionPlugin {
   public void validate(AdmissionRequest request) {
     ResourceCall call = request.call();
     JsonObject object = request.object();
-    boolean isMaster = call.user().groups().contains(User.MASTERS_GROUP);
+    boolean isMaster = call.user().groups().contains(ApiUserInfo.MASTERS_GROUP);
     if (object == null || isMaster || !call.type().group().equals(GROUP)) {
       return;
     }
@@ -58,7 +61,8 @@ public final class RbacEscalationAdmission implements AdmissionPlugin {
     }
     switch (call.type().plural()) {
       case "roles", "clusterroles" -> {
-        if (!isAuthorized(call, "escalate", call.type().plural(), ObjectMeta.name(object))) {
+        if (!isAuthorized(
+            call, "escalate", call.type().plural(), ObjectMetadataAccessor.name(object))) {
           requireRulesHeld(call, rulesOf(object));
           if (object.has("aggregationRule") || (old != null && old.has("aggregationRule"))) {
             // An aggregated role can pick up any future role.
@@ -79,7 +83,7 @@ public final class RbacEscalationAdmission implements AdmissionPlugin {
     String name = reference.string("name", "");
     boolean isClusterRole = kind.equals("ClusterRole");
     if (!isAuthorized(call, "bind", isClusterRole ? "clusterroles" : "roles", name)) {
-      ObjectLookup lookup = isClusterRole ? clusterRoles : roles;
+      AdmissionObjectLookup lookup = isClusterRole ? clusterRoles : roles;
       JsonObject role = lookup.find(isClusterRole ? "" : call.namespace(), name);
       if (role == null) {
         // The role could be created later with any permissions.

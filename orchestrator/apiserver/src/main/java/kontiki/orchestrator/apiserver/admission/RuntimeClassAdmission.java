@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * (https://kubernetes.io/docs/concepts/containers/runtime-class/).
  */
 public final class RuntimeClassAdmission implements AdmissionPlugin {
-  private final ObjectLookup classes;
+  private final AdmissionObjectLookup classes;
 
-  public RuntimeClassAdmission(ObjectLookup classes) {
+  public RuntimeClassAdmission(AdmissionObjectLookup classes) {
     this.classes = classes;
   }
 

@@ -29,9 +29,9 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-  private final ObjectLookup accounts;
+  private final AdmissionObjectLookup accounts;
 
-  public ServiceAccountAdmission(ObjectLookup accounts) {
+  public ServiceAccountAdmission(AdmissionObjectLookup accounts) {
     this.accounts = accounts;
   }
 

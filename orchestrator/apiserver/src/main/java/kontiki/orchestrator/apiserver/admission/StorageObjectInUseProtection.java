@@ -3,7 +3,7 @@ package kontiki.orchestrator.apiserver.admission;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 
 /**
  * Adds a finalizer to new PVCs, PVs and VolumeAttributesClasses so that they are not deleted while
@@ -31,9 +31,9 @@ public final class StorageObjectInUseProtection implements AdmissionPlugin {
     if (object == null || finalizer == null || !isNew) {
       return;
     }
-    List<String> present = ObjectMeta.finalizers(object);
+    List<String> present = ObjectMetadataAccessor.finalizers(object);
     if (!present.contains(finalizer)) {
-      ObjectMeta.of(object).ensureList("finalizers").add(finalizer);
+      ObjectMetadataAccessor.of(object).ensureList("finalizers").add(finalizer);
     }
   }
 }

@@ -44,7 +44,7 @@ public final class AggregationController implements AutoCloseable {
   private final StoredResource resource;
   private final ApiServiceRegistrar apiServices;
   private final List<ResourceType> fallbackTypes;
-  private final AvailabilityProbe probe;
+  private final ApiServiceAvailabilityProbe probe;
   private final Thread thread;
   private volatile View view;
   private volatile boolean initialCheckDone;
@@ -69,7 +69,7 @@ public final class AggregationController implements AutoCloseable {
     this.ready = ready;
     this.resource = registry.resource(ApiServiceRegistrar.RESOURCE);
     this.apiServices = apiServices;
-    this.probe = new AvailabilityProbe(proxy, registry.resource("services"));
+    this.probe = new ApiServiceAvailabilityProbe(proxy, registry.resource("services"));
     this.fallbackTypes = List.copyOf(fallbackTypes);
     this.view = view(registry.catalog(), Map.of());
     this.thread = Thread.ofVirtual().name("aggregation").unstarted(this::run);

@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import kontiki.orchestrator.api.value.IpAddresses;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
 import kontiki.orchestrator.apiserver.outbound.WebhookEndpoint;
 import kontiki.orchestrator.apiserver.proxying.StreamCopier;
@@ -54,7 +54,7 @@ public final class FrontProxy implements AutoCloseable {
    * Returns a request builder for a path on an aggregated server, with the user's identity headers
    * set.
    */
-  HttpRequest.Builder request(WebhookEndpoint target, String pathAndQuery, User user)
+  HttpRequest.Builder request(WebhookEndpoint target, String pathAndQuery, ApiUserInfo user)
       throws IOException {
     String host = services.host(target.namespace(), target.service(), target.port());
     HttpRequest.Builder request =

@@ -11,13 +11,14 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.http.AggregatedOpenApiSource;
 import kontiki.orchestrator.apiserver.outbound.WebhookEndpoint;
 
 /** Downloads the OpenAPI documents of aggregated API servers on demand. Thread-safe. */
 public final class OpenApiDownloader implements AggregatedOpenApiSource {
-  static final User AGGREGATOR = User.of("system:kube-aggregator", User.MASTERS_GROUP);
+  static final ApiUserInfo AGGREGATOR =
+      ApiUserInfo.of("system:kube-aggregator", ApiUserInfo.MASTERS_GROUP);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int DOCUMENT_MAX_BYTES = 8 << 20;

@@ -11,7 +11,7 @@ import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.audit.AuditPolicy.AuditSettings;
 import kontiki.orchestrator.apiserver.audit.AuditPolicy.Level;
 import kontiki.orchestrator.apiserver.audit.AuditPolicy.Stage;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +125,7 @@ public final class AuditContext {
     return begun || log == null;
   }
 
-  private static JsonObject user(User user) {
+  private static JsonObject user(ApiUserInfo user) {
     JsonObject userInfo = new JsonObject();
     putUnlessEmpty(userInfo, "username", user.name());
     putUnlessEmpty(userInfo, "uid", user.uid());
@@ -157,7 +157,7 @@ public final class AuditContext {
   }
 
   /** Records the impersonated user. */
-  public void recordImpersonation(User user) {
+  public void recordImpersonation(ApiUserInfo user) {
     if (isEnabled(Level.METADATA)) {
       event.put("impersonatedUser", user(user));
     }

@@ -61,7 +61,8 @@ public final class BootstrapTokenAuthenticator implements TokenAuthenticator {
             && !isExpired(value(data, "expiration"));
     return valid
         ? Optional.of(
-            new Result(new User("system:bootstrap:" + id, "", groups(data), Map.of()), List.of()))
+            new Result(
+                new ApiUserInfo("system:bootstrap:" + id, "", groups(data), Map.of()), List.of()))
         : Optional.empty();
   }
 

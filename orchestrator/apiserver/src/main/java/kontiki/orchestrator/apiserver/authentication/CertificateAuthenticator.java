@@ -30,7 +30,7 @@ public final class CertificateAuthenticator {
 
   /** The user of a chain, valid while the CAs are unchanged. */
   private record CacheEntry(
-      User user, List<X509Certificate> clients, List<X509Certificate> nodes) {}
+      ApiUserInfo user, List<X509Certificate> clients, List<X509Certificate> nodes) {}
 
   /**
    * @param clientCas CAs that may sign for any user
@@ -45,14 +45,14 @@ public final class CertificateAuthenticator {
   /**
    * @param chain the chain, leaf first, already verified against the union of all CAs
    */
-  public User authenticate(List<X509Certificate> chain) {
+  public ApiUserInfo authenticate(List<X509Certificate> chain) {
     List<X509Certificate> clients = clientCas.get();
     List<X509Certificate> nodes = nodeCas.get();
     CacheEntry cached = cache.get(chain);
     if (cached != null && cached.clients().equals(clients) && cached.nodes().equals(nodes)) {
       return cached.user();
     }
-    User user = authenticate(chain, clients, nodes).authenticated();
+    ApiUserInfo user = authenticate(chain, clients, nodes).authenticated();
     if (cache.size() >= MAX_CACHE_SIZE) {
       cache.clear();
     }
@@ -60,10 +60,10 @@ public final class CertificateAuthenticator {
     return user;
   }
 
-  private static User authenticate(
+  private static ApiUserInfo authenticate(
       List<X509Certificate> chain, List<X509Certificate> clients, List<X509Certificate> nodes) {
     X509Certificate last = chain.getLast();
-    User user = user(chain.getFirst());
+    ApiUserInfo user = user(chain.getFirst());
     if (isSignedBy(last, clients)) {
       return user;
     }
@@ -79,7 +79,7 @@ public final class CertificateAuthenticator {
               + user.name(),
           new JsonObject());
     }
-    return new User(user.name(), "", List.of(User.NODES_GROUP), Map.of());
+    return new ApiUserInfo(user.name(), "", List.of(ApiUserInfo.NODES_GROUP), Map.of());
   }
 
   static boolean isSignedBy(X509Certificate certificate, List<X509Certificate> cas) {
@@ -100,13 +100,13 @@ public final class CertificateAuthenticator {
     return false;
   }
 
-  static User user(X509Certificate certificate) {
+  static ApiUserInfo user(X509Certificate certificate) {
     try {
       CertificateSubject subject = CertificateSubject.of(certificate);
       if (subject.user().isEmpty()) {
         throw ApiErrors.unauthorized();
       }
-      return new User(subject.user(), "", subject.organizations(), Map.of());
+      return new ApiUserInfo(subject.user(), "", subject.organizations(), Map.of());
     } catch (PkiException ambiguous) {
       throw new StatusException(
           401, "Unauthorized", "client certificate: " + ambiguous.getMessage(), new JsonObject());

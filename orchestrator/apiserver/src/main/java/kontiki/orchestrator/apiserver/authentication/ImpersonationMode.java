@@ -32,8 +32,8 @@ enum ImpersonationMode {
     return "impersonate:" + modeName;
   }
 
-  boolean appliesTo(User caller, User target) {
-    boolean nameOnly = target.equals(User.of(target.name()));
+  boolean appliesTo(ApiUserInfo caller, ApiUserInfo target) {
+    boolean nameOnly = target.equals(ApiUserInfo.of(target.name()));
     return switch (this) {
       case ASSOCIATED_NODE ->
           ARBITRARY_NODE.appliesTo(caller, target)
@@ -42,23 +42,23 @@ enum ImpersonationMode {
                   .equals(caller.extra().get(ServiceAccountTokenIssuer.NODE_NAME));
       case ARBITRARY_NODE ->
           nameOnly
-              && target.name().startsWith(User.NODE_PREFIX)
+              && target.name().startsWith(ApiUserInfo.NODE_PREFIX)
               && Names.dnsSubdomain(node(target)).isEmpty();
       case SERVICE_ACCOUNT -> nameOnly && isServiceAccount(target);
       case USER_INFO ->
-          !target.name().startsWith(User.NODE_PREFIX)
-              && !target.name().startsWith(User.SERVICE_ACCOUNT_PREFIX)
-              && !target.groups().contains(User.MASTERS_GROUP)
+          !target.name().startsWith(ApiUserInfo.NODE_PREFIX)
+              && !target.name().startsWith(ApiUserInfo.SERVICE_ACCOUNT_PREFIX)
+              && !target.groups().contains(ApiUserInfo.MASTERS_GROUP)
               && !target.groups().contains("")
               && target.extra().entrySet().stream().allMatch(ImpersonationMode::isValidExtra);
     };
   }
 
-  private static String node(User user) {
-    return user.name().substring(User.NODE_PREFIX.length());
+  private static String node(ApiUserInfo user) {
+    return user.name().substring(ApiUserInfo.NODE_PREFIX.length());
   }
 
-  private static boolean isServiceAccount(User user) {
+  private static boolean isServiceAccount(ApiUserInfo user) {
     return ImpersonationPermissions.ServiceAccountName.parse(user).isPresent();
   }
 
@@ -72,8 +72,10 @@ enum ImpersonationMode {
   }
 
   /** Returns all permissions that the caller needs in this mode. */
-  List<AuthorizationAttributes> requiredPermissions(AuthorizationAttributes request, User target) {
-    User caller = this == ASSOCIATED_NODE ? withExtraKeysOnly(request.user()) : request.user();
+  List<AuthorizationAttributes> requiredPermissions(
+      AuthorizationAttributes request, ApiUserInfo target) {
+    ApiUserInfo caller =
+        this == ASSOCIATED_NODE ? withExtraKeysOnly(request.user()) : request.user();
     ImpersonationPermissions permissions = new ImpersonationPermissions(caller, verb(), GROUP);
     List<AuthorizationAttributes> requiredPermissions = new ArrayList<>();
     requiredPermissions.add(
@@ -91,8 +93,8 @@ enum ImpersonationMode {
    * Exposes only the keys of the extras, so that authorizers decide the same for all pods of a
    * service account.
    */
-  private static User withExtraKeysOnly(User caller) {
-    return new User(
+  private static ApiUserInfo withExtraKeysOnly(ApiUserInfo caller) {
+    return new ApiUserInfo(
         caller.name(),
         caller.uid(),
         caller.groups(),
@@ -100,9 +102,10 @@ enum ImpersonationMode {
   }
 
   /** Adds the group that this mode implies. */
-  User withImplicitGroups(User target) {
+  ApiUserInfo withImplicitGroups(ApiUserInfo target) {
     return switch (this) {
-      case ASSOCIATED_NODE, ARBITRARY_NODE -> User.of(target.name(), User.NODES_GROUP);
+      case ASSOCIATED_NODE, ARBITRARY_NODE ->
+          ApiUserInfo.of(target.name(), ApiUserInfo.NODES_GROUP);
       case SERVICE_ACCOUNT, USER_INFO -> target;
     };
   }

@@ -12,13 +12,13 @@ import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
  *
  * @param group the API group of the users, groups, serviceaccounts and nodes resources
  */
-record ImpersonationPermissions(User caller, String verb, String group) {
+record ImpersonationPermissions(ApiUserInfo caller, String verb, String group) {
   AuthorizationAttributes node(String name) {
     return permission(group, "nodes", "", "", name);
   }
 
   /** Returns one permission each for the name, every group, the uid and every extra value. */
-  List<AuthorizationAttributes> user(User target) {
+  List<AuthorizationAttributes> user(ApiUserInfo target) {
     List<AuthorizationAttributes> permissions = new ArrayList<>();
     permissions.add(
         ServiceAccountName.parse(target)
@@ -46,10 +46,10 @@ record ImpersonationPermissions(User caller, String verb, String group) {
 
   /** A service account parsed from a user name. */
   record ServiceAccountName(String namespace, String name) {
-    static Optional<ServiceAccountName> parse(User user) {
+    static Optional<ServiceAccountName> parse(ApiUserInfo user) {
       String[] parts = user.name().split(":", -1);
       boolean valid =
-          user.name().startsWith(User.SERVICE_ACCOUNT_PREFIX)
+          user.name().startsWith(ApiUserInfo.SERVICE_ACCOUNT_PREFIX)
               && parts.length == 4
               && Names.dnsLabel(parts[2]).isEmpty()
               && Names.dnsSubdomain(parts[3]).isEmpty();

@@ -33,7 +33,7 @@ public final class Impersonator {
    * @param constraint the constrained impersonation verb that allowed this request; empty if
    *     unconstrained
    */
-  public record Result(User user, String constraint) {}
+  public record Result(ApiUserInfo user, String constraint) {}
 
   /**
    * Authorizes the requested impersonation. Returns empty if the request has no impersonation
@@ -44,13 +44,13 @@ public final class Impersonator {
   }
 
   /** Returns the effective user, considering only the unconstrained impersonate verb. */
-  public User apply(User caller, Headers headers) {
+  public ApiUserInfo apply(ApiUserInfo caller, Headers headers) {
     return requestedUser(headers)
         .map(target -> impersonateUnconstrained(caller, target))
         .orElse(caller);
   }
 
-  private Result impersonate(AuthorizationAttributes request, User target) {
+  private Result impersonate(AuthorizationAttributes request, ApiUserInfo target) {
     for (ImpersonationMode mode : ImpersonationMode.values()) {
       if (mode.appliesTo(request.user(), target)
           && mode.requiredPermissions(request, target).stream().allMatch(this::allows)) {
@@ -60,7 +60,7 @@ public final class Impersonator {
     return new Result(impersonateUnconstrained(request.user(), target), "");
   }
 
-  private User impersonateUnconstrained(User caller, User target) {
+  private ApiUserInfo impersonateUnconstrained(ApiUserInfo caller, ApiUserInfo target) {
     for (AuthorizationAttributes permission :
         new ImpersonationPermissions(caller, "impersonate", "").user(target)) {
       if (!allows(permission)) {
@@ -75,23 +75,23 @@ public final class Impersonator {
   }
 
   /** Adds the groups that the user implicitly belongs to. */
-  private static User withImplicitGroups(User target) {
+  private static ApiUserInfo withImplicitGroups(ApiUserInfo target) {
     List<String> groups =
         ImpersonationPermissions.ServiceAccountName.parse(target)
             .filter(_ -> target.groups().isEmpty())
             .map(one ->
                 List.of("system:serviceaccounts", "system:serviceaccounts:" + one.namespace()))
             .orElse(target.groups());
-    return new User(target.name(), target.uid(), groups, target.extra()).authenticated();
+    return new ApiUserInfo(target.name(), target.uid(), groups, target.extra()).authenticated();
   }
 
-  private static Optional<User> requestedUser(Headers headers) {
+  private static Optional<ApiUserInfo> requestedUser(Headers headers) {
     String name = headers.first("impersonate-user").orElse("");
     List<String> groups = headers.all("impersonate-group");
     String uid = headers.first("impersonate-uid").orElse("");
     Map<String, List<String>> extra = extra(headers);
     if (!name.isEmpty()) {
-      return Optional.of(new User(name, uid, groups, extra));
+      return Optional.of(new ApiUserInfo(name, uid, groups, extra));
     }
     if (!groups.isEmpty() || !uid.isEmpty() || !extra.isEmpty()) {
       throw ApiErrors.badRequest("requested " + groups + " without impersonating a user name");

@@ -54,7 +54,7 @@ public record OidcClaimRules(
   }
 
   /** Returns the user for a token's claims, or empty if the claims or the user fail validation. */
-  Optional<User> user(JsonObject token) {
+  Optional<ApiUserInfo> user(JsonObject token) {
     try {
       boolean valid =
           required.entrySet().stream()
@@ -78,7 +78,7 @@ public record OidcClaimRules(
     return true;
   }
 
-  private Optional<User> mapUser(JsonObject token) {
+  private Optional<ApiUserInfo> mapUser(JsonObject token) {
     List<String> names = mappings.username().read(token);
     if (names.size() != 1) {
       return Optional.empty();
@@ -93,7 +93,7 @@ public record OidcClaimRules(
           }
         });
     return Optional.of(
-        new User(
+        new ApiUserInfo(
             names.getFirst(),
             String.join("", read(mappings.uid(), token)),
             read(mappings.groups(), token),
@@ -104,7 +104,7 @@ public record OidcClaimRules(
     return source == null ? List.of() : source.read(token);
   }
 
-  private boolean isValidUser(User user) {
+  private boolean isValidUser(ApiUserInfo user) {
     JsonObject extra = new JsonObject();
     user.extra().forEach((key, values) -> extra.put(key, JsonArray.copyOf(values)));
     JsonObject tree =

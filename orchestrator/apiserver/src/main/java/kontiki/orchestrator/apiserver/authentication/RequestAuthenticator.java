@@ -36,10 +36,10 @@ public final class RequestAuthenticator {
     this.anonymous = anonymous;
   }
 
-  public User authenticate(HttpExchange exchange) {
+  public ApiUserInfo authenticate(HttpExchange exchange) {
     List<X509Certificate> chain = exchange.peerCertificates();
     if (!chain.isEmpty()) {
-      Optional<User> proxiedUser =
+      Optional<ApiUserInfo> proxiedUser =
           proxy == null ? Optional.empty() : proxy.authenticate(chain, exchange.headers());
       return proxiedUser.orElseGet(() -> certificates.authenticate(chain)).authenticated();
     }
@@ -48,7 +48,7 @@ public final class RequestAuthenticator {
       if (!anonymous.allows(exchange.path())) {
         throw ApiErrors.unauthorized();
       }
-      return User.anonymous();
+      return ApiUserInfo.anonymous();
     }
     return tokens
         .authenticate(token.get(), List.of())

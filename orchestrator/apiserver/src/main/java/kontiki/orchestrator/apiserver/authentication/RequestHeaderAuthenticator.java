@@ -39,7 +39,7 @@ public final class RequestHeaderAuthenticator {
   }
 
   /** Returns the user named in the headers if a trusted proxy sent the request. */
-  Optional<User> authenticate(List<X509Certificate> chain, Headers headers) {
+  Optional<ApiUserInfo> authenticate(List<X509Certificate> chain, Headers headers) {
     Optional<String> name = userName(headers);
     if (name.isEmpty()
         || chain.isEmpty()
@@ -52,7 +52,7 @@ public final class RequestHeaderAuthenticator {
     }
     List<String> groups = new ArrayList<>();
     config.groupHeaders().forEach(header -> groups.addAll(headers.all(header)));
-    return Optional.of(new User(name.get(), "", groups, extra(headers)));
+    return Optional.of(new ApiUserInfo(name.get(), "", groups, extra(headers)));
   }
 
   private Optional<String> userName(Headers headers) {

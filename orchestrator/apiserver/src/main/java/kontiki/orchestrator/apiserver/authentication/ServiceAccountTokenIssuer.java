@@ -195,7 +195,10 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
         new JWTClaimsSet.Builder()
             .issuer(issuer)
             .subject(
-                User.SERVICE_ACCOUNT_PREFIX + requested.namespace() + ":" + requested.account())
+                ApiUserInfo.SERVICE_ACCOUNT_PREFIX
+                    + requested.namespace()
+                    + ":"
+                    + requested.account())
             .audience(requested.audiences())
             .issueTime(Date.from(now))
             .notBeforeTime(Date.from(now))
@@ -277,7 +280,7 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
         && (notBefore == null || !now.plusSeconds(LEEWAY_SECONDS).isBefore(notBefore.toInstant()));
   }
 
-  private Optional<User> user(JWTClaimsSet claims) throws ParseException {
+  private Optional<ApiUserInfo> user(JWTClaimsSet claims) throws ParseException {
     Map<String, Object> claim = claims.getJSONObjectClaim(PRIVATE_CLAIM);
     if (claim == null || !(claim.get("namespace") instanceof String namespace)) {
       return Optional.empty();
@@ -307,8 +310,8 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
       extra.put(NODE_UID, List.of(node.uid()));
     }
     return Optional.of(
-        new User(
-            User.SERVICE_ACCOUNT_PREFIX + namespace + ":" + account.name(),
+        new ApiUserInfo(
+            ApiUserInfo.SERVICE_ACCOUNT_PREFIX + namespace + ":" + account.name(),
             account.uid(),
             List.of("system:serviceaccounts", "system:serviceaccounts:" + namespace),
             extra));

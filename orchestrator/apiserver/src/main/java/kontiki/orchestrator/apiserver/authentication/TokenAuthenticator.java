@@ -10,7 +10,7 @@ public interface TokenAuthenticator {
    *
    * @param audiences the requested audiences that the token is valid for
    */
-  record Result(User user, List<String> audiences) {}
+  record Result(ApiUserInfo user, List<String> audiences) {}
 
   /**
    * @param audiences the token must be valid for at least one; empty means the API server's own

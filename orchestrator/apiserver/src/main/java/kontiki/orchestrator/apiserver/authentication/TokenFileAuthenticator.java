@@ -17,7 +17,7 @@ import kontiki.orchestrator.api.value.Sha256;
 public final class TokenFileAuthenticator implements TokenAuthenticator {
   private static final int FIELDS = 3;
 
-  private final Map<String, User> usersByTokenHash = new HashMap<>();
+  private final Map<String, ApiUserInfo> usersByTokenHash = new HashMap<>();
 
   /**
    * @param text one CSV line per token: {@code token,user,uid,"group1,group2"}; the groups are
@@ -45,8 +45,8 @@ public final class TokenFileAuthenticator implements TokenAuthenticator {
           location + "expected token,user,uid (the uid may be empty)");
     }
     String groups = line.getFieldCount() > FIELDS ? line.getField(FIELDS) : "";
-    User user =
-        new User(
+    ApiUserInfo user =
+        new ApiUserInfo(
             line.getField(1),
             line.getField(2),
             groups.isEmpty() ? List.of() : List.of(groups.split(",")),

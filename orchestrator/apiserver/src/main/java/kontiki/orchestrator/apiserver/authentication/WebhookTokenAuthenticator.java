@@ -83,7 +83,7 @@ public final class WebhookTokenAuthenticator implements TokenAuthenticator, Auto
     String name = user.string("username", "");
     return Optional.of(
         new Result(
-            new User(name, user.string("uid", ""), user.strings("groups"), extra),
+            new ApiUserInfo(name, user.string("uid", ""), user.strings("groups"), extra),
             matchedAudiences));
   }
 

@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.authorization;
 
 import java.util.List;
 import kontiki.orchestrator.api.selector.FieldSelector;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 
 /**
  * The attributes of a request that an authorizer evaluates.
@@ -14,7 +14,7 @@ import kontiki.orchestrator.apiserver.authentication.User;
  * @param fields the field selector of a list request
  */
 public record AuthorizationAttributes(
-    User user,
+    ApiUserInfo user,
     String verb,
     boolean resourceRequest,
     String group,
@@ -31,7 +31,7 @@ public record AuthorizationAttributes(
   }
 
   public AuthorizationAttributes(
-      User user,
+      ApiUserInfo user,
       String verb,
       boolean resourceRequest,
       String group,
@@ -55,18 +55,18 @@ public record AuthorizationAttributes(
         List.of());
   }
 
-  public static AuthorizationAttributes ofPath(User user, String verb, String path) {
+  public static AuthorizationAttributes ofPath(ApiUserInfo user, String verb, String path) {
     return new AuthorizationAttributes(user, verb, false, "", "", "", "", "", "", path);
   }
 
   public static AuthorizationAttributes ofResource(
-      User user, String verb, String group, String resource, String namespace, String name) {
+      ApiUserInfo user, String verb, String group, String resource, String namespace, String name) {
     return new AuthorizationAttributes(
         user, verb, true, group, "*", resource, "", namespace, name, "");
   }
 
   /** Returns a copy with a different user and verb. */
-  public AuthorizationAttributes with(User newUser, String newVerb) {
+  public AuthorizationAttributes with(ApiUserInfo newUser, String newVerb) {
     return new AuthorizationAttributes(
         newUser,
         newVerb,

@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.authorization;
 
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 
 /**
  * Decides whether a request is allowed. Thread-safe. Except for webhooks, authorizers only read
@@ -33,7 +33,7 @@ public interface Authorizer {
   /** Allows all requests from members of system:masters. */
   static Authorizer masters() {
     return attributes ->
-        attributes.user().groups().contains(User.MASTERS_GROUP)
+        attributes.user().groups().contains(ApiUserInfo.MASTERS_GROUP)
             ? new AuthorizationDecision.Allow("")
             : new AuthorizationDecision.NoOpinion("");
   }

@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.authorization;
 
 import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 
 /** Backs the {@code authorizer} CEL variable in admission policies and match conditions. */
 public final class CelAuthorizerAdapter {
@@ -11,17 +11,19 @@ public final class CelAuthorizerAdapter {
   /**
    * @param user the requesting user, who is the subject of checks that name no other
    */
-  public static kontiki.orchestrator.api.cel.Authorizer of(Authorizer authorizer, User user) {
+  public static kontiki.orchestrator.api.cel.Authorizer of(
+      Authorizer authorizer, ApiUserInfo user) {
     return check -> {
       String name = check.string("user", "");
-      User subject = name.isEmpty() ? user : new User(name, "", check.strings("groups"), Map.of());
+      ApiUserInfo subject =
+          name.isEmpty() ? user : new ApiUserInfo(name, "", check.strings("groups"), Map.of());
       AuthorizationDecision decision = authorizer.decide(attributes(subject, check));
       return new kontiki.orchestrator.api.cel.Authorizer.Decision(
           decision instanceof AuthorizationDecision.Allow, decision.reason(), "");
     };
   }
 
-  private static AuthorizationAttributes attributes(User user, JsonObject check) {
+  private static AuthorizationAttributes attributes(ApiUserInfo user, JsonObject check) {
     JsonObject path = check.object("nonResourceAttributes");
     if (path != null) {
       return AuthorizationAttributes.ofPath(user, path.string("verb", ""), path.string("path", ""));

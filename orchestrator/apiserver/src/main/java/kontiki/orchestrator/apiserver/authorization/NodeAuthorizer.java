@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.authorization;
 
 import java.util.List;
 import kontiki.orchestrator.api.selector.FieldSelector;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 
 /**
  * Authorizes kubelets. A node may read itself, its pods and the objects they reference, and use its
@@ -160,7 +160,7 @@ public final class NodeAuthorizer implements Authorizer {
    * Returns whether a user is a node. Role bindings for the system:nodes group do not apply to
    * nodes.
    */
-  public static boolean isNode(User user) {
+  public static boolean isNode(ApiUserInfo user) {
     return !user.nodeName().isEmpty();
   }
 }

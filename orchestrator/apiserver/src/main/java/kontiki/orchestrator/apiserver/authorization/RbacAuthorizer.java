@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 
@@ -73,7 +73,7 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
   }
 
   @Override
-  public List<RbacRule> rulesFor(User user, String namespace) {
+  public List<RbacRule> rulesFor(ApiUserInfo user, String namespace) {
     Index snapshot = current();
     List<RbacRule> rules = new ArrayList<>();
     for (Binding binding : snapshot.clusterBindings()) {
@@ -89,12 +89,12 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
     return rules;
   }
 
-  private static boolean appliesTo(Binding binding, String namespace, User user) {
+  private static boolean appliesTo(Binding binding, String namespace, ApiUserInfo user) {
     Predicate<JsonObject> matchesUser = subject -> isSubject(subject, namespace, user);
     return binding.subjects().stream().anyMatch(matchesUser);
   }
 
-  private static boolean isSubject(JsonObject subject, String namespace, User user) {
+  private static boolean isSubject(JsonObject subject, String namespace, ApiUserInfo user) {
     String name = subject.string("name", "");
     return switch (subject.string("kind", "")) {
       case "User" -> user.name().equals(name);
@@ -102,7 +102,8 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
       case "ServiceAccount" -> {
         String subjectNamespace = subject.string("namespace", namespace);
         yield !subjectNamespace.isEmpty()
-            && user.name().equals(User.SERVICE_ACCOUNT_PREFIX + subjectNamespace + ":" + name);
+            && user.name()
+                .equals(ApiUserInfo.SERVICE_ACCOUNT_PREFIX + subjectNamespace + ":" + name);
       }
       default -> false;
     };

@@ -1,7 +1,7 @@
 package kontiki.orchestrator.apiserver.authorization;
 
 import java.util.List;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 
 /** Resolves the RBAC rules that apply to a user. */
 public interface RuleResolver {
@@ -9,5 +9,5 @@ public interface RuleResolver {
    * Returns all of a user's rules in a namespace. An empty namespace returns only the cluster-wide
    * rules.
    */
-  List<RbacRule> rulesFor(User user, String namespace);
+  List<RbacRule> rulesFor(ApiUserInfo user, String namespace);
 }

@@ -10,7 +10,7 @@ import kontiki.orchestrator.api.cel.Expression;
 import kontiki.orchestrator.api.cel.IdentityExpressions;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.outbound.KubeconfigWebhookClient;
 import kontiki.orchestrator.apiserver.outbound.TtlCache;
 import kontiki.orchestrator.apiserver.outbound.WebhookKubeconfig;
@@ -146,7 +146,7 @@ public final class WebhookAuthorizer implements Authorizer, AutoCloseable {
           "nonResourceAttributes",
           JsonObject.of("path", attributes.path(), "verb", attributes.verb()));
     }
-    User user = attributes.user();
+    ApiUserInfo user = attributes.user();
     put(spec, "user", user.name());
     put(spec, "uid", user.uid());
     if (!user.groups().isEmpty()) {

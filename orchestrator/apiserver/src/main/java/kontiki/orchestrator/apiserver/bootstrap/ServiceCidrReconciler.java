@@ -7,7 +7,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator;
@@ -68,7 +68,7 @@ public final class ServiceCidrReconciler {
             existing.at("spec", "cidrs"),
             desired);
       }
-    } else if (!ObjectMeta.isBeingDeleted(existing)
+    } else if (!ObjectMetadataAccessor.isBeingDeleted(existing)
         && ServiceCidrSource.readiness(existing).isEmpty()) {
       registry.writer().guaranteedUpdate(call.ofSubresource("status"), null, this::markReady);
     }

@@ -12,7 +12,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authorization.BootstrapPolicy;
 import kontiki.orchestrator.apiserver.authorization.RbacRule;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator;
@@ -75,7 +75,8 @@ public final class SystemObjectsInitializer {
 
   private boolean create(String groupResource, String namespace, JsonObject object) {
     StoredResource resource = registry.resource(groupResource);
-    ResourceCall call = ResourceCall.internal(resource, namespace, ObjectMeta.name(object));
+    ResourceCall call =
+        ResourceCall.internal(resource, namespace, ObjectMetadataAccessor.name(object));
     if (resource.cache().get(call.key()) != null) {
       return false;
     }
@@ -127,7 +128,7 @@ public final class SystemObjectsInitializer {
           case "RoleBinding" -> "rolebindings.";
           default -> throw new IllegalStateException("not a role: " + object);
         };
-    String namespace = ObjectMeta.namespace(object);
+    String namespace = ObjectMetadataAccessor.namespace(object);
     if (!create(plural + group, namespace, object.deepCopy())) {
       reconcile(plural + group, namespace, object);
     }
@@ -136,7 +137,8 @@ public final class SystemObjectsInitializer {
   /** Adds the rules and subjects that the default policy has and the stored object lacks. */
   private void reconcile(String groupResource, String namespace, JsonObject desired) {
     StoredResource resource = registry.resource(groupResource);
-    ResourceCall call = ResourceCall.internal(resource, namespace, ObjectMeta.name(desired));
+    ResourceCall call =
+        ResourceCall.internal(resource, namespace, ObjectMetadataAccessor.name(desired));
     var cached = resource.cache().get(call.key());
     if (cached == null || isUpToDate(cached.tree(), desired)) {
       return;
@@ -145,7 +147,7 @@ public final class SystemObjectsInitializer {
   }
 
   private static boolean isUpToDate(JsonObject existing, JsonObject desired) {
-    return ObjectMeta.annotation(existing, AUTOUPDATE).equals("false")
+    return ObjectMetadataAccessor.annotation(existing, AUTOUPDATE).equals("false")
         || (missingRules(existing, desired).isEmpty()
             && missingSubjects(existing, desired).isEmpty());
   }

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
-import kontiki.orchestrator.apiserver.storage.ForeignStoreException;
+import kontiki.orchestrator.apiserver.storage.KubeApiserverDataException;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
   private final Condition advanced = lock.newCondition();
   private final Condition wanted = lock.newCondition();
   private final Thread thread;
-  private final CompletableFuture<ForeignStoreException> foreignStoreDetected =
+  private final CompletableFuture<KubeApiserverDataException> foreignStoreDetected =
       new CompletableFuture<>();
   private long revision;
   private volatile boolean synced;
@@ -108,7 +108,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
   }
 
   /** Completes if the datastore belongs to kube-apiserver. The caches then stay empty. */
-  public CompletionStage<ForeignStoreException> foreignStoreDetected() {
+  public CompletionStage<KubeApiserverDataException> foreignStoreDetected() {
     return foreignStoreDetected;
   }
 
@@ -150,7 +150,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
     while (!closed) {
       try {
         if (!complete) {
-          ForeignStoreException.check(storage);
+          KubeApiserverDataException.check(storage);
           listAll();
           complete = true;
         }
@@ -162,7 +162,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
         if (!closed && failures++ % FAILURES_PER_LOG_LINE == 0) {
           LOG.warn("datastore watch failed retry_ms={} cause={}", retryMillis, e.getMessage());
         }
-      } catch (ForeignStoreException e) {
+      } catch (KubeApiserverDataException e) {
         problem = e.getMessage();
         foreignStoreDetected.complete(e);
         return;

@@ -41,9 +41,10 @@ public final class ConnectRoutes implements AutoCloseable {
         .with("pods/exec", streams)
         .with("pods/attach", streams)
         .with("pods/portforward", streams)
-        .with("pods/proxy", new ProxyRoute(destinations::pod, connectAdmission))
-        .with("services/proxy", new ProxyRoute(destinations::service, connectAdmission))
-        .with("nodes/proxy", new ProxyRoute(destinations::node, connectAdmission));
+        .with("pods/proxy", new ProxySubresourceHandler(destinations::pod, connectAdmission))
+        .with(
+            "services/proxy", new ProxySubresourceHandler(destinations::service, connectAdmission))
+        .with("nodes/proxy", new ProxySubresourceHandler(destinations::node, connectAdmission));
   }
 
   /** Aborts in-flight requests to pods. */

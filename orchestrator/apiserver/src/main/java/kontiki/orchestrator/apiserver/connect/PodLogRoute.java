@@ -51,9 +51,12 @@ final class PodLogRoute implements SubresourceHandlers.Handler {
       throw ApiErrors.methodNotAllowed();
     }
     JsonObject pod = registry.reader().get(call.ofSubresource(""), "").tree();
-    String container = ContainerLocator.resolveContainer(request.query().get("container"), pod);
+    String container =
+        PodSubresourceTargetResolver.resolveContainer(request.query().get("container"), pod);
     String path = "/containerLogs/" + call.namespace() + "/" + call.name() + "/" + container;
-    URI address = kubelets.address(ContainerLocator.nodeName(pod), path + options(request.query()));
+    URI address =
+        kubelets.address(
+            PodSubresourceTargetResolver.nodeName(pod), path + options(request.query()));
     HttpResponse<InputStream> response =
         send(HttpRequest.newBuilder(address).header("X-Request-Id", request.id()).build());
     try (InputStream log = response.body()) {

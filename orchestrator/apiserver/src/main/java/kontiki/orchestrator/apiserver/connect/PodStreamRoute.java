@@ -51,7 +51,7 @@ final class PodStreamRoute implements SubresourceHandlers.Handler {
     if (!stream.allows(request.info().verb())) {
       throw ApiErrors.methodNotAllowed();
     }
-    JsonObject options = StreamOptions.fromQuery(stream.kind(), request.query());
+    JsonObject options = PodStreamOptionsConverter.fromQuery(stream.kind(), request.query());
     admission.admit(request, call, options);
     admission.requireCreate(request);
     JsonObject pod = registry.reader().get(call.ofSubresource(""), "").tree();
@@ -65,10 +65,12 @@ final class PodStreamRoute implements SubresourceHandlers.Handler {
                 + "/"
                 + podPath
                 + "/"
-                + ContainerLocator.resolveContainer(options.string("container", ""), pod);
+                + PodSubresourceTargetResolver.resolveContainer(
+                    options.string("container", ""), pod);
     URI address =
         kubelets.address(
-            ContainerLocator.nodeName(pod), path + StreamOptions.toKubeletQuery(options));
+            PodSubresourceTargetResolver.nodeName(pod),
+            path + PodStreamOptionsConverter.toKubeletQuery(options));
     if (!StreamCopier.isUpgrade(request)) {
       throw ApiErrors.badRequest("Upgrade request required");
     }

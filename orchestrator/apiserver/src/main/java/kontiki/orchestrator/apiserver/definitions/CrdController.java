@@ -21,7 +21,7 @@ import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -130,7 +130,7 @@ public final class CrdController implements AutoCloseable {
       trees.put(each.name(), each.tree());
     }
     lastErrors.keySet().retainAll(trees.keySet());
-    finalizedUids.retainAll(trees.values().stream().map(ObjectMeta::uid).toList());
+    finalizedUids.retainAll(trees.values().stream().map(ObjectMetadataAccessor::uid).toList());
     Map<String, DefinitionNames> names = DefinitionNames.decide(trees.values());
     serve(trees, names);
     served.countDown();
@@ -152,7 +152,7 @@ public final class CrdController implements AutoCloseable {
       if (acceptedNames != null) {
         updateStatus(name, definition, acceptedNames);
       }
-      if (!ObjectMeta.isBeingDeleted(definition)) {
+      if (!ObjectMetadataAccessor.isBeingDeleted(definition)) {
         return true;
       }
       ServedResource resource = resources.get(name);
@@ -175,7 +175,7 @@ public final class CrdController implements AutoCloseable {
       Definition definition =
           acceptedNames != null
                   && acceptedNames.serves(each.getValue())
-                  && !finalizedUids.contains(ObjectMeta.uid(each.getValue()))
+                  && !finalizedUids.contains(ObjectMetadataAccessor.uid(each.getValue()))
               ? read(each.getKey(), each.getValue(), acceptedNames)
               : null;
       if (definition != null) {
@@ -191,9 +191,9 @@ public final class CrdController implements AutoCloseable {
   }
 
   private void stopServing(JsonObject definition) {
-    finalizedUids.add(ObjectMeta.uid(definition));
+    finalizedUids.add(ObjectMetadataAccessor.uid(definition));
     Map<String, ServedResource> next = new HashMap<>(resources);
-    next.remove(ObjectMeta.name(definition));
+    next.remove(ObjectMetadataAccessor.name(definition));
     replace(next);
   }
 

@@ -6,7 +6,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.DeleteOptions;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -36,7 +36,7 @@ final class CrdFinalizer {
    */
   boolean finish(JsonObject crd, @Nullable StoredResource objects, Runnable stopServing)
       throws InterruptedException {
-    if (!ObjectMeta.finalizers(crd).contains(Definition.CLEANUP_FINALIZER)) {
+    if (!ObjectMetadataAccessor.finalizers(crd).contains(Definition.CLEANUP_FINALIZER)) {
       return true;
     }
     if (!stillExists(crd)) {
@@ -52,14 +52,14 @@ final class CrdFinalizer {
     registry
         .writer()
         .guaranteedUpdate(
-            ResourceCall.internal(crds, "", ObjectMeta.name(crd)),
+            ResourceCall.internal(crds, "", ObjectMetadataAccessor.name(crd)),
             null,
             old -> {
               List<String> remaining =
-                  ObjectMeta.finalizers(old).stream()
+                  ObjectMetadataAccessor.finalizers(old).stream()
                       .filter(each -> !each.equals(Definition.CLEANUP_FINALIZER))
                       .toList();
-              ObjectMeta.of(old).put("finalizers", JsonArray.copyOf(remaining));
+              ObjectMetadataAccessor.of(old).put("finalizers", JsonArray.copyOf(remaining));
               return old;
             });
     return true;
@@ -70,10 +70,10 @@ final class CrdFinalizer {
    * not be deleted.
    */
   private boolean stillExists(JsonObject crd) throws InterruptedException {
-    String uid = ObjectMeta.uid(crd);
+    String uid = ObjectMetadataAccessor.uid(crd);
     return registry.reader().latest(crds, "").objects().stream()
-        .filter(each -> each.name().equals(ObjectMeta.name(crd)))
-        .anyMatch(each -> ObjectMeta.uid(each.tree()).equals(uid));
+        .filter(each -> each.name().equals(ObjectMetadataAccessor.name(crd)))
+        .anyMatch(each -> ObjectMetadataAccessor.uid(each.tree()).equals(uid));
   }
 
   private void deleteAll(StoredResource objects) throws InterruptedException {

@@ -76,8 +76,8 @@ public final class EncryptedStorage implements Storage {
 
   @Override
   public boolean isCurrent(String key) {
-    Keyring keyring = encryption.get().keyringFor(key);
-    if (keyring == Keyring.PLAIN) {
+    EncryptionAtRestCiphers keyring = encryption.get().keyringFor(key);
+    if (keyring == EncryptionAtRestCiphers.PLAIN) {
       return true;
     }
     Entry entry = storage.get(key).entry();

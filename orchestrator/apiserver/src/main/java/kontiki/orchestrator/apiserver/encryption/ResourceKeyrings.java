@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
+import kontiki.orchestrator.apiserver.encryption.EncryptionAtRestCiphers.PrefixedCipher;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.Algorithm;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.GroupResource;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.Identity;
@@ -17,7 +18,6 @@ import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.KmsProvider;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.LocalKeys;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.Provider;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.Rule;
-import kontiki.orchestrator.apiserver.encryption.Keyring.PrefixedCipher;
 import kontiki.orchestrator.apiserver.reload.ReloadableReference;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class ResourceKeyrings implements ReloadableReference.Resource {
   private static final String CORE = "core";
 
-  private final Map<GroupResource, Keyring> keyrings = new HashMap<>();
+  private final Map<GroupResource, EncryptionAtRestCiphers> keyrings = new HashMap<>();
   private final List<EnvelopeCipher> envelopes = new ArrayList<>();
 
   ResourceKeyrings(EncryptionSettings settings) {
@@ -33,7 +33,8 @@ final class ResourceKeyrings implements ReloadableReference.Resource {
       List<PrefixedCipher> ciphers = rule.providers().stream().flatMap(this::ciphers).toList();
       for (GroupResource resource : rule.resources()) {
         // A resource may appear in several rules; their providers are concatenated.
-        keyrings.merge(resource, new Keyring(ciphers), Keyring::followedBy);
+        keyrings.merge(
+            resource, new EncryptionAtRestCiphers(ciphers), EncryptionAtRestCiphers::followedBy);
       }
     }
   }
@@ -67,20 +68,20 @@ final class ResourceKeyrings implements ReloadableReference.Resource {
   }
 
   /** Returns the keyring for the value at a storage key. */
-  Keyring keyringFor(String key) {
+  EncryptionAtRestCiphers keyringFor(String key) {
     if (keyrings.isEmpty() || !key.startsWith(WatchCacheUpdater.ROOT)) {
-      return Keyring.PLAIN;
+      return EncryptionAtRestCiphers.PLAIN;
     }
     int group = key.indexOf('/', WatchCacheUpdater.ROOT.length());
     int resource = group < 0 ? -1 : key.indexOf('/', group + 1);
     return resource < 0
-        ? Keyring.PLAIN
+        ? EncryptionAtRestCiphers.PLAIN
         : keyringFor(
             key.substring(WatchCacheUpdater.ROOT.length(), group),
             key.substring(group + 1, resource));
   }
 
-  private Keyring keyringFor(String storedGroup, String resource) {
+  private EncryptionAtRestCiphers keyringFor(String storedGroup, String resource) {
     String group = storedGroup.equals(CORE) ? "" : storedGroup;
     return Stream.of(
             new GroupResource(group, resource),
@@ -89,7 +90,7 @@ final class ResourceKeyrings implements ReloadableReference.Resource {
         .map(keyrings::get)
         .filter(Objects::nonNull)
         .findFirst()
-        .orElse(Keyring.PLAIN);
+        .orElse(EncryptionAtRestCiphers.PLAIN);
   }
 
   /** Returns why a KMS plugin is currently unusable, or null if all are healthy. */

@@ -9,7 +9,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults.DefaultObject;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -66,7 +66,8 @@ public final class FlowControlDefaultsEnsurer {
     }
     JsonObject existing = cached.tree();
     boolean autoUpdate =
-        !ObjectMeta.annotation(existing, FlowControlDefaults.AUTOUPDATE).equals("false");
+        !ObjectMetadataAccessor.annotation(existing, FlowControlDefaults.AUTOUPDATE)
+            .equals("false");
     JsonObject spec = specFor(existing, desired);
     if ((initial.required() || autoUpdate) && !spec.equals(existing.object("spec"))) {
       registry.writer().guaranteedUpdate(call, null, old -> old.put("spec", specFor(old, desired)));

@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.fairness;
 
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.RbacRule;
 
@@ -31,12 +31,12 @@ record FlowSchemaRule(
       return new Subject(kind, of.string("namespace", ""), of.string("name", ""));
     }
 
-    boolean matches(User user) {
+    boolean matches(ApiUserInfo user) {
       if (!kind.equals("ServiceAccount")) {
         return name.equals(ALL)
             || (kind.equals("User") ? user.name().equals(name) : user.groups().contains(name));
       }
-      String account = User.SERVICE_ACCOUNT_PREFIX + namespace + ":";
+      String account = ApiUserInfo.SERVICE_ACCOUNT_PREFIX + namespace + ":";
       return name.equals(ALL)
           ? user.name().startsWith(account)
           : user.name().equals(account + name);

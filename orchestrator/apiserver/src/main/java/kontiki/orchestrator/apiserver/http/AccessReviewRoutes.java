@@ -8,7 +8,7 @@ import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.selector.FieldSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
@@ -70,7 +70,7 @@ final class AccessReviewRoutes {
     respond(request, review, user(review.ensureObject("spec")), call.namespace());
   }
 
-  private static User user(JsonObject spec) {
+  private static ApiUserInfo user(JsonObject spec) {
     String name = spec.string("user", "");
     List<String> groups = spec.strings("groups");
     if (name.isEmpty() && groups.isEmpty()) {
@@ -81,10 +81,10 @@ final class AccessReviewRoutes {
     if (given != null) {
       given.keys().forEach(key -> extra.put(key, given.strings(key)));
     }
-    return new User(name, spec.string("uid", ""), groups, extra);
+    return new ApiUserInfo(name, spec.string("uid", ""), groups, extra);
   }
 
-  private void respond(ApiRequest request, JsonObject review, User user, String namespace) {
+  private void respond(ApiRequest request, JsonObject review, ApiUserInfo user, String namespace) {
     JsonObject spec = review.ensureObject("spec");
     JsonObject resource = spec.object("resourceAttributes");
     JsonObject path = spec.object("nonResourceAttributes");
@@ -112,7 +112,7 @@ final class AccessReviewRoutes {
   }
 
   private static AuthorizationAttributes resource(
-      User user, JsonObject resource, String namespace) {
+      ApiUserInfo user, JsonObject resource, String namespace) {
     return new AuthorizationAttributes(
         user,
         resource.string("verb", ""),
@@ -155,7 +155,7 @@ final class AccessReviewRoutes {
       throw ApiErrors.badRequest("no namespace on request");
     }
     List<RbacRule> all = new ArrayList<>(rules.rulesFor(request.user(), namespace));
-    if (request.user().groups().contains(User.MASTERS_GROUP)) {
+    if (request.user().groups().contains(ApiUserInfo.MASTERS_GROUP)) {
       List<String> any = List.of("*");
       all.add(new RbacRule(any, any, any, List.of(), List.of()));
       all.add(new RbacRule(any, List.of(), List.of(), List.of(), any));

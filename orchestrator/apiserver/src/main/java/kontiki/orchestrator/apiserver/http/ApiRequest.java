@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.apiserver.audit.AuditContext;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.pki.transport.Duplex;
 import kontiki.pki.transport.Headers;
@@ -39,7 +39,7 @@ public final class ApiRequest {
   private final QueryParameters query;
   private final AuditContext auditTrail;
   private final List<String> warnings = new ArrayList<>();
-  private User user = User.anonymous();
+  private ApiUserInfo user = ApiUserInfo.anonymous();
   private int status;
   private String flowSchemaUid = "";
   private String priorityLevelUid = "";
@@ -84,11 +84,11 @@ public final class ApiRequest {
     return exchange.method();
   }
 
-  public User user() {
+  public ApiUserInfo user() {
     return user;
   }
 
-  void setUser(User authenticated) {
+  void setUser(ApiUserInfo authenticated) {
     user = authenticated;
   }
 

@@ -9,12 +9,12 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.value.Timestamps;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer;
 import kontiki.orchestrator.apiserver.authentication.TokenAuthenticator;
 import kontiki.orchestrator.apiserver.authentication.TokenAuthenticator.Result;
-import kontiki.orchestrator.apiserver.authentication.User;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -83,7 +83,7 @@ final class AuthenticationRoutes {
             new ServiceAccountTokenIssuer.TokenSpec(
                 call.namespace(),
                 call.name(),
-                ObjectMeta.uid(account),
+                ObjectMetadataAccessor.uid(account),
                 audiences,
                 seconds,
                 binding(call, spec.object("boundObjectRef"))));
@@ -122,7 +122,7 @@ final class AuthenticationRoutes {
     String name = reference.string("name", "");
     JsonObject object =
         registry.reader().get(ResourceCall.internal(stored, namespace, name), "").tree();
-    String uid = ObjectMeta.uid(object);
+    String uid = ObjectMetadataAccessor.uid(object);
     String expectedUid = reference.string("uid", "");
     if (!expectedUid.isEmpty() && !expectedUid.equals(uid)) {
       throw ApiErrors.conflict(
@@ -155,7 +155,7 @@ final class AuthenticationRoutes {
     return node == null
         ? null
         : new ServiceAccountTokenIssuer.BoundObject(
-            "Node", name, ObjectMeta.uid(node.tree()), null);
+            "Node", name, ObjectMetadataAccessor.uid(node.tree()), null);
   }
 
   void tokenReview(ApiRequest request, ResourceCall call, @Nullable Subresource subresource) {
@@ -198,7 +198,7 @@ final class AuthenticationRoutes {
     responses.sendOtherKind(request, 201, review);
   }
 
-  private static JsonObject user(User user) {
+  private static JsonObject user(ApiUserInfo user) {
     JsonObject info = JsonObject.of("username", user.name());
     if (!user.uid().isEmpty()) {
       info.put("uid", user.uid());

@@ -5,7 +5,7 @@ import java.util.List;
 import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -31,7 +31,8 @@ final class BindingRoute implements SubresourceHandlers.Handler {
     }
     JsonObject given = RequestDecoder.readObject(request).readObject();
     RequestDecoder.checkKind(call, "v1", "Binding", given);
-    ResourceCall bindingCall = subresource == null ? call.named(ObjectMeta.name(given)) : call;
+    ResourceCall bindingCall =
+        subresource == null ? call.named(ObjectMetadataAccessor.name(given)) : call;
     JsonObject binding = registry.admissionAdapter().admit(bindingCall, given);
     ResourceCall pod = subresource == null ? toPodCall(bindingCall) : bindingCall;
     JsonObject target = binding.ensureObject("target");
@@ -81,13 +82,13 @@ final class BindingRoute implements SubresourceHandlers.Handler {
   private JsonObject bind(JsonObject pod, JsonObject binding, String node) {
     JsonObject spec = pod.ensureObject("spec");
     String currentNode = spec.string("nodeName", "");
-    String name = ObjectMeta.name(pod);
-    String uid = ObjectMeta.uid(binding);
-    if (!uid.isEmpty() && !uid.equals(ObjectMeta.uid(pod))) {
+    String name = ObjectMetadataAccessor.name(pod);
+    String uid = ObjectMetadataAccessor.uid(binding);
+    if (!uid.isEmpty() && !uid.equals(ObjectMetadataAccessor.uid(pod))) {
       throw ApiErrors.conflict(
           "", "pods/binding", name, "the UID in the binding does not match the pod's UID");
     }
-    if (ObjectMeta.isBeingDeleted(pod)) {
+    if (ObjectMetadataAccessor.isBeingDeleted(pod)) {
       throw ApiErrors.conflict(
           "",
           "pods/binding",
@@ -110,7 +111,7 @@ final class BindingRoute implements SubresourceHandlers.Handler {
     for (String key : List.of("annotations", "labels")) {
       JsonObject given = binding.objectAt("metadata", key);
       if (given != null) {
-        given.forEach(ObjectMeta.of(pod).ensureObject(key)::put);
+        given.forEach(ObjectMetadataAccessor.of(pod).ensureObject(key)::put);
       }
     }
     PodConditions.set(pod, "PodScheduled", "True", null, null, Timestamps.seconds(clock.instant()));

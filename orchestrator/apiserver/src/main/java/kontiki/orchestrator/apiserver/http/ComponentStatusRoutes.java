@@ -13,7 +13,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
@@ -65,7 +65,7 @@ public final class ComponentStatusRoutes implements RequestDispatcher.PathRoute 
           request, type, JsonArray.copyOf(all.filter(selectorFilter(request.query())).toList()));
     } else {
       JsonObject item =
-          all.filter(each -> ObjectMeta.name(each).equals(info.name()))
+          all.filter(each -> ObjectMetadataAccessor.name(each).equals(info.name()))
               .findFirst()
               .orElseThrow(() -> ApiErrors.notFound("", PLURAL, info.name()));
       responses.sendObject(request, 200, type, item);
@@ -81,7 +81,7 @@ public final class ComponentStatusRoutes implements RequestDispatcher.PathRoute 
       return item ->
           matchesNoLabels
               && fields.matches(
-                  field -> field.equals("metadata.name") ? ObjectMeta.name(item) : "");
+                  field -> field.equals("metadata.name") ? ObjectMetadataAccessor.name(item) : "");
     } catch (IllegalArgumentException e) {
       throw ApiErrors.badRequest("unable to parse requirement: " + e.getMessage());
     }

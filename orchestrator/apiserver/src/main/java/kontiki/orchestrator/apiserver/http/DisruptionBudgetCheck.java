@@ -4,7 +4,7 @@ import java.time.Instant;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 
@@ -39,9 +39,10 @@ final class DisruptionBudgetCheck {
    *     status is out of bounds
    */
   static JsonObject checkAndDecrement(JsonObject budget, String pod, Instant now) {
-    String name = ObjectMeta.name(budget);
+    String name = ObjectMetadataAccessor.name(budget);
     JsonObject status = budget.ensureObject("status");
-    if (status.integer("observedGeneration", 0) < ObjectMeta.of(budget).integer("generation", 0)) {
+    if (status.integer("observedGeneration", 0)
+        < ObjectMetadataAccessor.of(budget).integer("generation", 0)) {
       throw stillProcessing(name);
     }
     long allowed = status.integer("disruptionsAllowed", 0);

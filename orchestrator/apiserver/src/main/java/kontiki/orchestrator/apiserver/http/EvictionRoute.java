@@ -10,7 +10,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.DeleteOptions;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
@@ -46,7 +46,7 @@ final class EvictionRoute implements SubresourceHandlers.Handler {
     JsonObject body = RequestDecoder.readObject(request).readObject();
     boolean old = body.string("apiVersion", "").equals("policy/v1beta1");
     RequestDecoder.checkKind(call, old ? "policy/v1beta1" : "policy/v1", "Eviction", body);
-    String name = ObjectMeta.name(body);
+    String name = ObjectMetadataAccessor.name(body);
     if (!name.isEmpty() && !name.equals(call.name())) {
       throw ApiErrors.badRequest("name in URL does not match name in Eviction object");
     }
@@ -73,9 +73,12 @@ final class EvictionRoute implements SubresourceHandlers.Handler {
       throws InterruptedException {
     JsonObject pod = registry.reader().get(call, "").tree();
     String phase = String.valueOf(pod.stringAt("status", "phase"));
-    boolean uidMismatch = options.uid() != null && !options.uid().equals(ObjectMeta.uid(pod));
+    boolean uidMismatch =
+        options.uid() != null && !options.uid().equals(ObjectMetadataAccessor.uid(pod));
     boolean terminating =
-        ObjectMeta.isBeingDeleted(pod) || phase.equals("Succeeded") || phase.equals("Failed");
+        ObjectMetadataAccessor.isBeingDeleted(pod)
+            || phase.equals("Succeeded")
+            || phase.equals("Failed");
     if (uidMismatch || terminating) {
       delete(call, options);
       return;
@@ -86,20 +89,21 @@ final class EvictionRoute implements SubresourceHandlers.Handler {
             && !PodConditions.isTrue(pod, "Ready")
             && DisruptionBudgetCheck.allowsUnhealthyEviction(budget.get());
     if (budget.isPresent() && !bypassesBudget) {
-      decrementBudget(call, ObjectMeta.name(budget.get()), options.dryRun());
+      decrementBudget(call, ObjectMetadataAccessor.name(budget.get()), options.dryRun());
     }
     // If the decision depended on the pod's state, delete the pod only if it is unchanged.
     boolean pinVersion =
         options.resourceVersion() == null && (bypassesBudget || phase.equals("Pending"));
     try {
-      String version = pinVersion ? ObjectMeta.resourceVersion(pod) : options.resourceVersion();
+      String version =
+          pinVersion ? ObjectMetadataAccessor.resourceVersion(pod) : options.resourceVersion();
       delete(call, options.withResourceVersion(addDisruptionCondition(call, options, version)));
     } catch (StatusException e) {
       if (e.code() != 409 || !pinVersion) {
         throw e;
       }
       if (bypassesBudget) {
-        throw DisruptionBudgetCheck.stillProcessing(ObjectMeta.name(budget.get()));
+        throw DisruptionBudgetCheck.stillProcessing(ObjectMetadataAccessor.name(budget.get()));
       }
       if (attempts == 1) {
         throw e;
@@ -155,7 +159,8 @@ final class EvictionRoute implements SubresourceHandlers.Handler {
             .guaranteedUpdate(
                 call.ofSubresource("status").asAdmitted(),
                 old -> {
-                  if (version != null && !version.equals(ObjectMeta.resourceVersion(old))) {
+                  if (version != null
+                      && !version.equals(ObjectMetadataAccessor.resourceVersion(old))) {
                     throw call.resource().modified(call.name());
                   }
                 },
@@ -172,7 +177,7 @@ final class EvictionRoute implements SubresourceHandlers.Handler {
     if (marked == null) {
       throw call.resource().notFound(call.name());
     }
-    return version == null ? null : ObjectMeta.resourceVersion(marked);
+    return version == null ? null : ObjectMetadataAccessor.resourceVersion(marked);
   }
 
   private void delete(ResourceCall call, DeleteOptions options) {

@@ -7,9 +7,9 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.apiserver.audit.AuditContext;
 import kontiki.orchestrator.apiserver.audit.Auditor;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authentication.Impersonator;
 import kontiki.orchestrator.apiserver.authentication.RequestAuthenticator;
-import kontiki.orchestrator.apiserver.authentication.User;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
@@ -17,7 +17,7 @@ import kontiki.orchestrator.apiserver.http.FlowControlFilter.Reservation;
 import kontiki.orchestrator.apiserver.http.RequestMetrics.InFlightRequest;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
-import kontiki.orchestrator.apiserver.storage.RequestScope;
+import kontiki.orchestrator.apiserver.storage.CurrentRequestId;
 import kontiki.orchestrator.apiserver.storage.StorageException;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.HttpHandler;
@@ -37,7 +37,7 @@ public final class HandlerChain implements HttpHandler {
   private final RequestAuthenticator authentication;
   private final Auditor audit;
   private final Impersonator impersonation;
-  private final AccessLog accessLog;
+  private final ApiServerAccessLog accessLog;
   private final FlowControlFilter flowControl;
   private final Authorizer authorizer;
   private final RequestDispatcher dispatcher;
@@ -48,7 +48,7 @@ public final class HandlerChain implements HttpHandler {
       RequestAuthenticator authentication,
       Auditor audit,
       Authorizer authorizer,
-      AccessLog accessLog,
+      ApiServerAccessLog accessLog,
       FlowControlFilter flowControl,
       RequestDispatcher dispatcher,
       ResponseWriter responses) {
@@ -67,7 +67,7 @@ public final class HandlerChain implements HttpHandler {
   public void handle(HttpExchange exchange) throws Exception {
     String id = requestId(exchange);
     AuditContext trail = audit.newContext();
-    ScopedValue.where(RequestScope.REQUEST_ID, id)
+    ScopedValue.where(CurrentRequestId.REQUEST_ID, id)
         .where(AuditContext.CURRENT, trail)
         .call(() -> serve(newRequest(exchange, id, trail)));
   }
@@ -141,7 +141,7 @@ public final class HandlerChain implements HttpHandler {
   private void reject(ApiRequest request, StatusException failure) {
     AuditContext trail = request.auditTrail();
     if (!trail.isBegun()) {
-      request.setUser(User.unknown());
+      request.setUser(ApiUserInfo.unknown());
       var _ = trail.begin(attributes(request), () -> origin(request));
     }
     trail.recordFailure(failure);
@@ -206,6 +206,6 @@ public final class HandlerChain implements HttpHandler {
   /** Returns the client's request ID if it is safe to log, or else a generated one. */
   private static String requestId(HttpExchange exchange) {
     String given = exchange.header("audit-id").or(() -> exchange.header("x-request-id")).orElse("");
-    return RequestScope.isUsable(given) ? given : UUID.randomUUID().toString();
+    return CurrentRequestId.isUsable(given) ? given : UUID.randomUUID().toString();
   }
 }

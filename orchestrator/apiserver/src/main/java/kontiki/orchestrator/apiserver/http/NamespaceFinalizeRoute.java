@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.http;
 
 import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
@@ -41,9 +41,9 @@ final class NamespaceFinalizeRoute implements SubresourceHandlers.Handler {
                   } else {
                     spec.put("finalizers", finalizers);
                   }
-                  String version = ObjectMeta.resourceVersion(given);
+                  String version = ObjectMetadataAccessor.resourceVersion(given);
                   if (!version.isEmpty()) {
-                    ObjectMeta.of(old).put("resourceVersion", version);
+                    ObjectMetadataAccessor.of(old).put("resourceVersion", version);
                   }
                   return old;
                 });

@@ -10,8 +10,8 @@ import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.apiserver.registry.DryRun;
 import kontiki.orchestrator.apiserver.registry.ObjectPatcher;
+import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
-import kontiki.orchestrator.apiserver.registry.SchemaNormalizer;
 import kontiki.orchestrator.apiserver.registry.WriteOptions;
 import kontiki.orchestrator.apiserver.registry.WriteOptions.FieldValidation;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
@@ -41,7 +41,7 @@ final class RequestDecoder {
             Json.parse(
                 body,
                 JsonLimits.REQUEST,
-                field -> duplicates.add(SchemaNormalizer.duplicateFieldMessage(field)));
+                field -> duplicates.add(ObjectPruningAndDefaulting.duplicateFieldMessage(field)));
         if (value instanceof JsonObject object) {
           yield new Decoded(object, duplicates);
         }

@@ -15,7 +15,7 @@ import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.DeleteOptions;
 import kontiki.orchestrator.apiserver.registry.ListOptions;
 import kontiki.orchestrator.apiserver.registry.ObjectDeleter;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ObjectReader;
 import kontiki.orchestrator.apiserver.registry.ObjectWriter;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
@@ -165,7 +165,7 @@ public final class ResourceRoutes {
     String name = request.info().name();
     Predicate<CachedObject> filter =
         selection.filter().and(object -> name.isEmpty() || name.equals(object.name()));
-    new WatchServer(request, call, filter, tables, registry.reader()).run(random);
+    new ApiWatchRequestHandler(request, call, filter, tables, registry.reader()).run(random);
   }
 
   /** The selectors of a list, watch or deletecollection request. */
@@ -214,7 +214,7 @@ public final class ResourceRoutes {
 
   private void update(ApiRequest request, ResourceCall call) {
     JsonObject object = validateAndNormalize(call, RequestDecoder.readObject(request));
-    String name = ObjectMeta.name(object);
+    String name = ObjectMetadataAccessor.name(object);
     if (name.isEmpty()) {
       throw ApiErrors.invalid(
           call.type().group(),
@@ -238,7 +238,7 @@ public final class ResourceRoutes {
   private JsonObject validateAndNormalize(ResourceCall call, RequestDecoder.Decoded decoded) {
     JsonObject object = decoded.readObject();
     RequestDecoder.checkKind(call, call.type().apiVersion(), call.type().kind(), object);
-    String namespace = ObjectMeta.namespace(object);
+    String namespace = ObjectMetadataAccessor.namespace(object);
     if (call.type().namespaced() && !namespace.isEmpty() && !namespace.equals(call.namespace())) {
       throw ApiErrors.badRequest(
           "the namespace of the provided object does not match the namespace sent on the request");
@@ -289,14 +289,14 @@ public final class ResourceRoutes {
   private static JsonObject success(ResourceCall call, @Nullable JsonObject object) {
     JsonObject details = new JsonObject();
     if (object != null) {
-      details.put("name", ObjectMeta.name(object));
+      details.put("name", ObjectMetadataAccessor.name(object));
     }
     if (!call.type().group().isEmpty()) {
       details.put("group", call.type().group());
     }
     details.put("kind", call.type().plural());
     if (object != null) {
-      details.put("uid", ObjectMeta.uid(object));
+      details.put("uid", ObjectMetadataAccessor.uid(object));
     }
     return JsonObject.of(
         "kind", "Status",
@@ -312,7 +312,7 @@ public final class ResourceRoutes {
     Selection selection = Selection.of(request.query(), call);
     ObjectReader.ObjectList list =
         registry.reader().list(call, selection.options(request.query()), selection.filter());
-    Parallelizer.forEach(
+    ApiRequestParallelExecutor.forEach(
         list.items(),
         object -> {
           ResourceCall itemCall =

@@ -90,7 +90,7 @@ public final class AuditOptions {
               + " --audit-webhook-config-file or both");
     }
     return new AuditConfiguration(
-        FlagValues.file("--audit-policy-file", policy),
+        ApiServerFlagParser.file("--audit-policy-file", policy),
         log == null ? null : file(log),
         webhook == null ? null : webhook(webhook));
   }
@@ -106,15 +106,15 @@ public final class AuditOptions {
         megabytes << 20,
         maxBackups,
         Duration.ofDays(maxDays),
-        FlagValues.parseOrFail("--audit-log-mode", mode, Mode::of));
+        ApiServerFlagParser.parseOrFail("--audit-log-mode", mode, Mode::of));
   }
 
   private Webhook webhook(Path kubeconfig) {
     return new Webhook(
-        FlagValues.parseOrFail(
+        ApiServerFlagParser.parseOrFail(
             "--audit-webhook-config-file",
             kubeconfig.toString(),
             name -> WebhookKubeconfig.read(kubeconfig)),
-        FlagValues.duration("--audit-webhook-batch-max-wait", batchMaxWait));
+        ApiServerFlagParser.duration("--audit-webhook-batch-max-wait", batchMaxWait));
   }
 }

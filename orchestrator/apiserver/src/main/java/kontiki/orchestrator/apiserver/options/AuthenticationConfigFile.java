@@ -1,8 +1,8 @@
 package kontiki.orchestrator.apiserver.options;
 
-import static kontiki.orchestrator.apiserver.options.ConfigFileParser.compileAt;
-import static kontiki.orchestrator.apiserver.options.ConfigFileParser.invalidField;
-import static kontiki.orchestrator.apiserver.options.ConfigFileParser.rejectUnknownFields;
+import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.compileAt;
+import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.invalidField;
+import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.rejectUnknownFields;
 
 import com.google.re2j.Pattern;
 import java.net.URI;
@@ -53,7 +53,7 @@ record AuthenticationConfigFile(List<Issuer> issuers, @Nullable AnonymousAccess 
    */
   static AuthenticationConfigFile read(byte[] text, Set<String> algorithms) {
     JsonObject file =
-        ConfigFileParser.read(text, "AuthenticationConfiguration", "jwt", "anonymous");
+        ApiServerConfigParser.read(text, "AuthenticationConfiguration", "jwt", "anonymous");
     List<Issuer> issuers = new ArrayList<>();
     Set<URI> urls = new HashSet<>();
     for (JsonObject each : file.objects("jwt")) {
@@ -113,11 +113,11 @@ record AuthenticationConfigFile(List<Issuer> issuers, @Nullable AnonymousAccess 
     }
     OidcClaimRules rules = rules(jwt, path);
     OidcIssuer oidcIssuer =
-        FlagValues.parseOrFail(
+        ApiServerFlagParser.parseOrFail(
             path + ".issuer",
             issuer.string("url", ""),
             text -> {
-              URI url = FlagValues.uri("url", text);
+              URI url = ApiServerFlagParser.uri("url", text);
               String discoveryUrl = issuer.string("discoveryURL", "");
               if (discoveryUrl.equals(text)) {
                 throw invalidField("discoveryURL", "must be different from url");
@@ -125,7 +125,7 @@ record AuthenticationConfigFile(List<Issuer> issuers, @Nullable AnonymousAccess 
               URI discovery =
                   discoveryUrl.isEmpty()
                       ? OidcIssuer.defaultDiscoveryUrl(url)
-                      : FlagValues.uri("discoveryURL", discoveryUrl);
+                      : ApiServerFlagParser.uri("discoveryURL", discoveryUrl);
               return new OidcIssuer(url, discovery, issuer.strings("audiences"), algorithms, rules);
             });
     return new Issuer(oidcIssuer, issuer.string("certificateAuthority"));

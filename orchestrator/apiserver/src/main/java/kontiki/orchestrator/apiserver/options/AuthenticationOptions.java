@@ -192,8 +192,9 @@ public final class AuthenticationOptions {
 
   private static TokenFileAuthenticator staticTokens(Path path) {
     String flag = "--token-auth-file";
-    String text = TextFiles.decodeLeniently(FlagValues.readFile(flag, path));
-    return FlagValues.parseOrFail(flag, path.toString(), name -> new TokenFileAuthenticator(text));
+    String text = TextFiles.decodeLeniently(ApiServerFlagParser.readFile(flag, path));
+    return ApiServerFlagParser.parseOrFail(
+        flag, path.toString(), name -> new TokenFileAuthenticator(text));
   }
 
   private AuthenticationSettings settings(Path path) {
@@ -202,9 +203,9 @@ public final class AuthenticationOptions {
           "--authentication-config and --oidc-issuer-url are mutually exclusive");
     }
     String flag = "--authentication-config";
-    byte[] content = FlagValues.readFile(flag, path);
+    byte[] content = ApiServerFlagParser.readFile(flag, path);
     AuthenticationConfigFile initial =
-        FlagValues.parseOrFail(
+        ApiServerFlagParser.parseOrFail(
             flag, path.toString(), name -> AuthenticationConfigFile.read(content, ALGORITHMS));
     AnonymousAccess access = initial.anonymous();
     if (access != null && anonymous != null) {
@@ -225,19 +226,19 @@ public final class AuthenticationOptions {
 
   private TokenWebhook webhook(Path kubeconfig) {
     return new TokenWebhook(
-        FlagValues.parseOrFail(
+        ApiServerFlagParser.parseOrFail(
             "--authentication-token-webhook-config-file",
             kubeconfig.toString(),
             name -> WebhookKubeconfig.read(kubeconfig)),
-        FlagValues.reviewVersion("--authentication-token-webhook-version", webhookVersion),
-        FlagValues.duration("--authentication-token-webhook-cache-ttl", webhookCacheTtl));
+        ApiServerFlagParser.reviewVersion("--authentication-token-webhook-version", webhookVersion),
+        ApiServerFlagParser.duration("--authentication-token-webhook-cache-ttl", webhookCacheTtl));
   }
 
   private @Nullable Proxy proxy() {
     return proxyCaFile == null
         ? null
         : new Proxy(
-            FlagValues.file("--requestheader-client-ca-file", proxyCaFile),
+            ApiServerFlagParser.file("--requestheader-client-ca-file", proxyCaFile),
             new Config(proxyNames, userHeaders, groupHeaders, extraPrefixes));
   }
 
@@ -257,12 +258,12 @@ public final class AuthenticationOptions {
     String url = issuer;
     Claim groups = groupsClaim == null ? null : new Claim(groupsClaim, groupsPrefix);
     OidcIssuer oidcIssuer =
-        FlagValues.parseOrFail(
+        ApiServerFlagParser.parseOrFail(
             "--oidc-issuer-url",
             url,
             text ->
                 OidcIssuer.of(
-                    FlagValues.uri("--oidc-issuer-url", text),
+                    ApiServerFlagParser.uri("--oidc-issuer-url", text),
                     List.of(client),
                     new Claim(usernameClaim, usernamePrefix(text)),
                     groups,
@@ -271,7 +272,8 @@ public final class AuthenticationOptions {
     String caPem =
         issuerCaFile == null
             ? null
-            : TextFiles.decodeLeniently(FlagValues.readFile("--oidc-ca-file", issuerCaFile));
+            : TextFiles.decodeLeniently(
+                ApiServerFlagParser.readFile("--oidc-ca-file", issuerCaFile));
     return List.of(new Issuer(oidcIssuer, caPem));
   }
 

@@ -1,8 +1,8 @@
 package kontiki.orchestrator.apiserver.options;
 
-import static kontiki.orchestrator.apiserver.options.ConfigFileParser.compileAt;
-import static kontiki.orchestrator.apiserver.options.ConfigFileParser.invalidField;
-import static kontiki.orchestrator.apiserver.options.ConfigFileParser.rejectUnknownFields;
+import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.compileAt;
+import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.invalidField;
+import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.rejectUnknownFields;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +38,7 @@ final class AuthorizationConfigFile {
    * @throws IllegalArgumentException if the file is invalid, naming the field
    */
   static List<AuthorizerConfig> read(byte[] text) {
-    JsonObject file = ConfigFileParser.read(text, "AuthorizationConfiguration", "authorizers");
+    JsonObject file = ApiServerConfigParser.read(text, "AuthorizationConfiguration", "authorizers");
     List<AuthorizerConfig> authorizers = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     for (JsonObject each : file.objects("authorizers")) {
@@ -164,7 +164,7 @@ final class AuthorizationConfigFile {
     rejectUnknownFields(connection, path, "type", "kubeConfigFile");
     choice(connection, "type", path, "KubeConfigFile");
     String file = connection.string("kubeConfigFile", "");
-    return FlagValues.parseOrFail(
+    return ApiServerFlagParser.parseOrFail(
         path + ".kubeConfigFile", file, name -> WebhookKubeconfig.read(Path.of(name)));
   }
 

@@ -70,9 +70,9 @@ public final class AuthorizationOptions {
         throw new IllegalArgumentException(
             "--authorization-config and --authorization-mode are mutually exclusive");
       }
-      byte[] content = FlagValues.readFile("--authorization-config", file);
+      byte[] content = ApiServerFlagParser.readFile("--authorization-config", file);
       List<AuthorizerConfig> initial =
-          FlagValues.parseOrFail(
+          ApiServerFlagParser.parseOrFail(
               "--authorization-config",
               file.toString(),
               name -> AuthorizationConfigFile.read(content));
@@ -110,14 +110,16 @@ public final class AuthorizationOptions {
     }
     return new AuthorizationWebhook(
         new Settings(
-            FlagValues.parseOrFail(flag, given.toString(), name -> WebhookKubeconfig.read(given)),
-            FlagValues.reviewVersion("--authorization-webhook-version", version),
+            ApiServerFlagParser.parseOrFail(
+                flag, given.toString(), name -> WebhookKubeconfig.read(given)),
+            ApiServerFlagParser.reviewVersion("--authorization-webhook-version", version),
             List.of(),
             false,
             new Timeouts(
                 WEBHOOK_TIMEOUT,
-                FlagValues.duration("--authorization-webhook-cache-authorized-ttl", authorizedTtl),
-                FlagValues.duration(
+                ApiServerFlagParser.duration(
+                    "--authorization-webhook-cache-authorized-ttl", authorizedTtl),
+                ApiServerFlagParser.duration(
                     "--authorization-webhook-cache-unauthorized-ttl", unauthorizedTtl))));
   }
 }

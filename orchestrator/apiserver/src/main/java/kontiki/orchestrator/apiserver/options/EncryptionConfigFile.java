@@ -1,7 +1,7 @@
 package kontiki.orchestrator.apiserver.options;
 
-import static kontiki.orchestrator.apiserver.options.ConfigFileParser.invalidField;
-import static kontiki.orchestrator.apiserver.options.ConfigFileParser.rejectUnknownFields;
+import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.invalidField;
+import static kontiki.orchestrator.apiserver.options.ApiServerConfigParser.rejectUnknownFields;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class EncryptionConfigFile {
    * @throws IllegalArgumentException if the file is invalid, naming the field
    */
   static EncryptionSettings read(byte[] text) {
-    JsonObject file = ConfigFileParser.read(text, "EncryptionConfiguration", "resources");
+    JsonObject file = ApiServerConfigParser.read(text, "EncryptionConfiguration", "resources");
     EncryptionConfigFile reader = new EncryptionConfigFile();
     List<Rule> rules = new ArrayList<>();
     for (JsonObject each : file.objects("resources")) {

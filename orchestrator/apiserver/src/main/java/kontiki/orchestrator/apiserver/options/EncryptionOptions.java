@@ -31,9 +31,10 @@ public final class EncryptionOptions {
       }
       return ReloadableConfig.fixed(EncryptionSettings.NONE);
     }
-    byte[] content = FlagValues.readFile(FLAG, given);
+    byte[] content = ApiServerFlagParser.readFile(FLAG, given);
     EncryptionSettings first =
-        FlagValues.parseOrFail(FLAG, given.toString(), name -> EncryptionConfigFile.read(content));
+        ApiServerFlagParser.parseOrFail(
+            FLAG, given.toString(), name -> EncryptionConfigFile.read(content));
     return reload
         ? new ReloadableConfig<>(first, new Source<>(given, content, EncryptionConfigFile::read))
         : ReloadableConfig.fixed(first);

@@ -47,7 +47,7 @@ public final class ServiceAccountOptions {
     return new ServiceAccounts(
         issuer,
         keysUri,
-        FlagValues.files("--service-account-key-file", keys),
-        FlagValues.optionalFile("--service-account-signing-key-file", signingKey));
+        ApiServerFlagParser.files("--service-account-key-file", keys),
+        ApiServerFlagParser.optionalFile("--service-account-signing-key-file", signingKey));
   }
 }

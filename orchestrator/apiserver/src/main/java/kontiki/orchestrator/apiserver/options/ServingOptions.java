@@ -70,7 +70,9 @@ public final class ServingOptions {
     }
     List<InetSocketAddress> listen = new ArrayList<>();
     for (String address : bindAddresses) {
-      listen.add(new InetSocketAddress(FlagValues.address("--bind-address", address), securePort));
+      listen.add(
+          new InetSocketAddress(
+              ApiServerFlagParser.address("--bind-address", address), securePort));
     }
     return listen;
   }
@@ -83,7 +85,7 @@ public final class ServingOptions {
    */
   public @Nullable String advertiseAddress(ServiceCidr serviceCidr) {
     if (advertiseAddress != null) {
-      var _ = FlagValues.address("--advertise-address", advertiseAddress);
+      var _ = ApiServerFlagParser.address("--advertise-address", advertiseAddress);
       if (IpFamily.of(advertiseAddress) != serviceCidr.family()) {
         // The kube-apiserver message, followed by advice.
         throw new IllegalArgumentException(
@@ -97,18 +99,18 @@ public final class ServingOptions {
   }
 
   public Path certificate() {
-    return FlagValues.file("--tls-cert-file", certificate);
+    return ApiServerFlagParser.file("--tls-cert-file", certificate);
   }
 
   public Path privateKey() {
-    return FlagValues.file("--tls-private-key-file", privateKey);
+    return ApiServerFlagParser.file("--tls-private-key-file", privateKey);
   }
 
   public List<Path> clientCaFiles() {
-    return FlagValues.files("--client-ca-file", clientCaFiles);
+    return ApiServerFlagParser.files("--client-ca-file", clientCaFiles);
   }
 
   public List<Path> nodeCaFiles() {
-    return FlagValues.files("--node-client-ca-file", nodeCaFiles);
+    return ApiServerFlagParser.files("--node-client-ca-file", nodeCaFiles);
   }
 }

@@ -21,10 +21,10 @@ final class ApplyPatcher {
   private static final int ATTEMPTS = 4;
 
   private final ObjectWriter writer;
-  private final SchemaNormalizer normalizer;
+  private final ObjectPruningAndDefaulting normalizer;
   private final InstantSource clock;
 
-  ApplyPatcher(ObjectWriter writer, SchemaNormalizer normalizer, InstantSource clock) {
+  ApplyPatcher(ObjectWriter writer, ObjectPruningAndDefaulting normalizer, InstantSource clock) {
     this.writer = writer;
     this.normalizer = normalizer;
     this.clock = clock;
@@ -62,7 +62,7 @@ final class ApplyPatcher {
   }
 
   private static void check(ResourceCall call, JsonObject config) {
-    String name = ObjectMeta.name(config);
+    String name = ObjectMetadataAccessor.name(config);
     if (config.string("kind", "").isEmpty() || config.string("apiVersion", "").isEmpty()) {
       throw ApiErrors.badRequest("the applied configuration must have apiVersion and kind");
     }
@@ -86,21 +86,21 @@ final class ApplyPatcher {
               + call.name()
               + ")");
     }
-    String namespace = ObjectMeta.namespace(config);
+    String namespace = ObjectMetadataAccessor.namespace(config);
     if (call.type().namespaced() && !namespace.isEmpty() && !namespace.equals(call.namespace())) {
       throw ApiErrors.badRequest(
           "the namespace of the provided object does not match the namespace sent on the request");
     }
-    if (ObjectMeta.of(config).get("managedFields") != null) {
+    if (ObjectMetadataAccessor.of(config).get("managedFields") != null) {
       throw ApiErrors.badRequest("metadata.managedFields must be nil");
     }
   }
 
   private JsonObject merge(ResourceCall call, @Nullable JsonObject live, JsonObject config) {
     JsonObject desired = config.deepCopy();
-    ObjectMeta.of(desired).put("name", call.name());
-    String version = ObjectMeta.resourceVersion(desired);
-    ObjectMeta.of(desired).remove("resourceVersion");
+    ObjectMetadataAccessor.of(desired).put("name", call.name());
+    String version = ObjectMetadataAccessor.resourceVersion(desired);
+    ObjectMetadataAccessor.of(desired).remove("resourceVersion");
     JsonObject lastApplied = LastAppliedAnnotation.of(live, call.options().fieldManager());
     ServerSideApply.Outcome outcome = apply(call, live, desired, call.options().force());
     if (outcome instanceof ServerSideApply.Conflicts conflicts
@@ -118,7 +118,7 @@ final class ApplyPatcher {
           LastAppliedAnnotation.update(object, desired);
         }
         if (!version.isEmpty()) {
-          ObjectMeta.of(object).put("resourceVersion", version);
+          ObjectMetadataAccessor.of(object).put("resourceVersion", version);
         }
         yield object;
       }

@@ -33,7 +33,7 @@ final class ClusterIpAllocator {
     }
     List<FieldError> errors = ServiceIpFamilies.initFamilies(spec, oldSpec, allocations.families());
     if (!errors.isEmpty()) {
-      throw ApiErrors.invalid("", "Service", ObjectMeta.name(service), errors);
+      throw ApiErrors.invalid("", "Service", ObjectMetadataAccessor.name(service), errors);
     }
     if (spec.string("clusterIP", "").equals(NONE)) {
       spec.put("clusterIPs", JsonArray.of(NONE));
@@ -61,7 +61,10 @@ final class ClusterIpAllocator {
       JsonObject service, IpFamily family, boolean dryRun, List<Runnable> undo) {
     String allocated =
         allocations.allocateNextAddress(
-            family, ObjectMeta.namespace(service), ObjectMeta.name(service), dryRun);
+            family,
+            ObjectMetadataAccessor.namespace(service),
+            ObjectMetadataAccessor.name(service),
+            dryRun);
     if (allocated == null) {
       throw ApiErrors.internal("failed to allocate a serviceIP: range is full");
     }
@@ -76,7 +79,9 @@ final class ClusterIpAllocator {
     String error = allocations.rangeError(requested, dryRun);
     if (error == null && !dryRun) {
       if (allocations.allocateAddress(
-          requested, ObjectMeta.namespace(service), ObjectMeta.name(service))) {
+          requested,
+          ObjectMetadataAccessor.namespace(service),
+          ObjectMetadataAccessor.name(service))) {
         undo.add(() -> allocations.releaseAddress(requested));
       } else {
         error = "provided IP is already allocated";
@@ -92,7 +97,7 @@ final class ClusterIpAllocator {
     return ApiErrors.invalid(
         "",
         "Service",
-        ObjectMeta.name(service),
+        ObjectMetadataAccessor.name(service),
         List.of(FieldError.invalid("spec.clusterIPs", requested, message)));
   }
 

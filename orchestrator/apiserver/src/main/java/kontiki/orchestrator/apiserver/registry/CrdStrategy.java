@@ -57,12 +57,12 @@ final class CrdStrategy implements ResourceStrategy {
   /** The first delete always just marks the CRD; after that the finalizer holds it. */
   @Override
   public boolean blocksDeletion(JsonObject object) {
-    return !ObjectMeta.isBeingDeleted(object);
+    return !ObjectMetadataAccessor.isBeingDeleted(object);
   }
 
   @Override
   public void prepareForDelete(JsonObject object) {
-    JsonObject metadata = ObjectMeta.of(object);
+    JsonObject metadata = ObjectMetadataAccessor.of(object);
     JsonArray finalizers = metadata.ensureList("finalizers");
     if (!finalizers.contains(Definition.CLEANUP_FINALIZER)) {
       finalizers.append(Definition.CLEANUP_FINALIZER);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 
 /**
  * The strategy for CertificateSigningRequests. The server records the requesting user, because
@@ -15,7 +15,7 @@ final class CsrStrategy implements ResourceStrategy {
   private static final List<String> DECISIONS = List.of("Approved", "Denied");
 
   @Override
-  public void recordCreator(JsonObject request, User user) {
+  public void recordCreator(JsonObject request, ApiUserInfo user) {
     JsonObject spec = request.ensureObject("spec");
     spec.put("username", user.name());
     spec.put("uid", user.uid());

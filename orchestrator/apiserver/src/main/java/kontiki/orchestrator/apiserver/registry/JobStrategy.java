@@ -31,9 +31,9 @@ final class JobStrategy implements ResourceStrategy {
     }
     JsonObject labels =
         spec.ensureObject("template").ensureObject("metadata").ensureObject("labels");
-    String uid = ObjectMeta.uid(job);
+    String uid = ObjectMetadataAccessor.uid(job);
     UID_LABELS.forEach(label -> putIfAbsent(labels, label, uid));
-    NAME_LABELS.forEach(label -> putIfAbsent(labels, label, ObjectMeta.name(job)));
+    NAME_LABELS.forEach(label -> putIfAbsent(labels, label, ObjectMetadataAccessor.name(job)));
     if (!spec.has("selector")) {
       spec.put("selector", selector(uid));
     }
@@ -59,9 +59,9 @@ final class JobStrategy implements ResourceStrategy {
     List<FieldError> errors = new ArrayList<>();
     JsonObject labels =
         spec.ensureObject("template").ensureObject("metadata").ensureObject("labels");
-    String uid = ObjectMeta.uid(job);
+    String uid = ObjectMetadataAccessor.uid(job);
     UID_LABELS.forEach(label -> check(labels, label, uid, errors));
-    NAME_LABELS.forEach(label -> check(labels, label, ObjectMeta.name(job), errors));
+    NAME_LABELS.forEach(label -> check(labels, label, ObjectMetadataAccessor.name(job), errors));
     if (!selector(uid).equals(spec.get("selector"))) {
       errors.add(
           FieldError.invalid(

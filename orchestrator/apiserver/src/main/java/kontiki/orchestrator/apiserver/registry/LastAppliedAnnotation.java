@@ -41,9 +41,9 @@ final class LastAppliedAnnotation {
 
   /** Replaces the annotation with the given configuration. */
   static void update(JsonObject object, JsonObject config) {
-    JsonObject annotations = ObjectMeta.of(object).ensureObject("annotations");
+    JsonObject annotations = ObjectMetadataAccessor.of(object).ensureObject("annotations");
     JsonObject applied = config.deepCopy();
-    JsonObject appliedAnnotations = ObjectMeta.of(applied).object("annotations");
+    JsonObject appliedAnnotations = ObjectMetadataAccessor.of(applied).object("annotations");
     if (appliedAnnotations != null) {
       appliedAnnotations.remove(ANNOTATION);
     }

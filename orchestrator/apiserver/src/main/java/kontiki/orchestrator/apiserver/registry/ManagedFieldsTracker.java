@@ -74,8 +74,8 @@ final class ManagedFieldsTracker {
   }
 
   private static boolean isSame(JsonObject object, JsonObject old) {
-    JsonObject given = ObjectMeta.of(object);
-    JsonObject before = ObjectMeta.of(old);
+    JsonObject given = ObjectMetadataAccessor.of(object);
+    JsonObject before = ObjectMetadataAccessor.of(old);
     if (given.get(KEY) == null && before.get(KEY) != null) {
       given.put(KEY, before.get(KEY));
     }

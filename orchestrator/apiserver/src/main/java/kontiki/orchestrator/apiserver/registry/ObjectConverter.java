@@ -42,7 +42,7 @@ public final class ObjectConverter {
         all.add(each);
       } else {
         JsonObject next = converted.next();
-        all.add(custom == null ? next : SchemaNormalizer.normalize(to, next));
+        all.add(custom == null ? next : ObjectPruningAndDefaulting.normalize(to, next));
       }
     }
     return all;

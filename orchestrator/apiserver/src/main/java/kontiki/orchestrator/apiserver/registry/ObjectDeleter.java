@@ -88,13 +88,14 @@ public final class ObjectDeleter {
     ResourceStrategy strategy = call.resource().strategy();
     Instant now = clock.instant();
     JsonObject next = old.deepCopy();
-    JsonObject metadata = ObjectMeta.of(next);
+    JsonObject metadata = ObjectMetadataAccessor.of(next);
     long grace = strategy.gracePeriodSeconds(next, options.gracePeriodSeconds());
     if (strategy.supportsGarbageCollection()) {
       setFinalizers(metadata, options.propagation(), strategy);
     }
-    boolean blocked = !ObjectMeta.finalizers(next).isEmpty() || strategy.blocksDeletion(next);
-    if (ObjectMeta.isBeingDeleted(old)) {
+    boolean blocked =
+        !ObjectMetadataAccessor.finalizers(next).isEmpty() || strategy.blocksDeletion(next);
+    if (ObjectMetadataAccessor.isBeingDeleted(old)) {
       long oldGrace = metadata.integer("deletionGracePeriodSeconds", 0);
       // The grace period can only be shortened, and is measured from the first deletion.
       long newGrace = options.gracePeriodSeconds() == null ? oldGrace : Math.min(grace, oldGrace);
@@ -115,7 +116,7 @@ public final class ObjectDeleter {
       metadata.put("generation", metadata.integer("generation", 0) + 1);
     }
     strategy.prepareForDelete(next);
-    return SchemaNormalizer.normalize(call.resource().type(), next);
+    return ObjectPruningAndDefaulting.normalize(call.resource().type(), next);
   }
 
   private static void setFinalizers(
@@ -123,20 +124,21 @@ public final class ObjectDeleter {
     List<String> finalizers = new ArrayList<>(metadata.strings("finalizers"));
     switch (propagation) {
       case FOREGROUND -> {
-        finalizers.remove(ObjectMeta.ORPHAN_FINALIZER);
-        add(finalizers, ObjectMeta.FOREGROUND_FINALIZER);
+        finalizers.remove(ObjectMetadataAccessor.ORPHAN_FINALIZER);
+        add(finalizers, ObjectMetadataAccessor.FOREGROUND_FINALIZER);
       }
       case ORPHAN -> {
-        finalizers.remove(ObjectMeta.FOREGROUND_FINALIZER);
-        add(finalizers, ObjectMeta.ORPHAN_FINALIZER);
+        finalizers.remove(ObjectMetadataAccessor.FOREGROUND_FINALIZER);
+        add(finalizers, ObjectMetadataAccessor.ORPHAN_FINALIZER);
       }
       case BACKGROUND -> {
-        finalizers.remove(ObjectMeta.FOREGROUND_FINALIZER);
-        finalizers.remove(ObjectMeta.ORPHAN_FINALIZER);
+        finalizers.remove(ObjectMetadataAccessor.FOREGROUND_FINALIZER);
+        finalizers.remove(ObjectMetadataAccessor.ORPHAN_FINALIZER);
       }
       case DEFAULT -> {
-        if (strategy.orphansByDefault() && !finalizers.contains(ObjectMeta.FOREGROUND_FINALIZER)) {
-          add(finalizers, ObjectMeta.ORPHAN_FINALIZER);
+        if (strategy.orphansByDefault()
+            && !finalizers.contains(ObjectMetadataAccessor.FOREGROUND_FINALIZER)) {
+          add(finalizers, ObjectMetadataAccessor.ORPHAN_FINALIZER);
         }
       }
     }
@@ -155,12 +157,13 @@ public final class ObjectDeleter {
 
   private static void checkPreconditions(ResourceCall call, DeleteOptions options, JsonObject old) {
     String uid = options.uid();
-    if (uid != null && !uid.equals(ObjectMeta.uid(old))) {
-      throw preconditionFailed(call, "UID", uid, ObjectMeta.uid(old));
+    if (uid != null && !uid.equals(ObjectMetadataAccessor.uid(old))) {
+      throw preconditionFailed(call, "UID", uid, ObjectMetadataAccessor.uid(old));
     }
     String version = options.resourceVersion();
-    if (version != null && !version.equals(ObjectMeta.resourceVersion(old))) {
-      throw preconditionFailed(call, "ResourceVersion", version, ObjectMeta.resourceVersion(old));
+    if (version != null && !version.equals(ObjectMetadataAccessor.resourceVersion(old))) {
+      throw preconditionFailed(
+          call, "ResourceVersion", version, ObjectMetadataAccessor.resourceVersion(old));
     }
   }
 

@@ -25,10 +25,10 @@ public final class ObjectPatcher {
   public static final String APPLY_PATCH = "application/apply-patch+yaml";
 
   private final ObjectWriter writer;
-  private final SchemaNormalizer normalizer;
+  private final ObjectPruningAndDefaulting normalizer;
   private final InstantSource clock;
 
-  ObjectPatcher(ObjectWriter writer, SchemaNormalizer normalizer, InstantSource clock) {
+  ObjectPatcher(ObjectWriter writer, ObjectPruningAndDefaulting normalizer, InstantSource clock) {
     this.writer = writer;
     this.normalizer = normalizer;
     this.clock = clock;
@@ -78,7 +78,7 @@ public final class ObjectPatcher {
             Json.parse(
                 body,
                 JsonLimits.REQUEST,
-                field -> duplicates.add(SchemaNormalizer.duplicateFieldMessage(field)));
+                field -> duplicates.add(ObjectPruningAndDefaulting.duplicateFieldMessage(field)));
         yield old -> JsonPatch.apply(old, patch);
       }
       case MERGE_PATCH -> {
@@ -123,7 +123,7 @@ public final class ObjectPatcher {
         Json.parse(
             body,
             JsonLimits.REQUEST,
-            field -> duplicates.add(SchemaNormalizer.duplicateFieldMessage(field)));
+            field -> duplicates.add(ObjectPruningAndDefaulting.duplicateFieldMessage(field)));
     if (patch instanceof JsonObject object) {
       return object;
     }

@@ -80,18 +80,19 @@ public final class ObjectWriter {
    * @param object in the call's version; modified by this method
    */
   public JsonObject create(ResourceCall call, JsonObject object) {
-    JsonObject metadata = ObjectMeta.of(object);
+    JsonObject metadata = ObjectMetadataAccessor.of(object);
     String prefix = metadata.string("generateName", "");
-    boolean generate = ObjectMeta.name(object).isEmpty() && !prefix.isEmpty();
+    boolean generate = ObjectMetadataAccessor.name(object).isEmpty() && !prefix.isEmpty();
     for (int attempt = 1; ; attempt++) {
       if (generate) {
         metadata.put("name", generateName(prefix));
       }
-      JsonObject created = tryCreate(call.named(ObjectMeta.name(object)), object.deepCopy());
+      JsonObject created =
+          tryCreate(call.named(ObjectMetadataAccessor.name(object)), object.deepCopy());
       if (created != null) {
         return created;
       }
-      String name = ObjectMeta.name(object);
+      String name = ObjectMetadataAccessor.name(object);
       if (!generate) {
         throw ApiErrors.alreadyExists(call.type().group(), call.type().plural(), name);
       }
@@ -107,24 +108,24 @@ public final class ObjectWriter {
     StoredResource resource = call.resource();
     ResourceStrategy strategy = resource.strategy();
     Instant now = clock.instant();
-    boolean hasResourceVersion = !ObjectMeta.resourceVersion(object).isEmpty();
-    SchemaNormalizer.setTypeAndNamespace(call, object);
-    ObjectMeta.fillForCreate(object, newUid(), Timestamps.seconds(now));
+    boolean hasResourceVersion = !ObjectMetadataAccessor.resourceVersion(object).isEmpty();
+    ObjectPruningAndDefaulting.setTypeAndNamespace(call, object);
+    ObjectMetadataAccessor.fillForCreate(object, newUid(), Timestamps.seconds(now));
     admission.admit(new AdmissionRequest(AdmissionRequest.Operation.CREATE, call, object, null));
     JsonObject stored = ObjectConverter.convert(object, resource.type());
     StatusRules.clearForCreate(call.type(), stored);
     strategy.prepareForCreate(stored, now);
     strategy.recordCreator(stored, call.user());
     if (strategy.hasGeneration()) {
-      ObjectMeta.of(stored).put("generation", 1L);
+      ObjectMetadataAccessor.of(stored).put("generation", 1L);
     }
-    stored = SchemaNormalizer.normalize(resource.type(), stored);
+    stored = ObjectPruningAndDefaulting.normalize(resource.type(), stored);
     ManagedFieldsTracker.recordWrite(call, stored, null, now);
-    List<FieldError> errors = SchemaNormalizer.validate(call, stored, null);
+    List<FieldError> errors = ObjectPruningAndDefaulting.validate(call, stored, null);
     errors.addAll(strategy.validate(stored));
-    rejectIfInvalid(call, ObjectMeta.name(stored), errors);
+    rejectIfInvalid(call, ObjectMetadataAccessor.name(stored), errors);
     admission.validate(new AdmissionRequest(AdmissionRequest.Operation.CREATE, call, stored, null));
-    SchemaNormalizer.warnings(call, stored, null).forEach(call::warn);
+    ObjectPruningAndDefaulting.warnings(call, stored, null).forEach(call::warn);
     if (hasResourceVersion && !call.options().dryRun()) {
       throw ApiErrors.badRequest("resourceVersion should not be set on objects to be created");
     }
@@ -154,7 +155,7 @@ public final class ObjectWriter {
 
   /** Replaces an object, or creates it if its kind allows create on update. */
   public Written update(ResourceCall call, JsonObject object) {
-    String version = ObjectMeta.resourceVersion(object);
+    String version = ObjectMetadataAccessor.resourceVersion(object);
     boolean unconditional = version.isEmpty() || version.equals("0");
     JsonObject changed =
         guaranteedUpdate(
@@ -173,8 +174,8 @@ public final class ObjectWriter {
     if (!creates) {
       throw call.resource().notFound(call.name());
     }
-    if (!ObjectMeta.uid(object).isEmpty()) {
-      throw ObjectDeleter.preconditionFailed(call, "UID", ObjectMeta.uid(object), "");
+    if (!ObjectMetadataAccessor.uid(object).isEmpty()) {
+      throw ObjectDeleter.preconditionFailed(call, "UID", ObjectMetadataAccessor.uid(object), "");
     }
     return new Written(create(call.asCreateOnUpdate(), object), true);
   }
@@ -246,14 +247,14 @@ public final class ObjectWriter {
     StoredResource resource = call.resource();
     JsonObject next = change.apply(ObjectConverter.convert(old.deepCopy(), call.type()));
     checkPreconditions(call, next, old);
-    SchemaNormalizer.setTypeAndNamespace(call, next);
-    ObjectMeta.preserveSystemFields(next, old);
+    ObjectPruningAndDefaulting.setTypeAndNamespace(call, next);
+    ObjectMetadataAccessor.preserveSystemFields(next, old);
     next = admissionAdapter.admitUpdate(call, next, old);
     JsonObject stored = ObjectConverter.convert(next, resource.type());
     stored = prepareForUpdate(call, stored, old);
-    stored = SchemaNormalizer.normalize(resource.type(), stored);
+    stored = ObjectPruningAndDefaulting.normalize(resource.type(), stored);
     ManagedFieldsTracker.recordWrite(call, stored, old, clock.instant());
-    List<FieldError> errors = SchemaNormalizer.validate(call, stored, old);
+    List<FieldError> errors = ObjectPruningAndDefaulting.validate(call, stored, old);
     errors.addAll(SubresourceRules.validate(call.subresource(), stored, old));
     if (!call.subresource().equals("status")
         && !SPECIAL_SUBRESOURCES.contains(call.subresource())) {
@@ -261,7 +262,7 @@ public final class ObjectWriter {
     }
     rejectIfInvalid(call, call.name(), errors);
     admissionAdapter.validateUpdate(call, stored, old);
-    SchemaNormalizer.warnings(call, stored, old).forEach(call::warn);
+    ObjectPruningAndDefaulting.warnings(call, stored, old).forEach(call::warn);
     if (isReadyForRemoval(resource, stored)) {
       return finishDeletion(call, entry, stored, old);
     }
@@ -279,14 +280,15 @@ public final class ObjectWriter {
     if (SPECIAL_SUBRESOURCES.contains(call.subresource())) {
       JsonObject changed = SubresourceRules.restrictUpdate(call.subresource(), next, old);
       if (strategy.hasGeneration() && SubresourceRules.changesSpec(call.subresource())) {
-        ObjectMeta.updateGeneration(call.type(), changed, old, List.of());
+        ObjectMetadataAccessor.updateGeneration(call.type(), changed, old, List.of());
       }
       return changed;
     }
     StatusRules.keepStatus(call.type(), next, old);
     strategy.prepareForUpdate(next, old);
     if (strategy.hasGeneration()) {
-      ObjectMeta.updateGeneration(call.type(), next, old, strategy.generationMetadata());
+      ObjectMetadataAccessor.updateGeneration(
+          call.type(), next, old, strategy.generationMetadata());
     }
     return next;
   }
@@ -323,9 +325,9 @@ public final class ObjectWriter {
 
   /** Returns whether an object marked for deletion has nothing left to wait for. */
   private static boolean isReadyForRemoval(StoredResource resource, JsonObject object) {
-    return ObjectMeta.isBeingDeleted(object)
-        && ObjectMeta.finalizers(object).isEmpty()
-        && ObjectMeta.of(object).integer("deletionGracePeriodSeconds", 0) == 0
+    return ObjectMetadataAccessor.isBeingDeleted(object)
+        && ObjectMetadataAccessor.finalizers(object).isEmpty()
+        && ObjectMetadataAccessor.of(object).integer("deletionGracePeriodSeconds", 0) == 0
         && !resource.strategy().blocksDeletion(object);
   }
 
@@ -344,15 +346,15 @@ public final class ObjectWriter {
   }
 
   private static void checkPreconditions(ResourceCall call, JsonObject next, JsonObject old) {
-    String expected = ObjectMeta.resourceVersion(next);
+    String expected = ObjectMetadataAccessor.resourceVersion(next);
     if (!expected.isEmpty()
         && !expected.equals("0")
-        && !expected.equals(ObjectMeta.resourceVersion(old))) {
+        && !expected.equals(ObjectMetadataAccessor.resourceVersion(old))) {
       throw call.resource().modified(call.name());
     }
-    String uid = ObjectMeta.uid(next);
-    if (!uid.isEmpty() && !uid.equals(ObjectMeta.uid(old))) {
-      throw ObjectDeleter.preconditionFailed(call, "UID", uid, ObjectMeta.uid(old));
+    String uid = ObjectMetadataAccessor.uid(next);
+    if (!uid.isEmpty() && !uid.equals(ObjectMetadataAccessor.uid(old))) {
+      throw ObjectDeleter.preconditionFailed(call, "UID", uid, ObjectMetadataAccessor.uid(old));
     }
   }
 

@@ -3,7 +3,7 @@ package kontiki.orchestrator.apiserver.registry;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.catalog.ResourceType;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 
 /**
  * One operation on one resource.
@@ -15,7 +15,7 @@ import kontiki.orchestrator.apiserver.authentication.User;
  * @param warnings collects the warnings for the response
  */
 public record ResourceCall(
-    User user,
+    ApiUserInfo user,
     StoredResource resource,
     ResourceType type,
     String namespace,
@@ -27,7 +27,7 @@ public record ResourceCall(
   /** Returns a call by the API server itself, in the storage version. */
   public static ResourceCall internal(StoredResource resource, String namespace, String name) {
     return new ResourceCall(
-        User.apiServer(),
+        ApiUserInfo.apiServer(),
         resource,
         resource.type(),
         namespace,

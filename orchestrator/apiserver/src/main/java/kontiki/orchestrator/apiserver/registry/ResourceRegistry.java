@@ -23,7 +23,7 @@ public final class ResourceRegistry {
   private final ObjectWriter writer;
   private final ObjectDeleter deleter;
   private final ObjectPatcher patcher;
-  private final SchemaNormalizer normalizer = new SchemaNormalizer();
+  private final ObjectPruningAndDefaulting normalizer = new ObjectPruningAndDefaulting();
 
   /** A snapshot of the served resources. */
   private record ServedResources(ResourceCatalog catalog, Map<String, StoredResource> custom) {}
@@ -157,7 +157,7 @@ public final class ResourceRegistry {
     return patcher;
   }
 
-  public SchemaNormalizer normalizer() {
+  public ObjectPruningAndDefaulting normalizer() {
     return normalizer;
   }
 }

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ public interface ResourceStrategy {
   default void prepareForCreate(JsonObject object, Instant now) {}
 
   /** Records the creating user in a new object, if its kind has fields for that. */
-  default void recordCreator(JsonObject object, User user) {}
+  default void recordCreator(JsonObject object, ApiUserInfo user) {}
 
   /** Preserves or sets the fields that the server controls on update. */
   default void prepareForUpdate(JsonObject object, JsonObject old) {}

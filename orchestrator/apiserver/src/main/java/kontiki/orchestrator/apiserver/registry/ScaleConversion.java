@@ -13,7 +13,7 @@ public final class ScaleConversion {
    * @param paths the scale paths of a custom resource; null for a built-in workload
    */
   public static JsonObject of(JsonObject workload, @Nullable ScalePaths paths) {
-    JsonObject from = ObjectMeta.of(workload);
+    JsonObject from = ObjectMetadataAccessor.of(workload);
     JsonObject metadata = new JsonObject();
     for (String key : new String[] {"name", "namespace", "uid", "resourceVersion"}) {
       if (from.has(key)) {
@@ -60,7 +60,7 @@ public final class ScaleConversion {
     } else {
       paths.spec().put(workload, replicas);
     }
-    JsonObject metadata = ObjectMeta.of(workload);
+    JsonObject metadata = ObjectMetadataAccessor.of(workload);
     for (String key : new String[] {"resourceVersion", "uid"}) {
       String desired = scale.stringAt("metadata", key);
       if (desired != null && !desired.isEmpty()) {

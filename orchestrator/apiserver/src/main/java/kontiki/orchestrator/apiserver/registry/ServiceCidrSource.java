@@ -54,7 +54,7 @@ public final class ServiceCidrSource {
       boolean isDefault = each.name().equals(DEFAULT);
       hasDefault |= isDefault;
       JsonObject range = each.tree();
-      if (!ObjectMeta.isBeingDeleted(range) && readiness(range).orElse(isDefault)) {
+      if (!ObjectMetadataAccessor.isBeingDeleted(range) && readiness(range).orElse(isDefault)) {
         for (String cidr : range.ensureObject("spec").strings("cidrs")) {
           ServiceCidr.of(cidr)
               .filter(candidate -> candidate.family() == family)

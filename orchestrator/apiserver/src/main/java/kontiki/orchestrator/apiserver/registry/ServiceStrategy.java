@@ -210,8 +210,8 @@ public final class ServiceStrategy implements ResourceStrategy {
       JsonObject oldSpec,
       boolean dryRun,
       List<Runnable> undo) {
-    String namespace = ObjectMeta.namespace(service);
-    String name = ObjectMeta.name(service);
+    String namespace = ObjectMetadataAccessor.namespace(service);
+    String name = ObjectMetadataAccessor.name(service);
     Set<String> existing = portsOf(oldSpec);
     int index = 0;
     for (JsonObject port : spec.objects("ports")) {
@@ -270,7 +270,7 @@ public final class ServiceStrategy implements ResourceStrategy {
   }
 
   private static StatusException invalid(JsonObject service, FieldError error) {
-    return ApiErrors.invalid("", "Service", ObjectMeta.name(service), List.of(error));
+    return ApiErrors.invalid("", "Service", ObjectMetadataAccessor.name(service), List.of(error));
   }
 
   @Override

@@ -57,8 +57,8 @@ final class StatusRules {
   static JsonObject statusOnly(ResourceType type, JsonObject object, JsonObject old) {
     JsonObject merged = old.deepCopy();
     merged.put(STATUS, object.get(STATUS));
-    JsonObject metadata = ObjectMeta.of(merged);
-    JsonObject given = ObjectMeta.of(object);
+    JsonObject metadata = ObjectMetadataAccessor.of(merged);
+    JsonObject given = ObjectMetadataAccessor.of(object);
     List<String> protectedKeys = protectedMetadata(type);
     for (String key : METADATA) {
       Object value = given.get(key);

@@ -43,7 +43,7 @@ final class SubresourceRules {
 
   private static JsonObject oldWithManagedFields(JsonObject next, JsonObject old) {
     JsonObject result = old.deepCopy();
-    copy(ObjectMeta.of(next), ObjectMeta.of(result), "managedFields");
+    copy(ObjectMetadataAccessor.of(next), ObjectMetadataAccessor.of(result), "managedFields");
     return result;
   }
 

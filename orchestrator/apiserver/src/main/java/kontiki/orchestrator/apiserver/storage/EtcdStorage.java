@@ -43,7 +43,7 @@ public final class EtcdStorage implements Storage {
 
   /** Takes ownership of the channel and shuts it down on close. */
   public EtcdStorage(ManagedChannel channel) {
-    this.client = new KvClient(new RequestIdChannel(channel));
+    this.client = new KvClient(new RequestIdEtcdChannel(channel));
     this.leases = new LeaseReusePool(ttlSeconds -> client.leaseGrant(ttlSeconds, 0).getID());
   }
 

@@ -50,7 +50,7 @@ final class KubeletStatsScraper {
   private final Map<String, Scrape> nodes = new ConcurrentHashMap<>();
 
   /** Two consecutive summaries of a node. */
-  record SummaryPair(StatsSummary before, StatsSummary now, long takenNanos) {}
+  record SummaryPair(ScrapedKubeletStats before, ScrapedKubeletStats now, long takenNanos) {}
 
   /**
    * A running or completed scrape.
@@ -107,11 +107,11 @@ final class KubeletStatsScraper {
 
   private Optional<SummaryPair> read(String node, Optional<SummaryPair> cached) {
     try {
-      Optional<StatsSummary> last =
+      Optional<ScrapedKubeletStats> last =
           cached
               .filter(pair -> System.nanoTime() - pair.takenNanos() < WINDOW_MAX.toNanos())
               .map(SummaryPair::now);
-      StatsSummary before;
+      ScrapedKubeletStats before;
       if (last.isPresent()) {
         before = last.get();
       } else {
@@ -128,7 +128,7 @@ final class KubeletStatsScraper {
     }
   }
 
-  private StatsSummary get(String node) throws IOException, InterruptedException {
+  private ScrapedKubeletStats get(String node) throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(kubelets.address(node, "/stats/summary?only_cpu_and_memory=true"))
             .header("accept", "application/json")
@@ -140,7 +140,7 @@ final class KubeletStatsScraper {
         throw new IOException("the kubelet returned status " + response.statusCode());
       }
       JsonObject summary = Json.parseObject(response.body(), LIMITS);
-      return StatsSummary.of(summary);
+      return ScrapedKubeletStats.of(summary);
     } finally {
       permits.release();
     }

@@ -41,7 +41,7 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
   private final KubeletConnector kubelets;
   private final KubeletStatsScraper scraper;
   private final ResponseWriter responses;
-  private final ResourceMetricsBuilder builder;
+  private final MetricsApiObjectBuilder builder;
 
   public ResourceMetricsRoutes(
       ResourceRegistry registry,
@@ -52,7 +52,7 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
     this.kubelets = kubelets;
     this.scraper = new KubeletStatsScraper(kubelets);
     this.responses = responses;
-    this.builder = new ResourceMetricsBuilder(clock);
+    this.builder = new MetricsApiObjectBuilder(clock);
   }
 
   private static ResourceType type(String plural, String kind, boolean namespaced) {

@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.StandardCharsets;
 import kontiki.orchestrator.apiserver.audit.AuditPolicy.Level;
 import kontiki.orchestrator.apiserver.audit.AuditPolicy.Stage;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import org.junit.jupiter.api.Test;
 
 class AuditPolicyTest {
-  private static final User ALICE = User.of("alice", "dev", User.AUTHENTICATED_GROUP);
+  private static final ApiUserInfo ALICE =
+      ApiUserInfo.of("alice", "dev", ApiUserInfo.AUTHENTICATED_GROUP);
 
   private static final AuditPolicy POLICY =
       parse(
@@ -40,7 +41,7 @@ class AuditPolicyTest {
   }
 
   private static AuthorizationAttributes of(
-      User user, String verb, String group, String resource, String namespace) {
+      ApiUserInfo user, String verb, String group, String resource, String namespace) {
     String[] parts = resource.split("/");
     return new AuthorizationAttributes(
         user,
@@ -61,11 +62,11 @@ class AuditPolicyTest {
 
   @Test
   void firstMatchingRuleWins() {
-    assertThat(level(of(User.of("system:kube-proxy"), "watch", "", "pods", "")))
+    assertThat(level(of(ApiUserInfo.of("system:kube-proxy"), "watch", "", "pods", "")))
         .isSameAs(Level.NONE);
-    assertThat(level(of(User.of("system:kube-proxy"), "list", "", "pods", "")))
+    assertThat(level(of(ApiUserInfo.of("system:kube-proxy"), "list", "", "pods", "")))
         .isSameAs(Level.REQUEST);
-    assertThat(level(of(User.of("n", "system:nodes"), "get", "", "secrets", "a")))
+    assertThat(level(of(ApiUserInfo.of("n", "system:nodes"), "get", "", "secrets", "a")))
         .isSameAs(Level.NONE);
     assertThat(level(of(ALICE, "get", "", "secrets", "a"))).isSameAs(Level.METADATA);
     assertThat(level(of(ALICE, "get", "", "pods/log", "a"))).isSameAs(Level.METADATA);

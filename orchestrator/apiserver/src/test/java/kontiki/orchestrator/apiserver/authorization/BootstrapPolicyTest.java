@@ -3,7 +3,7 @@ package kontiki.orchestrator.apiserver.authorization;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import org.junit.jupiter.api.Test;
 
 class BootstrapPolicyTest {
@@ -13,7 +13,7 @@ class BootstrapPolicyTest {
     int slash = resource.indexOf('/');
     AuthorizationAttributes attributes =
         new AuthorizationAttributes(
-            User.of("somebody"),
+            ApiUserInfo.of("somebody"),
             verb,
             true,
             group,

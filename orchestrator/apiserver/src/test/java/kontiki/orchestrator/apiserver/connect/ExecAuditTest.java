@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.AccessConfiguration;
+import kontiki.orchestrator.apiserver.AuthnAuditLimitSettings;
 import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.TestApiServer;
 import kontiki.orchestrator.apiserver.TestClient;
@@ -55,8 +55,8 @@ class ExecAuditTest {
         new AuditConfiguration.File(
             log, 1 << 20, 0, Duration.ZERO, AuditConfiguration.Mode.BLOCKING);
     AuditConfiguration audit = new AuditConfiguration(policy, file, null);
-    AccessConfiguration access =
-        new AccessConfiguration(600, AuthenticationSettings.DEFAULT, audit);
+    AuthnAuditLimitSettings access =
+        new AuthnAuditLimitSettings(600, AuthenticationSettings.DEFAULT, audit);
     try (TestApiServer server =
             TestApiServer.start(
                 directory, EtcdProcess.createPki(directory), new MemoryStorage(), access);

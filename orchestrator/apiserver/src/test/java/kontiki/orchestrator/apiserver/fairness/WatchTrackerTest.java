@@ -3,7 +3,7 @@ package kontiki.orchestrator.apiserver.fairness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.fairness.FlowControl.Permit;
@@ -52,7 +52,7 @@ class WatchTrackerTest {
     WatchCache none = new WatchCache("/none/", object -> Map.of());
     FlowControl control = new FlowControl(600, none, none, FlowControlDefaults.read());
     AuthorizationAttributes request =
-        AuthorizationAttributes.ofResource(User.of("a"), "create", "", "pods", "x", "");
+        AuthorizationAttributes.ofResource(ApiUserInfo.of("a"), "create", "", "pods", "x", "");
     Permit permit = control.flowOf(request).acquire(new WorkEstimate(2, 2_000 * MILLI));
     permit.close();
     assertThat(inUse(control)).isEqualTo(2);

@@ -7,8 +7,8 @@ import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
-import kontiki.orchestrator.apiserver.admission.ObjectLookup;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import org.jspecify.annotations.Nullable;
 
@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
 public final class AdmissionMatcher {
   private static final String ADMISSION_GROUP = "admissionregistration.k8s.io";
 
-  private final ObjectLookup namespaces;
+  private final AdmissionObjectLookup namespaces;
   private final Supplier<ResourceCatalog> catalogSupplier;
 
   /**
    * @param catalogSupplier supplies all served resources, used to find equivalent versions
    */
-  public AdmissionMatcher(ObjectLookup namespaces, Supplier<ResourceCatalog> catalogSupplier) {
+  public AdmissionMatcher(
+      AdmissionObjectLookup namespaces, Supplier<ResourceCatalog> catalogSupplier) {
     this.namespaces = namespaces;
     this.catalogSupplier = catalogSupplier;
   }

@@ -6,7 +6,7 @@ import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.custom.ObjectSchema;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
-import kontiki.orchestrator.apiserver.authentication.User;
+import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.registry.ObjectConverter;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.WriteOptions;
@@ -140,7 +140,7 @@ public record VersionedAttributes(AdmissionRequest request, ResourceType version
         "group", type.group(), "version", type.version(), "resource", type.plural());
   }
 
-  private static JsonObject user(User user) {
+  private static JsonObject user(ApiUserInfo user) {
     JsonObject info = JsonObject.of("username", user.name());
     if (!user.uid().isEmpty()) {
       info.put("uid", user.uid());

@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.admission.AdmissionPlugin;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
-import kontiki.orchestrator.apiserver.admission.ObjectLookup;
 import kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityCheck.Violation;
 import kontiki.orchestrator.apiserver.audit.AuditContext;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
@@ -47,14 +47,14 @@ public final class PodSecurityAdmission implements AdmissionPlugin {
           "jobs.batch",
           "cronjobs.batch");
 
-  private final ObjectLookup namespaces;
+  private final AdmissionObjectLookup namespaces;
   private final StoredResource pods;
   private final PodSecurityStandards standards;
 
   /**
    * @param minor this server's Kubernetes minor version, to which {@code latest} resolves
    */
-  public PodSecurityAdmission(ObjectLookup namespaces, StoredResource pods, int minor) {
+  public PodSecurityAdmission(AdmissionObjectLookup namespaces, StoredResource pods, int minor) {
     this.namespaces = namespaces;
     this.pods = pods;
     this.standards = new PodSecurityStandards(minor);

@@ -6,8 +6,8 @@ import java.util.Set;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.cel.AdmissionVariables;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
-import kontiki.orchestrator.apiserver.admission.ObjectLookup;
 import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
 import kontiki.orchestrator.apiserver.admission.matching.VersionedAttributes;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 record PolicyInvocationResolver(
     AdmissionMatcher matcher,
-    ObjectLookup namespaces,
+    AdmissionObjectLookup namespaces,
     PolicyParamResolver parameters,
     Authorizer authorizer) {
   private static final Set<String> REVIEW_GROUPS =

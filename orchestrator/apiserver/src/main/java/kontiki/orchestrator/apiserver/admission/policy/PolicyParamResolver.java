@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.admission.ObjectLookup;
+import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.ObjectConverter;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
@@ -49,7 +49,7 @@ record PolicyParamResolver(Supplier<ResourceRegistry> registry, Storage storage)
     StoredResource resource = registry.get().resource(type);
     String name = reference.string("name", "");
     if (!name.isEmpty()) {
-      JsonObject object = new ObjectLookup(resource, storage).find(paramNamespace, name);
+      JsonObject object = new AdmissionObjectLookup(resource, storage).find(paramNamespace, name);
       if (object != null) {
         found.add(ObjectConverter.convert(object, type));
       }

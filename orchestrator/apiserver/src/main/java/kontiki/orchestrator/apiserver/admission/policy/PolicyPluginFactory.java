@@ -1,7 +1,7 @@
 package kontiki.orchestrator.apiserver.admission.policy;
 
 import java.util.function.Supplier;
-import kontiki.orchestrator.apiserver.admission.ObjectLookup;
+import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
@@ -16,7 +16,9 @@ public final class PolicyPluginFactory {
    * @param authorizer backs the {@code authorizer} CEL variable
    */
   public PolicyPluginFactory(
-      ObjectLookup namespaces, Supplier<ResourceRegistry> registry, Authorizer authorizer) {
+      AdmissionObjectLookup namespaces,
+      Supplier<ResourceRegistry> registry,
+      Authorizer authorizer) {
     this.resolver =
         new PolicyInvocationResolver(
             new AdmissionMatcher(namespaces, () -> registry.get().catalog()),

@@ -5,7 +5,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -90,7 +90,7 @@ public final class PolicyTypeCheckController implements AutoCloseable {
    */
   private static JsonObject withTypeChecking(
       JsonObject policy, Long generation, JsonObject result) {
-    if (generation.equals(ObjectMeta.of(policy).integer("generation"))) {
+    if (generation.equals(ObjectMetadataAccessor.of(policy).integer("generation"))) {
       JsonObject status = policy.ensureObject("status");
       status.put("observedGeneration", generation);
       status.put("typeChecking", result.deepCopy());

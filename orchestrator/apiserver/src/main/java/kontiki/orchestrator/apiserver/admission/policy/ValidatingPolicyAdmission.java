@@ -15,7 +15,7 @@ import kontiki.orchestrator.apiserver.admission.policy.CompiledValidatingPolicy.
 import kontiki.orchestrator.apiserver.admission.policy.PolicyInvocationResolver.Denial;
 import kontiki.orchestrator.apiserver.admission.policy.PolicyInvocationResolver.Invocation;
 import kontiki.orchestrator.apiserver.status.StatusException;
-import kontiki.orchestrator.apiserver.storage.RequestScope;
+import kontiki.orchestrator.apiserver.storage.CurrentRequestId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,7 +112,7 @@ public final class ValidatingPolicyAdmission implements AdmissionPlugin {
       Invocation<CompiledValidatingPolicy> invocation, String key, String value) {
     LOG.info(
         "audit request={} policy={} binding={} {}={}",
-        RequestScope.REQUEST_ID.orElse(""),
+        CurrentRequestId.REQUEST_ID.orElse(""),
         invocation.policy().name(),
         invocation.binding().name(),
         key,

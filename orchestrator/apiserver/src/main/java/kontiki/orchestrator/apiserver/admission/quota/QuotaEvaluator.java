@@ -49,7 +49,7 @@ final class QuotaEvaluator {
    * @return the denial message, or an empty string if the write is allowed
    * @throws StorageException if the datastore is unavailable
    */
-  String charge(String namespace, List<QuotaState> quotas, QuotaCharge charge) {
+  String charge(String namespace, List<ResourceQuotaSnapshot> quotas, QuotaCharge charge) {
     Waiter waiter = new Waiter(charge, new CompletableFuture<>());
     boolean waited = !tryLead(namespace, waiter);
     if (waited) {
@@ -147,12 +147,12 @@ final class QuotaEvaluator {
      * @param stale whether the known quotas are certainly stale
      * @return the denial message for each charge, in order; empty if allowed
      */
-    List<String> run(List<QuotaState> known, boolean stale) {
-      List<QuotaState> before = stale ? reread(known) : known;
+    List<String> run(List<ResourceQuotaSnapshot> known, boolean stale) {
+      List<ResourceQuotaSnapshot> before = stale ? reread(known) : known;
       boolean fresh = stale;
       for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
         List<String> earlier = List.copyOf(denials);
-        List<QuotaState> after = evaluate(before);
+        List<ResourceQuotaSnapshot> after = evaluate(before);
         if (!fresh && !denials.equals(earlier)) {
           // Deny only based on the stored quota, not on a cached copy.
           denials.replaceAll(denial -> "");
@@ -174,18 +174,18 @@ final class QuotaEvaluator {
     /**
      * Returns the quotas with all allowed charges applied, and marks the other charges as denied.
      */
-    private List<QuotaState> evaluate(List<QuotaState> before) {
-      List<QuotaState> after = before;
+    private List<ResourceQuotaSnapshot> evaluate(List<ResourceQuotaSnapshot> before) {
+      List<ResourceQuotaSnapshot> after = before;
       for (int i = 0; i < charges.size(); i++) {
         QuotaCharge charge = charges.get(i);
         if (!denials.get(i).isEmpty()) {
           continue;
         }
-        List<QuotaState> next = new ArrayList<>();
-        for (QuotaState quota : after) {
+        List<ResourceQuotaSnapshot> next = new ArrayList<>();
+        for (ResourceQuotaSnapshot quota : after) {
           switch (quota.charge(charge)) {
-            case QuotaState.Outcome.Allowed allowed -> next.add(allowed.after());
-            case QuotaState.Outcome.Denied denied -> {
+            case ResourceQuotaSnapshot.Outcome.Allowed allowed -> next.add(allowed.after());
+            case ResourceQuotaSnapshot.Outcome.Denied denied -> {
               if (denials.get(i).isEmpty()) {
                 denials.set(i, denied.message());
               }
@@ -199,29 +199,30 @@ final class QuotaEvaluator {
       return after;
     }
 
-    private List<QuotaState> reread(List<QuotaState> quotas) {
-      List<QuotaState> stored = new ArrayList<>();
-      for (QuotaState quota : quotas) {
+    private List<ResourceQuotaSnapshot> reread(List<ResourceQuotaSnapshot> quotas) {
+      List<ResourceQuotaSnapshot> stored = new ArrayList<>();
+      for (ResourceQuotaSnapshot quota : quotas) {
         Storage.Entry entry = storage.get(quota.key()).entry();
         if (entry != null) {
-          stored.add(QuotaState.of(entry));
+          stored.add(ResourceQuotaSnapshot.of(entry));
         }
       }
       return stored;
     }
 
     /** Writes the changed quotas and returns the current state of those that had a conflict. */
-    private List<QuotaState> write(List<QuotaState> before, List<QuotaState> after) {
-      List<QuotaState> conflicted = new ArrayList<>();
+    private List<ResourceQuotaSnapshot> write(
+        List<ResourceQuotaSnapshot> before, List<ResourceQuotaSnapshot> after) {
+      List<ResourceQuotaSnapshot> conflicted = new ArrayList<>();
       for (int i = 0; i < after.size(); i++) {
-        QuotaState quota = after.get(i);
+        ResourceQuotaSnapshot quota = after.get(i);
         if (quota.used().equals(before.get(i).used())) {
           continue;
         }
         WriteResult result =
             storage.replace(quota.key(), quota.encode(), quota.revision(), Storage.NO_TTL);
         if (result instanceof WriteResult.Conflict conflict && conflict.current() != null) {
-          conflicted.add(QuotaState.of(conflict.current()));
+          conflicted.add(ResourceQuotaSnapshot.of(conflict.current()));
         }
       }
       return conflicted;

@@ -54,9 +54,9 @@ public final class ResourceQuotaAdmission implements AdmissionPlugin {
     if (object == null || call.namespace().isEmpty() || !mayIncreaseUsage(request, resource)) {
       return;
     }
-    List<QuotaState> namespaceQuotas = new ArrayList<>();
+    List<ResourceQuotaSnapshot> namespaceQuotas = new ArrayList<>();
     for (CachedObject each : quotas.cache().snapshot(call.namespace() + "/").objects()) {
-      namespaceQuotas.add(QuotaState.of(each.key(), each.tree(), each.revision()));
+      namespaceQuotas.add(ResourceQuotaSnapshot.of(each.key(), each.tree(), each.revision()));
     }
     if (namespaceQuotas.isEmpty()) {
       return;

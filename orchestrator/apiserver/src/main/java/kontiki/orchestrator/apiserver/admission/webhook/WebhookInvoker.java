@@ -11,7 +11,7 @@ import kontiki.orchestrator.apiserver.admission.webhook.AdmissionReviewCodec.Inv
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
-import kontiki.orchestrator.apiserver.storage.RequestScope;
+import kontiki.orchestrator.apiserver.storage.CurrentRequestId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,7 +83,7 @@ final class WebhookInvoker {
     if (annotations != null && !annotations.isEmpty()) {
       LOG.info(
           "audit request={} webhook={} annotations={}",
-          RequestScope.REQUEST_ID.orElse(""),
+          CurrentRequestId.REQUEST_ID.orElse(""),
           webhook.name(),
           Json.writeText(annotations));
     }

@@ -3,8 +3,8 @@ package kontiki.orchestrator.apiserver.admission.webhook;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.cel.AdmissionVariables;
 import kontiki.orchestrator.api.cel.MatchConditions;
+import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
-import kontiki.orchestrator.apiserver.admission.ObjectLookup;
 import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
 import kontiki.orchestrator.apiserver.admission.matching.VersionedAttributes;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authorizer backs the {@code authorizer} variable in match conditions
  */
-record WebhookMatcher(AdmissionMatcher matcher, ObjectLookup namespaces, Authorizer authorizer) {
+record WebhookMatcher(
+    AdmissionMatcher matcher, AdmissionObjectLookup namespaces, Authorizer authorizer) {
   /**
    * Returns the resource version to send to the webhook, or null if the webhook does not apply.
    *

@@ -2,7 +2,7 @@ package kontiki.orchestrator.apiserver.admission.webhook;
 
 import java.util.function.Supplier;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
-import kontiki.orchestrator.apiserver.admission.ObjectLookup;
+import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
@@ -18,7 +18,7 @@ public final class WebhookPluginFactory {
    * @param authorizer backs the {@code authorizer} variable in match conditions
    */
   public WebhookPluginFactory(
-      ObjectLookup namespaces,
+      AdmissionObjectLookup namespaces,
       Supplier<ResourceCatalog> catalog,
       Authorizer authorizer,
       WebhookClient client) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * to a backend in the cluster. The backend's links to itself are rewritten to go through the proxy,
  * and redirects that leave the proxy are rejected. The user's identity is not forwarded.
  */
-final class ProxyRoute implements SubresourceHandlers.Handler {
+final class ProxySubresourceHandler implements SubresourceHandlers.Handler {
   /** Larger pages are forwarded without rewriting their links. */
   private static final int PAGE_MAX_BYTES = 4 << 20;
 
@@ -50,7 +50,7 @@ final class ProxyRoute implements SubresourceHandlers.Handler {
   private final TargetResolver resolver;
   private final ConnectAdmission admission;
 
-  ProxyRoute(TargetResolver resolver, ConnectAdmission admission) {
+  ProxySubresourceHandler(TargetResolver resolver, ConnectAdmission admission) {
     this.resolver = resolver;
     this.admission = admission;
   }

@@ -13,23 +13,23 @@ import org.jspecify.annotations.Nullable;
  * @param requestTimeout how long a client may take to send a request
  * @param audit null if auditing is disabled
  */
-public record AccessConfiguration(
+public record AuthnAuditLimitSettings(
     int requestsInFlight,
     Duration requestTimeout,
     AuthenticationSettings authentication,
     @Nullable AuditConfiguration audit) {
   /** The settings when no flags are given. */
-  public static final AccessConfiguration DEFAULT =
-      new AccessConfiguration(600, AuthenticationSettings.DEFAULT, null);
+  public static final AuthnAuditLimitSettings DEFAULT =
+      new AuthnAuditLimitSettings(600, AuthenticationSettings.DEFAULT, null);
 
-  public AccessConfiguration {
+  public AuthnAuditLimitSettings {
     if (!requestTimeout.isPositive()) {
       throw new IllegalArgumentException("--request-timeout: must be greater than 0");
     }
   }
 
   /** Uses the default request timeout. */
-  public AccessConfiguration(
+  public AuthnAuditLimitSettings(
       int requestsInFlight,
       AuthenticationSettings authentication,
       @Nullable AuditConfiguration audit) {

@@ -7,14 +7,14 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** Reads and sets the {@code metadata} of objects of any kind. Pure. */
-public final class ObjectMeta {
+public final class ObjectMetadataAccessor {
   /** Blocks deletion until all dependents with blockOwnerDeletion are gone. */
   public static final String FOREGROUND_FINALIZER = "foregroundDeletion";
 
   /** Blocks deletion until all dependents have been orphaned. */
   public static final String ORPHAN_FINALIZER = "orphan";
 
-  private ObjectMeta() {}
+  private ObjectMetadataAccessor() {}
 
   public static JsonObject of(JsonObject object) {
     return object.ensureObject("metadata");

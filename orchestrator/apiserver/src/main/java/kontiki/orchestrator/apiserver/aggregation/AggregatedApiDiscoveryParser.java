@@ -10,8 +10,8 @@ import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** Converts an aggregated API server's discovery response to resource types. Pure. */
-final class ApiResourceListParser {
-  private ApiResourceListParser() {}
+final class AggregatedApiDiscoveryParser {
+  private AggregatedApiDiscoveryParser() {}
 
   /**
    * @param list the {@code APIResourceList} of the version

@@ -5,13 +5,13 @@ package kontiki.orchestrator.apiserver.storage;
  * custom resources but not for built-in kinds, so the garbage collector would miss the owners of
  * custom resources and delete them.
  */
-public final class ForeignStoreException extends IllegalStateException {
+public final class KubeApiserverDataException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
   private static final String KUBE_APISERVER_KEY = "/registry/namespaces/default";
   private static final String KONTIKI_KEY = "/registry/core/namespaces/default";
 
-  private ForeignStoreException() {
+  private KubeApiserverDataException() {
     super(
         "the datastore holds a kube-apiserver cluster (it has the key "
             + KUBE_APISERVER_KEY
@@ -25,7 +25,7 @@ public final class ForeignStoreException extends IllegalStateException {
    */
   public static void check(Storage storage) {
     if (has(storage, KUBE_APISERVER_KEY) && !has(storage, KONTIKI_KEY)) {
-      throw new ForeignStoreException();
+      throw new KubeApiserverDataException();
     }
   }
 

@@ -10,10 +10,10 @@ import kontiki.orchestrator.apiserver.status.ApiErrors;
  * Converts the options of {@code exec}, {@code attach} and {@code portforward} from the client's
  * query to an object for admission, and from that to the kubelet's query.
  */
-final class StreamOptions {
+final class PodStreamOptionsConverter {
   private static final List<String> STREAMS = List.of("stdin", "stdout", "stderr", "tty");
 
-  private StreamOptions() {}
+  private PodStreamOptionsConverter() {}
 
   /**
    * @param kind PodExecOptions, PodAttachOptions or PodPortForwardOptions
@@ -25,7 +25,7 @@ final class StreamOptions {
           query.all("ports").stream()
               .flatMap(list -> Arrays.stream(list.split(",")))
               .filter(port -> !port.isEmpty())
-              .map(StreamOptions::port)
+              .map(PodStreamOptionsConverter::port)
               .toList();
       return ports.isEmpty() ? options : options.put("ports", ports);
     }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Flags for connecting to kubelets. */
-public final class KubeletOptions {
+public final class KubeletClientOptions {
   @Option(
       names = "--kubelet-client-certificate",
       paramLabel = "FILE",
@@ -36,8 +36,8 @@ public final class KubeletOptions {
               + " must be specified together");
     }
     return new Kubelets(
-        FlagValues.file("--kubelet-certificate-authority", caFile),
-        FlagValues.file("--kubelet-client-certificate", certificate),
-        FlagValues.file("--kubelet-client-key", key));
+        ApiServerFlagParser.file("--kubelet-certificate-authority", caFile),
+        ApiServerFlagParser.file("--kubelet-client-certificate", certificate),
+        ApiServerFlagParser.file("--kubelet-client-key", key));
   }
 }

@@ -9,14 +9,14 @@ import org.slf4j.LoggerFactory;
  * Logs one line per request, with its ID: writes, errors and upgraded connections at info level,
  * reads at debug level. Also updates the request metrics. Thread-safe.
  */
-public final class AccessLog {
+public final class ApiServerAccessLog {
   private static final Logger LOG = LoggerFactory.getLogger("kontiki.access");
 
   private static final int SWITCHING_PROTOCOLS = 101;
 
   private final RequestMetrics metrics;
 
-  public AccessLog(RequestMetrics metrics) {
+  public ApiServerAccessLog(RequestMetrics metrics) {
     this.metrics = metrics;
   }
 

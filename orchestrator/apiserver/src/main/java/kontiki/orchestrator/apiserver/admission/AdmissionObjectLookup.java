@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Looks up objects that admission depends on. Falls back to the datastore on a cache miss, because
  * the object may just have been created. Thread-safe.
  */
-public record ObjectLookup(StoredResource resource, Storage storage) {
+public record AdmissionObjectLookup(StoredResource resource, Storage storage) {
 
   /**
    * Returns a copy of the object, or null if it does not exist.

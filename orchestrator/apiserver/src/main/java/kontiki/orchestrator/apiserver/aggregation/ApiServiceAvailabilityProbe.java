@@ -19,15 +19,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks whether an aggregated API server is available and discovers its resources. Thread-safe.
  */
-final class AvailabilityProbe {
+final class ApiServiceAvailabilityProbe {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_RESPONSE_BYTES = 3 << 20;
-  private static final Logger LOG = LoggerFactory.getLogger(AvailabilityProbe.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ApiServiceAvailabilityProbe.class);
 
   private final FrontProxy proxy;
   private final StoredResource services;
 
-  AvailabilityProbe(FrontProxy proxy, StoredResource services) {
+  ApiServiceAvailabilityProbe(FrontProxy proxy, StoredResource services) {
     this.proxy = proxy;
     this.services = services;
   }
@@ -48,7 +48,7 @@ final class AvailabilityProbe {
     }
     try {
       JsonObject list = Json.parseObject(get(target, version.path()));
-      List<ResourceType> types = ApiResourceListParser.parse(version, list);
+      List<ResourceType> types = AggregatedApiDiscoveryParser.parse(version, list);
       return new AggregatedBackend(target, types, openApiHash(target, version), Condition.PASSED);
     } catch (IOException | TreeSyntaxException | PkiException | IllegalArgumentException e) {
       String message =

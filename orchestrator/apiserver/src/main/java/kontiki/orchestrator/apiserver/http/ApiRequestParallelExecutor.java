@@ -6,18 +6,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import kontiki.orchestrator.apiserver.audit.AuditContext;
-import kontiki.orchestrator.apiserver.storage.RequestScope;
+import kontiki.orchestrator.apiserver.storage.CurrentRequestId;
 
 /**
  * Runs a task on many objects in parallel for one request. Each task waits for a disk sync in the
  * datastore, and concurrent writes can share one. Short lists are processed sequentially, in order.
  * The worker threads inherit the request's ID and audit record, and do not outlive the request.
  */
-final class Parallelizer {
+final class ApiRequestParallelExecutor {
   private static final int THREADS = 16;
   private static final int SEQUENTIAL_LIMIT = 32;
 
-  private Parallelizer() {}
+  private ApiRequestParallelExecutor() {}
 
   /**
    * Starts the tasks in list order, and starts no more after a failure.
@@ -44,7 +44,7 @@ final class Parallelizer {
           }
         };
     ScopedValue.Carrier scope =
-        ScopedValue.where(RequestScope.REQUEST_ID, RequestScope.REQUEST_ID.orElse(""));
+        ScopedValue.where(CurrentRequestId.REQUEST_ID, CurrentRequestId.REQUEST_ID.orElse(""));
     ScopedValue.Carrier context =
         AuditContext.CURRENT.isBound()
             ? scope.where(AuditContext.CURRENT, AuditContext.CURRENT.get())

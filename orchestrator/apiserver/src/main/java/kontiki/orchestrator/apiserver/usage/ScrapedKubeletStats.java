@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param node null if the summary has no node stats
  * @param pods the samples by {@code namespace/name} and then by container name
  */
-record StatsSummary(@Nullable UsageSample node, Map<String, Map<String, UsageSample>> pods) {
+record ScrapedKubeletStats(@Nullable UsageSample node, Map<String, Map<String, UsageSample>> pods) {
   /** Parses a {@code /stats/summary} response. Omits pods in which any container has no stats. */
-  static StatsSummary of(JsonObject summary) {
+  static ScrapedKubeletStats of(JsonObject summary) {
     Map<String, Map<String, UsageSample>> pods = new HashMap<>();
     for (JsonObject pod : summary.objects("pods")) {
       Map<String, UsageSample> containers = new LinkedHashMap<>();
@@ -32,6 +32,6 @@ record StatsSummary(@Nullable UsageSample node, Map<String, Map<String, UsageSam
         pods.put(podRef.string("namespace", "") + "/" + podRef.string("name", ""), containers);
       }
     }
-    return new StatsSummary(UsageSample.of(summary.ensureObject("node")), pods);
+    return new ScrapedKubeletStats(UsageSample.of(summary.ensureObject("node")), pods);
   }
 }

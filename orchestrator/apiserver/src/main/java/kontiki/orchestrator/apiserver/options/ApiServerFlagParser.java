@@ -14,8 +14,8 @@ import kontiki.orchestrator.api.value.GoDuration;
 import org.jspecify.annotations.Nullable;
 
 /** Parses flag values. An invalid value causes a one-line error that names the flag. */
-public final class FlagValues {
-  private FlagValues() {}
+public final class ApiServerFlagParser {
+  private ApiServerFlagParser() {}
 
   static URI uri(String flag, String text) {
     try {

@@ -9,17 +9,17 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.api.RequestId;
 
-/** A channel that adds the current request's ID ({@link RequestScope}) to every call. */
-final class RequestIdChannel extends ManagedChannel {
+/** A channel that adds the current request's ID ({@link CurrentRequestId}) to every call. */
+final class RequestIdEtcdChannel extends ManagedChannel {
   private final ManagedChannel channel;
 
-  RequestIdChannel(ManagedChannel channel) {
+  RequestIdEtcdChannel(ManagedChannel channel) {
     this.channel = channel;
   }
 
   @Override
   public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-    String id = RequestScope.REQUEST_ID.orElse("");
+    String id = CurrentRequestId.REQUEST_ID.orElse("");
     ClientCall<Q, A> call = channel.newCall(method, options);
     if (id.isEmpty()) {
       return call;

@@ -18,11 +18,11 @@ import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
 /** Applies schemas to objects: unknown fields, types, defaults and canonical form. Pure. */
-public final class SchemaNormalizer {
+public final class ObjectPruningAndDefaulting {
   /** The maximum number of unknown and duplicate fields reported to the client. */
   static final int MAX_REPORTED_FIELDS = 64;
 
-  SchemaNormalizer() {}
+  ObjectPruningAndDefaulting() {}
 
   /**
    * Returns a client's object in canonical form, with defaults. Unknown and duplicate fields cause
@@ -169,7 +169,7 @@ public final class SchemaNormalizer {
   static void setTypeAndNamespace(ResourceCall call, JsonObject object) {
     object.put("apiVersion", call.type().apiVersion());
     object.put("kind", call.type().kind());
-    JsonObject metadata = ObjectMeta.of(object);
+    JsonObject metadata = ObjectMetadataAccessor.of(object);
     if (call.type().namespaced()) {
       metadata.put("namespace", call.namespace());
     } else {

@@ -9,10 +9,10 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.yaml.Yaml;
 
 /** Parses apiserver.config.k8s.io files. Errors include the path of the invalid field. */
-final class ConfigFileParser {
+final class ApiServerConfigParser {
   private static final String GROUP = "apiserver.config.k8s.io/";
 
-  private ConfigFileParser() {}
+  private ApiServerConfigParser() {}
 
   static JsonObject read(byte[] text, String kind, String... keys) {
     JsonObject file;

@@ -9,10 +9,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import kontiki.orchestrator.apiserver.storage.RequestScope;
+import kontiki.orchestrator.apiserver.storage.CurrentRequestId;
 import org.junit.jupiter.api.Test;
 
-class ParallelizerTest {
+class ApiRequestParallelExecutorTest {
   private static List<Integer> numbers(int count) {
     return IntStream.range(0, count).boxed().toList();
   }
@@ -22,10 +22,10 @@ class ParallelizerTest {
     ConcurrentLinkedQueue<Integer> done = new ConcurrentLinkedQueue<>();
     ConcurrentLinkedQueue<String> requests = new ConcurrentLinkedQueue<>();
     CyclicBarrier two = new CyclicBarrier(2);
-    ScopedValue.where(RequestScope.REQUEST_ID, "r")
+    ScopedValue.where(CurrentRequestId.REQUEST_ID, "r")
         .run(() -> {
           try {
-            Parallelizer.forEach(
+            ApiRequestParallelExecutor.forEach(
                 numbers(100),
                 number -> {
                   try {
@@ -34,7 +34,7 @@ class ParallelizerTest {
                   } catch (Exception e) {
                     throw new IllegalStateException(e);
                   }
-                  requests.add(RequestScope.REQUEST_ID.get());
+                  requests.add(CurrentRequestId.REQUEST_ID.get());
                   done.add(number);
                 });
           } catch (InterruptedException e) {
@@ -48,7 +48,7 @@ class ParallelizerTest {
   @Test
   void runsShortListInOrder() throws Exception {
     List<Integer> done = new ArrayList<>();
-    Parallelizer.forEach(numbers(20), done::add);
+    ApiRequestParallelExecutor.forEach(numbers(20), done::add);
     assertThat(done).isEqualTo(numbers(20));
   }
 
@@ -56,7 +56,7 @@ class ParallelizerTest {
   void startsNoTaskAfterFailure() {
     ConcurrentLinkedQueue<Integer> begun = new ConcurrentLinkedQueue<>();
     assertThatThrownBy(() ->
-            Parallelizer.forEach(
+            ApiRequestParallelExecutor.forEach(
                 numbers(10_000),
                 number -> {
                   begun.add(number);

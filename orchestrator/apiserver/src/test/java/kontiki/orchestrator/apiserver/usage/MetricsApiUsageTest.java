@@ -7,7 +7,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** Which samples and time window the usage is computed from. */
-class ResourceUsageTest {
+class MetricsApiUsageTest {
   private static final Instant START = Instant.parse("2026-01-02T03:00:00Z");
   private static final long SECOND = 1_000_000_000;
 
@@ -21,32 +21,32 @@ class ResourceUsageTest {
 
   @Test
   void usageIsDeltaBetweenSamples() {
-    ResourceUsage usage = ResourceUsage.between(sample(0, 100, 50), sample(0, 120, 55));
+    MetricsApiUsage usage = MetricsApiUsage.between(sample(0, 100, 50), sample(0, 120, 55));
     assertThat(usage)
         .isEqualTo(
-            new ResourceUsage(
+            new MetricsApiUsage(
                 START.plusSeconds(120), Duration.ofSeconds(20), SECOND / 4, 120 * 1024));
     assertThat(usage.toResourceList()).hasToString("{\"cpu\":\"250000000n\",\"memory\":\"120Ki\"}");
   }
 
   @Test
   void newContainerIsMeasuredFromItsStart() {
-    ResourceUsage fresh =
-        new ResourceUsage(START.plusSeconds(120), Duration.ofSeconds(10), SECOND / 2, 120 * 1024);
-    assertThat(ResourceUsage.between(null, sample(110, 120, 5))).isEqualTo(fresh);
-    assertThat(ResourceUsage.between(sample(0, 100, 2), sample(110, 120, 5))).isEqualTo(fresh);
+    MetricsApiUsage fresh =
+        new MetricsApiUsage(START.plusSeconds(120), Duration.ofSeconds(10), SECOND / 2, 120 * 1024);
+    assertThat(MetricsApiUsage.between(null, sample(110, 120, 5))).isEqualTo(fresh);
+    assertThat(MetricsApiUsage.between(sample(0, 100, 2), sample(110, 120, 5))).isEqualTo(fresh);
   }
 
   @Test
   void decreasedCounterIsTreatedAsReset() {
-    assertThat(ResourceUsage.between(sample(0, 100, 50), sample(0, 120, 30)))
-        .extracting(ResourceUsage::window)
+    assertThat(MetricsApiUsage.between(sample(0, 100, 50), sample(0, 120, 30)))
+        .extracting(MetricsApiUsage::window)
         .isEqualTo(Duration.ofSeconds(120));
   }
 
   @Test
   void zeroLengthWindowHasNoUsage() {
-    assertThat(ResourceUsage.between(sample(0, 100, 50), sample(0, 100, 50))).isNull();
-    assertThat(ResourceUsage.between(null, sample(100, 100, 0))).isNull();
+    assertThat(MetricsApiUsage.between(sample(0, 100, 50), sample(0, 100, 50))).isNull();
+    assertThat(MetricsApiUsage.between(null, sample(100, 100, 0))).isNull();
   }
 }

@@ -17,10 +17,11 @@ import kontiki.orchestrator.apiserver.storage.Storage;
  * @param tree the stored object; never modified
  * @param hard the limits that the quota controller has copied to the status
  */
-record QuotaState(String key, JsonObject tree, long revision, Amounts hard, Amounts used) {
+record ResourceQuotaSnapshot(
+    String key, JsonObject tree, long revision, Amounts hard, Amounts used) {
 
-  static QuotaState of(String key, JsonObject tree, long revision) {
-    return new QuotaState(
+  static ResourceQuotaSnapshot of(String key, JsonObject tree, long revision) {
+    return new ResourceQuotaSnapshot(
         key,
         tree,
         revision,
@@ -28,7 +29,7 @@ record QuotaState(String key, JsonObject tree, long revision, Amounts hard, Amou
         Amounts.of(tree.objectAt("status", "used")));
   }
 
-  static QuotaState of(Storage.Entry entry) {
+  static ResourceQuotaSnapshot of(Storage.Entry entry) {
     return of(entry.key(), StorageCodec.decode(entry), entry.revision());
   }
 
@@ -39,7 +40,7 @@ record QuotaState(String key, JsonObject tree, long revision, Amounts hard, Amou
   /** The result of a charge. */
   sealed interface Outcome {
     /** The charge fits, or does not apply and leaves the quota unchanged. */
-    record Allowed(QuotaState after) implements Outcome {}
+    record Allowed(ResourceQuotaSnapshot after) implements Outcome {}
 
     /** The charge is denied, with Kubernetes' message. */
     record Denied(String message) implements Outcome {}
@@ -81,7 +82,7 @@ record QuotaState(String key, JsonObject tree, long revision, Amounts hard, Amou
               + hard.only(exceeded));
     }
     return new Outcome.Allowed(
-        requested.isEmpty() ? this : new QuotaState(key, tree, revision, hard, after));
+        requested.isEmpty() ? this : new ResourceQuotaSnapshot(key, tree, revision, hard, after));
   }
 
   private static String missingResources(QuotaCharge charge, Set<String> limited) {

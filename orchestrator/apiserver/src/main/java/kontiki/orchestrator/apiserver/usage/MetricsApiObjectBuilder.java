@@ -10,10 +10,10 @@ import kontiki.orchestrator.apiserver.cache.CachedObject;
 import org.jspecify.annotations.Nullable;
 
 /** Builds NodeMetrics and PodMetrics objects from kubelet stats. Thread-safe. */
-final class ResourceMetricsBuilder {
+final class MetricsApiObjectBuilder {
   private final InstantSource clock;
 
-  ResourceMetricsBuilder(InstantSource clock) {
+  MetricsApiObjectBuilder(InstantSource clock) {
     this.clock = clock;
   }
 
@@ -26,7 +26,7 @@ final class ResourceMetricsBuilder {
 
   private @Nullable JsonObject node(CachedObject node, KubeletStatsScraper.SummaryPair pair) {
     UsageSample now = pair.now().node();
-    ResourceUsage usage = now == null ? null : ResourceUsage.between(pair.before().node(), now);
+    MetricsApiUsage usage = now == null ? null : MetricsApiUsage.between(pair.before().node(), now);
     return usage == null ? null : newMetrics(node, usage).put("usage", usage.toResourceList());
   }
 
@@ -35,9 +35,9 @@ final class ResourceMetricsBuilder {
     String key = pod.namespace() + "/" + pod.name();
     Map<String, UsageSample> before = pair.before().pods().getOrDefault(key, Map.of());
     JsonArray containers = new JsonArray();
-    ResourceUsage earliest = null;
+    MetricsApiUsage earliest = null;
     for (var each : pair.now().pods().getOrDefault(key, Map.of()).entrySet()) {
-      ResourceUsage usage = ResourceUsage.between(before.get(each.getKey()), each.getValue());
+      MetricsApiUsage usage = MetricsApiUsage.between(before.get(each.getKey()), each.getValue());
       if (usage == null) {
         return null;
       }
@@ -48,7 +48,7 @@ final class ResourceMetricsBuilder {
     return earliest == null ? null : newMetrics(pod, earliest).put("containers", containers);
   }
 
-  private JsonObject newMetrics(CachedObject object, ResourceUsage usage) {
+  private JsonObject newMetrics(CachedObject object, MetricsApiUsage usage) {
     JsonObject metadata = JsonObject.of("name", object.name());
     if (!object.namespace().isEmpty()) {
       metadata.put("namespace", object.namespace());

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Serves one watch on the request's thread. An object is encoded once, when it enters the cache,
  * and all JSON watchers share those bytes.
  */
-final class WatchServer {
+final class ApiWatchRequestHandler {
   /** The interval between bookmarks, for clients that allow them. */
   static final long BOOKMARK_MILLIS = 60_000;
 
@@ -53,7 +53,7 @@ final class WatchServer {
   private long lastSent;
   private boolean columnsSent;
 
-  WatchServer(
+  ApiWatchRequestHandler(
       ApiRequest request,
       ResourceCall call,
       Predicate<CachedObject> filter,

@@ -7,7 +7,7 @@ import kontiki.orchestrator.apiserver.ApiServerConfiguration.Store;
 import picocli.CommandLine.Option;
 
 /** Flags for connecting to the datastore. */
-public final class EtcdOptions {
+public final class ApiServerEtcdOptions {
   @Option(
       names = "--etcd-servers",
       required = true,
@@ -49,15 +49,15 @@ public final class EtcdOptions {
 
   public Store store() {
     return new Store(
-        servers.stream().map(EtcdOptions::endpoint).toList(),
-        FlagValues.file("--etcd-cafile", caFile),
-        FlagValues.file("--etcd-certfile", certificate),
-        FlagValues.file("--etcd-keyfile", key),
-        FlagValues.duration("--etcd-compaction-interval", compactionInterval));
+        servers.stream().map(ApiServerEtcdOptions::endpoint).toList(),
+        ApiServerFlagParser.file("--etcd-cafile", caFile),
+        ApiServerFlagParser.file("--etcd-certfile", certificate),
+        ApiServerFlagParser.file("--etcd-keyfile", key),
+        ApiServerFlagParser.duration("--etcd-compaction-interval", compactionInterval));
   }
 
   private static URI endpoint(String text) {
-    URI uri = FlagValues.uri("--etcd-servers", text);
+    URI uri = ApiServerFlagParser.uri("--etcd-servers", text);
     if ("https".equals(uri.getScheme()) && uri.getHost() != null && uri.getPort() > 0) {
       return uri;
     }

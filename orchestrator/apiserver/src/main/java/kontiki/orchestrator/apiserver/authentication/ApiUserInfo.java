@@ -12,7 +12,8 @@ import java.util.TreeMap;
  * @param uid empty if the user has none
  * @param extra additional attributes from the authenticator
  */
-public record User(String name, String uid, List<String> groups, Map<String, List<String>> extra) {
+public record ApiUserInfo(
+    String name, String uid, List<String> groups, Map<String, List<String>> extra) {
   public static final String ANONYMOUS = "system:anonymous";
   public static final String UNAUTHENTICATED_GROUP = "system:unauthenticated";
   public static final String AUTHENTICATED_GROUP = "system:authenticated";
@@ -21,26 +22,26 @@ public record User(String name, String uid, List<String> groups, Map<String, Lis
   public static final String NODE_PREFIX = "system:node:";
   public static final String SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:";
 
-  public User {
+  public ApiUserInfo {
     groups = List.copyOf(groups);
     extra = Collections.unmodifiableMap(new TreeMap<>(extra));
   }
 
-  public static User of(String name, String... groups) {
-    return new User(name, "", List.of(groups), Map.of());
+  public static ApiUserInfo of(String name, String... groups) {
+    return new ApiUserInfo(name, "", List.of(groups), Map.of());
   }
 
-  public static User anonymous() {
+  public static ApiUserInfo anonymous() {
     return of(ANONYMOUS, UNAUTHENTICATED_GROUP);
   }
 
   /** Returns the placeholder user for a request that failed authentication. */
-  public static User unknown() {
+  public static ApiUserInfo unknown() {
     return of("");
   }
 
   /** Returns the API server's own user. */
-  public static User apiServer() {
+  public static ApiUserInfo apiServer() {
     return of("system:apiserver", MASTERS_GROUP, AUTHENTICATED_GROUP);
   }
 
@@ -49,13 +50,13 @@ public record User(String name, String uid, List<String> groups, Map<String, Lis
   }
 
   /** Returns this user with the system:authenticated group added. */
-  public User authenticated() {
+  public ApiUserInfo authenticated() {
     if (groups.contains(AUTHENTICATED_GROUP) || isAnonymous()) {
       return this;
     }
     List<String> all = new ArrayList<>(groups);
     all.add(AUTHENTICATED_GROUP);
-    return new User(name, uid, all, extra);
+    return new ApiUserInfo(name, uid, all, extra);
   }
 
   /** Returns the node name if this user is a node, otherwise an empty string. */

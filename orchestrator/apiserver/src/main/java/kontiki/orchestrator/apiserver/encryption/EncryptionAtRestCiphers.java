@@ -14,9 +14,10 @@ import org.slf4j.LoggerFactory;
  * The ciphers of one resource. As in Kubernetes, a stored value starts with a prefix that
  * identifies its cipher, such as {@code k8s:enc:aescbc:v1:NAME:}. Thread-safe.
  */
-final class Keyring {
+final class EncryptionAtRestCiphers {
   /** Stores values unencrypted. */
-  static final Keyring PLAIN = new Keyring(List.of(new PrefixedCipher("", null)));
+  static final EncryptionAtRestCiphers PLAIN =
+      new EncryptionAtRestCiphers(List.of(new PrefixedCipher("", null)));
 
   /** The start of every encrypted value. No unencrypted object starts with it. */
   private static final byte[] ENCRYPTED_PREFIX = "k8s:enc:".getBytes(StandardCharsets.UTF_8);
@@ -26,7 +27,7 @@ final class Keyring {
   /** Segments of a storage key up to its resource: empty, registry, group, resource. */
   private static final int RESOURCE_PARTS = 4;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Keyring.class);
+  private static final Logger LOG = LoggerFactory.getLogger(EncryptionAtRestCiphers.class);
 
   /**
    * @param cipher null for the identity provider
@@ -42,12 +43,13 @@ final class Keyring {
   /**
    * @param ciphers the first is used to encrypt; all are tried to decrypt
    */
-  Keyring(List<PrefixedCipher> ciphers) {
+  EncryptionAtRestCiphers(List<PrefixedCipher> ciphers) {
     this.ciphers = ciphers;
   }
 
-  Keyring followedBy(Keyring other) {
-    return new Keyring(Stream.concat(ciphers.stream(), other.ciphers.stream()).toList());
+  EncryptionAtRestCiphers followedBy(EncryptionAtRestCiphers other) {
+    return new EncryptionAtRestCiphers(
+        Stream.concat(ciphers.stream(), other.ciphers.stream()).toList());
   }
 
   /**

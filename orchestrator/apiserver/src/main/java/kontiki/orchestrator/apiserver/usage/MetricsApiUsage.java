@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param window the period over which CPU usage was measured
  * @param nanoCores the average CPU usage over the window
  */
-record ResourceUsage(Instant timestamp, Duration window, long nanoCores, long memoryBytes) {
+record MetricsApiUsage(Instant timestamp, Duration window, long nanoCores, long memoryBytes) {
   /** Sample timestamps are too imprecise for a shorter window. */
   private static final Duration WINDOW_MIN = Duration.ofMillis(500);
 
@@ -24,7 +24,7 @@ record ResourceUsage(Instant timestamp, Duration window, long nanoCores, long me
    *
    * @return null if the window would be too short
    */
-  static @Nullable ResourceUsage between(@Nullable UsageSample before, UsageSample now) {
+  static @Nullable MetricsApiUsage between(@Nullable UsageSample before, UsageSample now) {
     UsageSample from =
         before != null
                 && !now.startTime().isAfter(before.timestamp())
@@ -37,7 +37,7 @@ record ResourceUsage(Instant timestamp, Duration window, long nanoCores, long me
     }
     double seconds = (double) window.toNanos() / SECOND_NANOS;
     long nanoCores = Math.round((now.cpuNanos() - from.cpuNanos()) / seconds);
-    return new ResourceUsage(now.timestamp(), window, nanoCores, now.memoryBytes());
+    return new MetricsApiUsage(now.timestamp(), window, nanoCores, now.memoryBytes());
   }
 
   /** Returns the usage in the API's format, in nanocores and kibibytes. */

@@ -3,12 +3,12 @@ package kontiki.orchestrator.apiserver.connect;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.registry.ObjectMeta;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 
 /** Resolves the container that a request targets and the node that its pod runs on. */
-final class ContainerLocator {
-  private ContainerLocator() {}
+final class PodSubresourceTargetResolver {
+  private PodSubresourceTargetResolver() {}
 
   /**
    * Validates the requested container name. If it is empty, the pod must have exactly one
@@ -20,7 +20,7 @@ final class ContainerLocator {
     for (String list : List.of("initContainers", "containers", "ephemeralContainers")) {
       spec.objects(list).forEach(each -> names.add(each.string("name", "")));
     }
-    String podName = ObjectMeta.name(pod);
+    String podName = ObjectMetadataAccessor.name(pod);
     if (!requested.isEmpty()) {
       if (!names.contains(requested)) {
         throw ApiErrors.badRequest("container " + requested + " is not valid for pod " + podName);
@@ -42,7 +42,8 @@ final class ContainerLocator {
   static String nodeName(JsonObject pod) {
     String node = pod.ensureObject("spec").string("nodeName", "");
     if (node.isEmpty()) {
-      throw ApiErrors.badRequest("pod " + ObjectMeta.name(pod) + " does not have a host assigned");
+      throw ApiErrors.badRequest(
+          "pod " + ObjectMetadataAccessor.name(pod) + " does not have a host assigned");
     }
     return node;
   }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Flags for the client certificate used to call aggregated API servers. */
-public final class FrontProxyOptions {
+public final class AggregatorClientCertOptions {
   @Option(
       names = "--proxy-client-cert-file",
       paramLabel = "FILE",
@@ -36,7 +36,7 @@ public final class FrontProxyOptions {
     }
     return new FrontProxy(
         trustedProxy.ca(),
-        FlagValues.file("--proxy-client-cert-file", certificate),
-        FlagValues.file("--proxy-client-key-file", privateKey));
+        ApiServerFlagParser.file("--proxy-client-cert-file", certificate),
+        ApiServerFlagParser.file("--proxy-client-key-file", privateKey));
   }
 }
