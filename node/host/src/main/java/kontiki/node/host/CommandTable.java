@@ -170,7 +170,7 @@ public final class CommandTable {
               TOOLS,
               "simulate",
               "Add simulated nodes to a cluster.",
-              "kontiki.orchestrator.cli.simulate.SimulateCommand"),
+              "kontiki.orchestrator.cli.simulate.SimulateNodesCommand"),
           new Entry(
               TOOLS,
               "completion",

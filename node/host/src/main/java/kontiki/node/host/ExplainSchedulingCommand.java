@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import kontiki.orchestrator.cli.ClusterOptions;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.KubeConfig;
@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
     })
 public final class ExplainSchedulingCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Option(
       names = {"-o", "--output"},

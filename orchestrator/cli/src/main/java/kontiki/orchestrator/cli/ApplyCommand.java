@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
@@ -32,9 +32,9 @@ import picocli.CommandLine.Option;
       "  kontiki ctl apply -R -f manifests/ --dry-run=server"
     })
 final class ApplyCommand implements Callable<Integer> {
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
   @Mixin private final FilenameOptions files = new FilenameOptions();
-  @Mixin private final MutationOptions write = new MutationOptions();
+  @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Option(
       names = "--force-conflicts",
@@ -50,7 +50,7 @@ final class ApplyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     List<JsonObject> documents = files.readRequired();
-    try (CtlSession session = cluster.open()) {
+    try (CtlApiConnection session = cluster.open()) {
       List<JsonObject> results = new ArrayList<>();
       for (JsonObject document : documents) {
         results.add(apply(session, document));
@@ -60,7 +60,7 @@ final class ApplyCommand implements Callable<Integer> {
     }
   }
 
-  private JsonObject apply(CtlSession session, JsonObject document) {
+  private JsonObject apply(CtlApiConnection session, JsonObject document) {
     ResourceDiscovery.Resource resource = ManifestReader.resource(session, document);
     String namespace =
         ManifestReader.namespace(session, document, resource, cluster.hasExplicitNamespace());
@@ -95,7 +95,7 @@ final class ApplyCommand implements Callable<Integer> {
   }
 
   /** Returns the live object, or null if it does not exist. */
-  private static @Nullable JsonObject existing(CtlSession session, String path) {
+  private static @Nullable JsonObject existing(CtlApiConnection session, String path) {
     try {
       return session.get(path);
     } catch (ApiException e) {

@@ -1,12 +1,12 @@
 package kontiki.orchestrator.cli;
 
 import java.util.List;
-import kontiki.orchestrator.cli.bench.BenchCommand;
+import kontiki.orchestrator.cli.bench.ApiBenchCommand;
 import kontiki.orchestrator.cli.create.CreateCommand;
 import kontiki.orchestrator.cli.create.ExposeCommand;
-import kontiki.orchestrator.cli.history.HistoryCommand;
+import kontiki.orchestrator.cli.history.ObjectHistoryCommand;
 import kontiki.orchestrator.cli.history.RolloutCommand;
-import kontiki.orchestrator.cli.history.UndoCommand;
+import kontiki.orchestrator.cli.history.UndoObjectChangeCommand;
 import kontiki.orchestrator.cli.stream.ExecCommand;
 import kontiki.orchestrator.cli.stream.LogsCommand;
 import kontiki.orchestrator.cli.stream.PortForwardCommand;
@@ -63,10 +63,10 @@ public final class CtlCommand implements Runnable {
           new Subcommand("port-forward", PortForwardCommand.class),
           new Subcommand("top", TopCommand.class),
           new Subcommand("tree", TreeCommand.class),
-          new Subcommand("claims", ClaimsCommand.class),
-          new Subcommand("history", HistoryCommand.class),
-          new Subcommand("undo", UndoCommand.class),
-          new Subcommand("bench", BenchCommand.class));
+          new Subcommand("claims", PvcListCommand.class),
+          new Subcommand("history", ObjectHistoryCommand.class),
+          new Subcommand("undo", UndoObjectChangeCommand.class),
+          new Subcommand("bench", ApiBenchCommand.class));
 
   private record Subcommand(String name, Class<?> type) {}
 

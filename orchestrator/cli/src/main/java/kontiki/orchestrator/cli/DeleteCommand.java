@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.ApiObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
@@ -40,9 +40,9 @@ final class DeleteCommand implements Callable<Integer> {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
   @Mixin private final FilenameOptions files = new FilenameOptions();
-  @Mixin private final MutationOptions write = new MutationOptions();
+  @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(
       arity = "0..*",
@@ -100,7 +100,7 @@ final class DeleteCommand implements Callable<Integer> {
           .println(
               "Warning: a forced deletion does not wait for containers; they may keep running.");
     }
-    try (CtlSession session = cluster.open()) {
+    try (CtlApiConnection session = cluster.open()) {
       Map<ObjectRef, String> deletedUids = new LinkedHashMap<>();
       boolean missing = false;
       for (ObjectRef ref : resolveObjects(session)) {
@@ -127,13 +127,13 @@ final class DeleteCommand implements Callable<Integer> {
   }
 
   /** Deletes an object and returns its UID, or an empty string if the server reports none. */
-  private String delete(CtlSession session, ObjectRef ref) {
+  private String delete(CtlApiConnection session, ObjectRef ref) {
     JsonObject object =
         write.isClientDryRun() || write.printsObjects() ? session.get(ref.path()) : null;
     JsonObject response =
         write.isClientDryRun()
             ? new JsonObject()
-            : session.send("DELETE", ref.path(), CtlSession.JSON, options());
+            : session.send("DELETE", ref.path(), CtlApiConnection.JSON, options());
     if (object != null && write.printsObjects()) {
       write.report(object, "deleted");
     } else {
@@ -150,7 +150,7 @@ final class DeleteCommand implements Callable<Integer> {
     return spec.commandLine().getOut();
   }
 
-  private List<ObjectRef> resolveObjects(CtlSession session) throws IOException {
+  private List<ObjectRef> resolveObjects(CtlApiConnection session) throws IOException {
     List<ObjectRef> out = new ArrayList<>();
     for (JsonObject document : files.read()) {
       ResourceDiscovery.Resource resource = ManifestReader.resource(session, document);
@@ -180,8 +180,8 @@ final class DeleteCommand implements Callable<Integer> {
     return out;
   }
 
-  private List<ObjectRef> selected(CtlSession session, ResourceDiscovery.Resource resource) {
-    return ApiObject.list(session, resource, session.namespace(), selector).stream()
+  private List<ObjectRef> selected(CtlApiConnection session, ResourceDiscovery.Resource resource) {
+    return CtlFetchedObject.list(session, resource, session.namespace(), selector).stream()
         .map(item -> new ObjectRef(resource, session.namespace(), item.name()))
         .toList();
   }
@@ -201,7 +201,7 @@ final class DeleteCommand implements Callable<Integer> {
   }
 
   /** Waits until the object is gone, or replaced by another of the same name. */
-  private static void awaitDeletion(CtlSession session, ObjectRef ref, String uid)
+  private static void awaitDeletion(CtlApiConnection session, ObjectRef ref, String uid)
       throws InterruptedException {
     while (true) {
       try {

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     })
 final class DescribeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Parameters(
       arity = "1..*",
@@ -42,7 +42,7 @@ final class DescribeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    try (CtlSession session = cluster.open()) {
+    try (CtlApiConnection session = cluster.open()) {
       boolean first = true;
       for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
         for (JsonObject object : objects(session, target)) {
@@ -56,7 +56,7 @@ final class DescribeCommand implements Callable<Integer> {
     }
   }
 
-  private static List<JsonObject> objects(CtlSession session, ResourceArgument target) {
+  private static List<JsonObject> objects(CtlApiConnection session, ResourceArgument target) {
     if (target.name().isPresent()) {
       return List.of(
           session.get(
@@ -73,7 +73,7 @@ final class DescribeCommand implements Callable<Integer> {
     return out;
   }
 
-  private static List<JsonObject> events(CtlSession session, JsonObject object) {
+  private static List<JsonObject> events(CtlApiConnection session, JsonObject object) {
     String namespace = object.stringAt("metadata", "namespace");
     String selector =
         "involvedObject.name="
@@ -85,7 +85,7 @@ final class DescribeCommand implements Callable<Integer> {
         .get(
             events.path(namespace == null ? "default" : namespace)
                 + "?fieldSelector="
-                + CtlSession.urlEncode(selector),
+                + CtlApiConnection.urlEncode(selector),
             "application/json")
         .objects("items");
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.JsonPathSorter;
@@ -50,7 +50,7 @@ final class GetCommand implements Callable<Integer> {
   static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Parameters(
       arity = "0..*",
@@ -109,7 +109,7 @@ final class GetCommand implements Callable<Integer> {
     }
     boolean tables = output.equals("table") || output.equals("wide");
     ObjectPrinter printer = tables ? null : new ObjectPrinter(output, !noHeaders);
-    try (CtlSession session = cluster.open()) {
+    try (CtlApiConnection session = cluster.open()) {
       if (raw != null) {
         session.print(raw.startsWith("/") ? raw : "/" + raw);
         return 0;
@@ -138,13 +138,13 @@ final class GetCommand implements Callable<Integer> {
    */
   private record InitialResult(boolean found, String version) {}
 
-  private String noResourcesMessage(CtlSession session) {
+  private String noResourcesMessage(CtlApiConnection session) {
     return allNamespaces
         ? "No resources found"
         : "No resources found in " + session.namespace() + " namespace.";
   }
 
-  private InitialResult printTables(CtlSession session, List<ResourceArgument> targets) {
+  private InitialResult printTables(CtlApiConnection session, List<ResourceArgument> targets) {
     PrintWriter out = spec.commandLine().getOut();
     boolean found = false;
     String version = "";
@@ -195,7 +195,7 @@ final class GetCommand implements Callable<Integer> {
   }
 
   private InitialResult printObjects(
-      CtlSession session, List<ResourceArgument> targets, ObjectPrinter printer) {
+      CtlApiConnection session, List<ResourceArgument> targets, ObjectPrinter printer) {
     List<JsonObject> items = new ArrayList<>();
     String version = "";
     for (ResourceArgument target : targets) {
@@ -222,7 +222,7 @@ final class GetCommand implements Callable<Integer> {
   }
 
   private void watchChanges(
-      CtlSession session,
+      CtlApiConnection session,
       ResourceArgument target,
       InitialResult initial,
       @Nullable ObjectPrinter printer)
@@ -233,11 +233,11 @@ final class GetCommand implements Callable<Integer> {
     List<JsonObject> columns = List.of();
     String path = path(session, target, "watch=1&resourceVersion=" + initial.version() + "&");
     try (ApiTransport.Answer response =
-            session.stream(path, printer == null ? TABLE : CtlSession.JSON);
+            session.stream(path, printer == null ? TABLE : CtlApiConnection.JSON);
         BufferedReader lines =
             new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        JsonObject event = CtlSession.parseWatchEvent(line);
+        JsonObject event = CtlApiConnection.parseWatchEvent(line);
         JsonObject object = event.object("object");
         if (object == null || "BOOKMARK".equals(event.string("type"))) {
           continue;
@@ -260,7 +260,7 @@ final class GetCommand implements Callable<Integer> {
     }
   }
 
-  private String path(CtlSession session, ResourceArgument target, String query) {
+  private String path(CtlApiConnection session, ResourceArgument target, String query) {
     String namespace = allNamespaces ? "" : session.namespace();
     StringBuilder path = new StringBuilder();
     boolean watching = query.startsWith("watch");
@@ -270,12 +270,12 @@ final class GetCommand implements Callable<Integer> {
     }
     path.append(target.resource().path(namespace)).append('?').append(query);
     if (selector != null) {
-      path.append("labelSelector=").append(CtlSession.urlEncode(selector)).append('&');
+      path.append("labelSelector=").append(CtlApiConnection.urlEncode(selector)).append('&');
     }
     String fields =
         target.name().isPresent() ? "metadata.name=" + target.name().get() : fieldSelector;
     if (fields != null) {
-      path.append("fieldSelector=").append(CtlSession.urlEncode(fields)).append('&');
+      path.append("fieldSelector=").append(CtlApiConnection.urlEncode(fields)).append('&');
     }
     path.setLength(path.length() - 1);
     return path.toString();

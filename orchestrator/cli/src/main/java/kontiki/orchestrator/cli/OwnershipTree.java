@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ final class OwnershipTree {
   private OwnershipTree() {}
 
   /** Lists all listable resources, skipping those that the user is not allowed to list. */
-  static OwnershipTree read(CtlSession session, String namespace) {
+  static OwnershipTree read(CtlApiConnection session, String namespace) {
     OwnershipTree graph = new OwnershipTree();
     for (ResourceDiscovery.Resource resource : session.discovery().listableResources()) {
       if (resource.namespaced() == !namespace.isEmpty() && !resource.plural().equals(EVENTS)) {

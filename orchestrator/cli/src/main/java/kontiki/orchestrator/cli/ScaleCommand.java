@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.patch.MergePatch;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.ApiObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.client.PatchType;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
       "  kontiki ctl scale rs web --current-replicas=3 --replicas=2"
     })
 final class ScaleCommand implements Callable<Integer> {
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
-  @Mixin private final MutationOptions write = new MutationOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+  @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(
       arity = "1..*",
@@ -54,7 +54,7 @@ final class ScaleCommand implements Callable<Integer> {
     if (replicas < 0) {
       throw new IllegalArgumentException("--replicas must not be negative: " + replicas);
     }
-    try (CtlSession session = cluster.open()) {
+    try (CtlApiConnection session = cluster.open()) {
       for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
         String name =
             target
@@ -69,7 +69,7 @@ final class ScaleCommand implements Callable<Integer> {
         boolean read = write.isClientDryRun() || write.printsObjects();
         JsonObject object =
             read
-                ? ApiObject.get(session, target.resource(), name).json()
+                ? CtlFetchedObject.get(session, target.resource(), name).json()
                 : target.resource().newObject(name);
         if (!write.isClientDryRun()) {
           session.send(
@@ -81,7 +81,7 @@ final class ScaleCommand implements Callable<Integer> {
     }
   }
 
-  private void checkCurrent(CtlSession session, String path) {
+  private void checkCurrent(CtlApiConnection session, String path) {
     Long replicaCount = session.get(path, "application/json").integerAt("spec", "replicas");
     long actual = replicaCount == null ? 0 : replicaCount;
     if (currentReplicas != null && actual != currentReplicas) {

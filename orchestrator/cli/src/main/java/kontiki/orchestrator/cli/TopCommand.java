@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.TableFormatter;
@@ -71,7 +71,7 @@ final class TopCommand {
   /** The options and the table that nodes and pods share. */
   abstract static class AbstractSubcommand {
     @Spec CommandSpec spec = CommandSpec.create();
-    @Mixin final ClusterOptions cluster = new ClusterOptions();
+    @Mixin final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "Show only this one.")
     @Nullable String name;
@@ -92,11 +92,12 @@ final class TopCommand {
     private boolean noHeaders;
 
     /** Returns the items of a collection that match NAME or the selector. */
-    List<JsonObject> read(CtlSession session, String collection) {
+    List<JsonObject> read(CtlApiConnection session, String collection) {
       if (name != null) {
-        return List.of(session.get(collection + "/" + CtlSession.urlEncode(name)));
+        return List.of(session.get(collection + "/" + CtlApiConnection.urlEncode(name)));
       }
-      String query = selector == null ? "" : "?labelSelector=" + CtlSession.urlEncode(selector);
+      String query =
+          selector == null ? "" : "?labelSelector=" + CtlApiConnection.urlEncode(selector);
       try {
         return session.get(collection + query).objects("items");
       } catch (ApiException e) {
@@ -134,7 +135,7 @@ final class TopCommand {
   static final class Nodes extends AbstractSubcommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
-      try (CtlSession session = cluster.open()) {
+      try (CtlApiConnection session = cluster.open()) {
         List<JsonObject> nodes = read(session, ResourceDiscovery.NODES.path(""));
         Map<String, Usage> usage = new HashMap<>();
         for (JsonObject metrics : read(session, METRICS + "/nodes")) {
@@ -184,9 +185,9 @@ final class TopCommand {
 
     @Override
     public Integer call() throws IOException {
-      try (CtlSession session = cluster.open()) {
+      try (CtlApiConnection session = cluster.open()) {
         String scope =
-            allNamespaces ? "" : "/namespaces/" + CtlSession.urlEncode(session.namespace());
+            allNamespaces ? "" : "/namespaces/" + CtlApiConnection.urlEncode(session.namespace());
         List<Row> rows = new ArrayList<>();
         read(session, METRICS + scope + "/pods").forEach(pod -> addRows(pod, rows));
         if (!rows.isEmpty()) {

@@ -7,7 +7,7 @@ import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
     })
 final class TreeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Parameters(arity = "1..2", paramLabel = "TYPE/NAME", description = "The object.")
   private List<String> arguments = List.of();
@@ -46,7 +46,7 @@ final class TreeCommand implements Callable<Integer> {
     if (output != null && !output.equals("json")) {
       throw new IllegalArgumentException("--output must be json: " + output);
     }
-    try (CtlSession session = cluster.open()) {
+    try (CtlApiConnection session = cluster.open()) {
       ResourceArgument target = ResourceArgument.parse(session.discovery(), arguments).getFirst();
       String name =
           target

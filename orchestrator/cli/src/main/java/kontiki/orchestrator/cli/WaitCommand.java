@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
-import kontiki.orchestrator.cli.client.ApiObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ObjectWaiter;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
@@ -39,7 +39,7 @@ final class WaitCommand implements Callable<Integer> {
   private static final String TIMED_OUT = "timed out waiting for the condition";
 
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Parameters(
       arity = "1..*",
@@ -82,11 +82,12 @@ final class WaitCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     boolean create = condition.equalsIgnoreCase("create");
     boolean delete = condition.equalsIgnoreCase("delete");
-    Predicate<ApiObject> test = create || delete ? _ -> create : WaitCondition.parse(condition);
-    try (CtlSession session = cluster.open()) {
+    Predicate<CtlFetchedObject> test =
+        create || delete ? _ -> create : WaitCondition.parse(condition);
+    try (CtlApiConnection session = cluster.open()) {
       List<ResourceArgument> targets = ResourceArgument.parse(session.discovery(), arguments);
       startNanos = System.nanoTime();
-      List<ApiObject> objects = new ArrayList<>();
+      List<CtlFetchedObject> objects = new ArrayList<>();
       for (ResourceArgument target : targets) {
         objects.addAll(create ? awaitCreation(session, target) : find(session, target, delete));
       }
@@ -94,8 +95,8 @@ final class WaitCommand implements Callable<Integer> {
         throw new IllegalStateException("no matching resources found");
       }
       int code = 0;
-      for (ApiObject object : objects) {
-        Predicate<Optional<ApiObject>> done =
+      for (CtlFetchedObject object : objects) {
+        Predicate<Optional<CtlFetchedObject>> done =
             delete
                 ? now -> now.filter(object::hasSameUid).isEmpty()
                 : now -> now.filter(test).isPresent();
@@ -117,9 +118,9 @@ final class WaitCommand implements Callable<Integer> {
         : timeout.minusNanos(System.nanoTime() - startNanos);
   }
 
-  private List<ApiObject> awaitCreation(CtlSession session, ResourceArgument target)
+  private List<CtlFetchedObject> awaitCreation(CtlApiConnection session, ResourceArgument target)
       throws InterruptedException {
-    List<ApiObject> found = find(session, target, true);
+    List<CtlFetchedObject> found = find(session, target, true);
     while (found.isEmpty()) {
       if (!remaining().isPositive()) {
         throw new IllegalStateException(TIMED_OUT);
@@ -130,16 +131,17 @@ final class WaitCommand implements Callable<Integer> {
     return found;
   }
 
-  private List<ApiObject> find(CtlSession session, ResourceArgument target, boolean mayBeAbsent) {
+  private List<CtlFetchedObject> find(
+      CtlApiConnection session, ResourceArgument target, boolean mayBeAbsent) {
     if (target.name().isPresent() == (all || selector != null)) {
       throw new IllegalArgumentException("specify either names, or -l LABELS or --all");
     }
     if (target.name().isEmpty()) {
       String namespace = allNamespaces ? "" : session.namespace();
-      return ApiObject.list(session, target.resource(), namespace, selector);
+      return CtlFetchedObject.list(session, target.resource(), namespace, selector);
     }
     try {
-      return List.of(ApiObject.get(session, target.resource(), target.name().get()));
+      return List.of(CtlFetchedObject.get(session, target.resource(), target.name().get()));
     } catch (ApiException e) {
       if (mayBeAbsent && e.isNotFound()) {
         return List.of();

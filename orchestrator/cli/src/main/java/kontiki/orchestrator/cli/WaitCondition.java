@@ -3,7 +3,7 @@ package kontiki.orchestrator.cli;
 import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.output.JsonPathExpression;
 import kontiki.orchestrator.cli.output.JsonPathTemplate;
 
@@ -16,7 +16,7 @@ final class WaitCondition {
    *
    * @throws IllegalArgumentException when the text is neither
    */
-  static Predicate<ApiObject> parse(String text) {
+  static Predicate<CtlFetchedObject> parse(String text) {
     String[] parts = text.split("=", 2);
     if (parts.length == 2 && !parts[1].isEmpty()) {
       if (parts[0].equalsIgnoreCase("condition")) {
@@ -34,7 +34,7 @@ final class WaitCondition {
   }
 
   /** Ignores a condition that was not observed at the current generation. */
-  private static boolean hasCondition(ApiObject object, String type, String status) {
+  private static boolean hasCondition(CtlFetchedObject object, String type, String status) {
     JsonObject condition = object.condition(type);
     long generation = object.number("metadata", "generation");
     long observed = object.object("status").integer("observedGeneration", generation);
@@ -42,7 +42,7 @@ final class WaitCondition {
         && condition.integer("observedGeneration", observed) >= generation;
   }
 
-  private static Predicate<ApiObject> jsonPath(String text) {
+  private static Predicate<CtlFetchedObject> jsonPath(String text) {
     int equals = JsonPathExpression.indexOf('=', text, 0);
     JsonPathExpression path =
         JsonPathExpression.relaxed(unquoted(equals < 0 ? text : text.substring(0, equals)));

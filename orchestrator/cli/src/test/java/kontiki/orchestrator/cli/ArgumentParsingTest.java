@@ -9,17 +9,17 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.cli.client.ApiObject;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.JsonPathExpression;
 import kontiki.orchestrator.cli.output.JsonPathTemplate;
-import kontiki.orchestrator.cli.stream.PortMapping;
+import kontiki.orchestrator.cli.stream.PortForwardMapping;
 import org.junit.jupiter.api.Test;
 
 /** The parsers of JSONPath templates, wait conditions and ports. */
 class ArgumentParsingTest {
-  private static final ApiObject POD =
-      new ApiObject(
+  private static final CtlFetchedObject POD =
+      new CtlFetchedObject(
           ResourceDiscovery.PODS,
           Json.parseObject(
               """
@@ -29,8 +29,8 @@ class ArgumentParsingTest {
                  {"type": "Ready", "status": "True"},
                  {"type": "Stale", "status": "True", "observedGeneration": 1}]}}
               """));
-  private static final ApiObject SERVICE =
-      new ApiObject(
+  private static final CtlFetchedObject SERVICE =
+      new CtlFetchedObject(
           ResourceDiscovery.SERVICES,
           Json.parseObject(
               """
@@ -47,7 +47,7 @@ class ArgumentParsingTest {
         List.of(
             text -> new JsonPathTemplate("{" + text + "}").execute(POD.json()),
             text -> WaitCondition.parse("jsonpath=" + text).test(POD),
-            text -> PortMapping.parse(text, POD, POD));
+            text -> PortForwardMapping.parse(text, POD, POD));
     Random random = new Random(1);
     for (Function<String, Object> parser : parsers) {
       int accepted = 0;
@@ -85,11 +85,16 @@ class ArgumentParsingTest {
 
   @Test
   void resolvesPortsThroughServiceAndPod() {
-    assertThat(PortMapping.parse("80", SERVICE, POD)).isEqualTo(new PortMapping(80, 8080));
-    assertThat(PortMapping.parse("9000:web", SERVICE, POD)).isEqualTo(new PortMapping(9000, 8080));
-    assertThat(PortMapping.parse(":80", POD, POD)).isEqualTo(new PortMapping(0, 80));
-    assertThat(PortMapping.parse("http", POD, POD)).isEqualTo(new PortMapping(8080, 8080));
-    assertThatThrownBy(() -> PortMapping.parse("53", SERVICE, POD)).hasMessageContaining("TCP");
-    assertThatThrownBy(() -> PortMapping.parse("65536", POD, POD)).hasMessageContaining("65535");
+    assertThat(PortForwardMapping.parse("80", SERVICE, POD))
+        .isEqualTo(new PortForwardMapping(80, 8080));
+    assertThat(PortForwardMapping.parse("9000:web", SERVICE, POD))
+        .isEqualTo(new PortForwardMapping(9000, 8080));
+    assertThat(PortForwardMapping.parse(":80", POD, POD)).isEqualTo(new PortForwardMapping(0, 80));
+    assertThat(PortForwardMapping.parse("http", POD, POD))
+        .isEqualTo(new PortForwardMapping(8080, 8080));
+    assertThatThrownBy(() -> PortForwardMapping.parse("53", SERVICE, POD))
+        .hasMessageContaining("TCP");
+    assertThatThrownBy(() -> PortForwardMapping.parse("65536", POD, POD))
+        .hasMessageContaining("65535");
   }
 }

@@ -30,7 +30,7 @@ class StyleTest {
           "kontiki.node.gateway.wire.GatewayServer",
           // The local ports of 'ctl port-forward' carry the user's own protocol, on loopback by
           // default.
-          "kontiki.orchestrator.cli.stream.PortForwarder",
+          "kontiki.orchestrator.cli.stream.PortForwardLocalListener",
           // The Unix socket of the fake container runtime used while recording AOT caches.
           "kontiki.node.host.record.FakeCriServer",
           // A byte-level proxy between members, on loopback, that cuts and delays their traffic.

@@ -51,12 +51,14 @@ abstract class AbstractApiBench implements Callable<Integer> {
                   + ", in a temporary namespace that is deleted afterwards: confirm with --yes");
       return EXIT_NOT_CONFIRMED;
     }
-    List<BenchTarget> servers = new ArrayList<>();
-    try (ProgressReporter progress = BenchCommand.newProgressReporter()) {
-      servers.add(new BenchTarget(bench.names.getFirst(), config.connection(), bench.connections));
+    List<BenchmarkedApiServer> servers = new ArrayList<>();
+    try (ProgressReporter progress = ApiBenchCommand.newProgressReporter()) {
+      servers.add(
+          new BenchmarkedApiServer(bench.names.getFirst(), config.connection(), bench.connections));
       if (bench.against != null) {
         KubeConfig other = KubeConfig.load(bench.against);
-        servers.add(new BenchTarget(bench.names.getLast(), other.connection(), bench.connections));
+        servers.add(
+            new BenchmarkedApiServer(bench.names.getLast(), other.connection(), bench.connections));
       }
       ApiBenchReport report = new ApiBenchmarkRunner(workload, bench, progress).run(servers);
       progress.begin("");
@@ -68,7 +70,7 @@ abstract class AbstractApiBench implements Callable<Integer> {
       }
       return problem.isEmpty() ? 0 : 1;
     } finally {
-      servers.forEach(BenchTarget::close);
+      servers.forEach(BenchmarkedApiServer::close);
     }
   }
 }

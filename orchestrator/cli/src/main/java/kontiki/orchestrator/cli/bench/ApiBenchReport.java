@@ -139,7 +139,7 @@ record ApiBenchReport(
       if (failed > MAX_ERROR_RATE * (server.operations() + failed)) {
         return server.name() + ": more than 1% failed (" + codes(errors) + ")";
       }
-      for (String fault : WatchOrderChecker.FAULTS) {
+      for (String fault : BenchWatchOrderChecker.FAULTS) {
         if (errors.containsKey(fault)) {
           return server.name()
               + ": watch events were lost, duplicated or reordered ("

@@ -22,11 +22,11 @@ final class ApiBenchmarkRunner {
     this.progress = progress;
   }
 
-  ApiBenchReport run(List<BenchTarget> servers) throws IOException, InterruptedException {
+  ApiBenchReport run(List<BenchmarkedApiServer> servers) throws IOException, InterruptedException {
     List<List<ApiRoundResult>> rounds = new ArrayList<>();
-    List<BenchTarget> prepared = new ArrayList<>();
+    List<BenchmarkedApiServer> prepared = new ArrayList<>();
     try {
-      for (BenchTarget server : servers) {
+      for (BenchmarkedApiServer server : servers) {
         rounds.add(new ArrayList<>());
         progress.begin("preparing " + server.name());
         server.prepare();
@@ -39,7 +39,7 @@ final class ApiBenchmarkRunner {
       }
       measure(servers, rounds);
     } finally {
-      for (BenchTarget server : prepared) {
+      for (BenchmarkedApiServer server : prepared) {
         progress.begin("deleting " + server.namespace() + " on " + server.name());
         cleanUp(server);
       }
@@ -56,10 +56,10 @@ final class ApiBenchmarkRunner {
     return new ApiWorkload.Limits(seconds, options.total);
   }
 
-  private void measure(List<BenchTarget> servers, List<List<ApiRoundResult>> rounds)
+  private void measure(List<BenchmarkedApiServer> servers, List<List<ApiRoundResult>> rounds)
       throws IOException, InterruptedException {
     for (int index : RoundOrder.of(options.rounds, servers.size())) {
-      BenchTarget server = servers.get(index);
+      BenchmarkedApiServer server = servers.get(index);
       List<ApiRoundResult> completed = rounds.get(index);
       progress.begin(
           "%s %s, round %d of %d"
@@ -72,7 +72,8 @@ final class ApiBenchmarkRunner {
     }
   }
 
-  private static void cleanUp(BenchTarget server) throws IOException, InterruptedException {
+  private static void cleanUp(BenchmarkedApiServer server)
+      throws IOException, InterruptedException {
     for (BenchObjectFactory.Kind kind : BenchObjectFactory.Kind.values()) {
       BenchObjectFactory objects = new BenchObjectFactory(kind, 0, false);
       List<Thread> threads = new ArrayList<>();

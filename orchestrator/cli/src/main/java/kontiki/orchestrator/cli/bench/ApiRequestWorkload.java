@@ -38,7 +38,7 @@ record ApiRequestWorkload(
   }
 
   @Override
-  public void prepare(BenchTarget server, ProgressReporter progress)
+  public void prepare(BenchmarkedApiServer server, ProgressReporter progress)
       throws IOException, InterruptedException {
     if (preloadCount > 0) {
       new BenchRequestSender(server, objects).preload(preloadCount, progress);
@@ -46,7 +46,7 @@ record ApiRequestWorkload(
   }
 
   @Override
-  public ApiRoundResult run(BenchTarget server, Limits limits, ProgressReporter progress)
+  public ApiRoundResult run(BenchmarkedApiServer server, Limits limits, ProgressReporter progress)
       throws InterruptedException {
     BenchRequestSender requests = new BenchRequestSender(server, objects);
     return ClosedLoopClients.run(

@@ -23,14 +23,14 @@ final class ApiWatchRound implements AutoCloseable {
 
   private static final long TICK_MILLIS = 20;
 
-  private final BenchTarget server;
+  private final BenchmarkedApiServer server;
   private final ApiWatchWorkload workload;
   private final ProgressReporter progress;
   private final ApiRoundRecorder recorder = new ApiRoundRecorder();
-  private final List<WatchOrderChecker> checks = new ArrayList<>();
+  private final List<BenchWatchOrderChecker> checks = new ArrayList<>();
   private final List<CompletableFuture<?>> watches = new ArrayList<>();
 
-  ApiWatchRound(BenchTarget server, ApiWatchWorkload workload, ProgressReporter progress) {
+  ApiWatchRound(BenchmarkedApiServer server, ApiWatchWorkload workload, ProgressReporter progress) {
     this.server = server;
     this.workload = workload;
     this.progress = progress;
@@ -50,7 +50,8 @@ final class ApiWatchRound implements AutoCloseable {
     double seconds = (System.nanoTime() - start) / 1e9;
     ProcessUsage serverUsage = server.usage().since(before);
     recorder.recordError(
-        WatchOrderChecker.LOST, checks.stream().mapToLong(check -> check.missing(written)).sum());
+        BenchWatchOrderChecker.LOST,
+        checks.stream().mapToLong(check -> check.missing(written)).sum());
     return recorder.toResult(seconds, serverUsage);
   }
 
@@ -68,8 +69,8 @@ final class ApiWatchRound implements AutoCloseable {
             .header("Accept", workload.objects().contentType() + watchParameter())
             .build();
     for (int i = 0; i < workload.watchers(); i++) {
-      WatchOrderChecker check = new WatchOrderChecker(recorder, workload.writers());
-      WriteMarker markers = new WriteMarker(check);
+      BenchWatchOrderChecker check = new BenchWatchOrderChecker(recorder, workload.writers());
+      WatchBenchWriteMarker markers = new WatchBenchWriteMarker(check);
       BodyHandler<Long> reader =
           (HttpResponse.ResponseInfo head) -> {
             if (head.statusCode() != 200) {
@@ -126,7 +127,10 @@ final class ApiWatchRound implements AutoCloseable {
     try {
       while (slot < end && number < maxWrites && !progress.isInterrupted()) {
         TimeUnit.NANOSECONDS.sleep(Math.max(0, slot - System.nanoTime()));
-        requests.update(writer, writer, WriteMarker.text(writer, number, WriteMarker.now()));
+        requests.update(
+            writer,
+            writer,
+            WatchBenchWriteMarker.text(writer, number, WatchBenchWriteMarker.now()));
         number++;
         slot += interval;
       }

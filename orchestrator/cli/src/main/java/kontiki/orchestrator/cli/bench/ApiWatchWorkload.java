@@ -29,13 +29,13 @@ record ApiWatchWorkload(
   }
 
   @Override
-  public void prepare(BenchTarget server, ProgressReporter progress)
+  public void prepare(BenchmarkedApiServer server, ProgressReporter progress)
       throws IOException, InterruptedException {
     new BenchRequestSender(server, objects).preload(writers, progress);
   }
 
   @Override
-  public ApiRoundResult run(BenchTarget server, Limits limits, ProgressReporter progress)
+  public ApiRoundResult run(BenchmarkedApiServer server, Limits limits, ProgressReporter progress)
       throws IOException, InterruptedException {
     try (ApiWatchRound round = new ApiWatchRound(server, this, progress)) {
       return round.run(limits);

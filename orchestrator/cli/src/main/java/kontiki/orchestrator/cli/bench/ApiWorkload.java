@@ -16,11 +16,11 @@ interface ApiWorkload {
   SequencedMap<String, String> settings();
 
   /** Creates the objects that the rounds need. */
-  void prepare(BenchTarget server, ProgressReporter progress)
+  void prepare(BenchmarkedApiServer server, ProgressReporter progress)
       throws IOException, InterruptedException;
 
   /** Runs one round. Returns early if the benchmark is interrupted. */
-  ApiRoundResult run(BenchTarget server, Limits limits, ProgressReporter progress)
+  ApiRoundResult run(BenchmarkedApiServer server, Limits limits, ProgressReporter progress)
       throws IOException, InterruptedException;
 
   /**

@@ -6,7 +6,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /** Sends the benchmark's requests to one server. Thread-safe. */
-record BenchRequestSender(BenchTarget server, BenchObjectFactory objects) {
+record BenchRequestSender(BenchmarkedApiServer server, BenchObjectFactory objects) {
 
   /** Returns the name of a preloaded object. */
   static String preloadedName(long number) {

@@ -31,7 +31,7 @@ final class ClosedLoopClients {
 
   /** Runs one round. Requests still in flight at the deadline are awaited and counted. */
   static ApiRoundResult run(
-      BenchTarget server,
+      BenchmarkedApiServer server,
       int clients,
       ApiWorkload.Limits limits,
       Request request,
@@ -81,7 +81,7 @@ final class ClosedLoopClients {
     try {
       long size = request.send(client, number);
       recorder.recordSuccess(System.nanoTime() - sent, size);
-    } catch (HttpStatusException e) {
+    } catch (BenchHttpStatusException e) {
       recorder.recordError("HTTP " + e.status());
       Thread.sleep(ERROR_PAUSE_MILLIS);
     } catch (IOException e) {

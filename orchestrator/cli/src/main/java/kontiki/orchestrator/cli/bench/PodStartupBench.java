@@ -88,7 +88,7 @@ final class PodStartupBench implements Callable<Integer> {
                   .formatted(pods, node));
       return EXIT_NOT_CONFIRMED;
     }
-    try (ProgressReporter progress = BenchCommand.newProgressReporter();
+    try (ProgressReporter progress = ApiBenchCommand.newProgressReporter();
         ApiClient client = ApiClient.unlimited(config, "kontiki-bench");
         PodDensityRun run = new PodDensityRun(client, node, image, progress)) {
       measure(run);

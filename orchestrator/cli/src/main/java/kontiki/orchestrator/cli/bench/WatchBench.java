@@ -43,7 +43,7 @@ final class WatchBench extends AbstractApiBench {
   ApiWorkload workload() {
     ApiBenchOptions.check("--watchers", watchers, 1, MAX_WATCHERS);
     ApiBenchOptions.check("--rate", rate, 1, MAX_RATE);
-    ApiBenchOptions.check("--writers", writers, 1, WriteMarker.MAX_WRITERS);
+    ApiBenchOptions.check("--writers", writers, 1, WatchBenchWriteMarker.MAX_WRITERS);
     var settings = new LinkedHashMap<String, String>();
     settings.put("watchers", Integer.toString(watchers));
     settings.put("rate", Integer.toString(rate));

@@ -104,7 +104,7 @@ public final class ManifestReader {
    * @throws IllegalArgumentException if apiVersion or kind is missing, or the server does not serve
    *     it
    */
-  public static ResourceDiscovery.Resource resource(CtlSession session, JsonObject document) {
+  public static ResourceDiscovery.Resource resource(CtlApiConnection session, JsonObject document) {
     String apiVersion = document.string("apiVersion", "");
     String kind = document.string("kind", "");
     if (apiVersion.isEmpty() || kind.isEmpty()) {
@@ -122,7 +122,7 @@ public final class ManifestReader {
    * @throws IllegalArgumentException if it conflicts with the {@code --namespace} flag
    */
   public static String namespace(
-      CtlSession session,
+      CtlApiConnection session,
       JsonObject document,
       ResourceDiscovery.Resource resource,
       boolean explicit) {

@@ -17,13 +17,13 @@ import kontiki.orchestrator.client.ApiTransport;
 
 /** Waits for an object to reach a state, using list and watch. Survives API server restarts. */
 public record ObjectWaiter(
-    CtlSession session, ResourceDiscovery.Resource resource, String namespace, String name) {
+    CtlApiConnection session, ResourceDiscovery.Resource resource, String namespace, String name) {
   /** A timeout that is never reached. */
   public static final Duration FOREVER = Duration.ofDays(36_500);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-  public static ObjectWaiter of(CtlSession session, ApiObject object) {
+  public static ObjectWaiter of(CtlApiConnection session, CtlFetchedObject object) {
     return new ObjectWaiter(session, object.resource(), object.namespace(), object.name());
   }
 
@@ -34,7 +34,7 @@ public record ObjectWaiter(
    *     propagated
    * @return false on timeout
    */
-  public boolean until(Duration timeout, Predicate<Optional<ApiObject>> done)
+  public boolean until(Duration timeout, Predicate<Optional<CtlFetchedObject>> done)
       throws InterruptedException {
     JsonObject list = session.get(path());
     if (done.test(current(list))) {
@@ -58,7 +58,7 @@ public record ObjectWaiter(
     }
   }
 
-  private boolean watchWithRetry(JsonObject firstList, Predicate<Optional<ApiObject>> done)
+  private boolean watchWithRetry(JsonObject firstList, Predicate<Optional<CtlFetchedObject>> done)
       throws InterruptedException {
     JsonObject list = firstList;
     while (true) {
@@ -83,18 +83,18 @@ public record ObjectWaiter(
   }
 
   /** Returns false if the watch closed and the object must be listed again. */
-  private boolean watch(JsonObject list, Predicate<Optional<ApiObject>> done) {
+  private boolean watch(JsonObject list, Predicate<Optional<CtlFetchedObject>> done) {
     String from = "&watch=1&resourceVersion=" + list.stringAt("metadata", "resourceVersion");
-    try (ApiTransport.Answer response = session.stream(path() + from, CtlSession.JSON);
+    try (ApiTransport.Answer response = session.stream(path() + from, CtlApiConnection.JSON);
         BufferedReader lines =
             new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        JsonObject event = CtlSession.parseWatchEvent(line);
+        JsonObject event = CtlApiConnection.parseWatchEvent(line);
         String type = event.string("type", "");
         if (type.equals("ERROR")) {
           return false;
         }
-        ApiObject object = new ApiObject(resource, event.ensureObject("object"));
+        CtlFetchedObject object = new CtlFetchedObject(resource, event.ensureObject("object"));
         if (done.test(type.equals("DELETED") ? Optional.empty() : Optional.of(object))) {
           return true;
         }
@@ -105,15 +105,15 @@ public record ObjectWaiter(
     }
   }
 
-  private Optional<ApiObject> current(JsonObject list) {
+  private Optional<CtlFetchedObject> current(JsonObject list) {
     return list.objects("items").stream()
         .findFirst()
-        .map(item -> new ApiObject(resource, resource.withTypeMeta(item)));
+        .map(item -> new CtlFetchedObject(resource, resource.withTypeMeta(item)));
   }
 
   private String path() {
     return resource.path(namespace)
         + "?fieldSelector="
-        + CtlSession.urlEncode("metadata.name=" + name);
+        + CtlApiConnection.urlEncode("metadata.name=" + name);
   }
 }

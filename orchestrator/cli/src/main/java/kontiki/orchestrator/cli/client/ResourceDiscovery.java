@@ -54,12 +54,12 @@ public final class ResourceDiscovery {
     public String path(String namespace) {
       String root = group.isEmpty() ? "/api/" + version : "/apis/" + group + "/" + version;
       return namespaced && !namespace.isEmpty()
-          ? root + "/namespaces/" + CtlSession.urlEncode(namespace) + "/" + plural
+          ? root + "/namespaces/" + CtlApiConnection.urlEncode(namespace) + "/" + plural
           : root + "/" + plural;
     }
 
     public String path(String namespace, String name) {
-      return path(namespace) + "/" + CtlSession.urlEncode(name);
+      return path(namespace) + "/" + CtlApiConnection.urlEncode(name);
     }
 
     /** Returns a new object of this kind with only a name. */
@@ -96,7 +96,7 @@ public final class ResourceDiscovery {
         group, "v1", kind, singular + "s", singular, List.of(), namespaced, List.of(), List.of());
   }
 
-  static ResourceDiscovery of(CtlSession session) {
+  static ResourceDiscovery of(CtlApiConnection session) {
     List<Resource> found = new ArrayList<>();
     for (String root : List.of("/api", "/apis")) {
       for (JsonObject group : session.get(root, AGGREGATED).objects("items")) {

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.ClusterOptions;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.FilenameOptions;
-import kontiki.orchestrator.cli.MutationOptions;
 import kontiki.orchestrator.cli.SubcommandPreprocessor;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import picocli.CommandLine.Command;
@@ -33,14 +33,14 @@ import picocli.CommandLine.Mixin;
       CreateSecretCommand.class
     })
 public final class CreateCommand implements Callable<Integer> {
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
   @Mixin private final FilenameOptions files = new FilenameOptions();
-  @Mixin private final MutationOptions write = new MutationOptions();
+  @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Override
   public Integer call() throws IOException {
     List<JsonObject> documents = files.readRequired();
-    try (CtlSession session = cluster.open()) {
+    try (CtlApiConnection session = cluster.open()) {
       for (JsonObject document : documents) {
         ResourceDiscovery.Resource resource = ManifestReader.resource(session, document);
         String namespace =

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.ClusterOptions;
-import kontiki.orchestrator.cli.MutationOptions;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,9 +26,9 @@ import picocli.CommandLine.Parameters;
       "  kontiki ctl create configmap site --from-file nginx.conf --from-file html/"
     })
 final class CreateConfigMapCommand implements Callable<Integer> {
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
-  @Mixin private final MutationOptions write = new MutationOptions();
-  @Mixin private final DataSourceOptions data = new DataSourceOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+  @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
+  @Mixin private final CreateDataFromOptions data = new CreateDataFromOptions();
 
   @Parameters(paramLabel = "NAME", description = "The ConfigMap's name.")
   private String name = "";

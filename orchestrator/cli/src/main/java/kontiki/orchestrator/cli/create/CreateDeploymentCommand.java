@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.ArgumentParser;
-import kontiki.orchestrator.cli.ClusterOptions;
-import kontiki.orchestrator.cli.MutationOptions;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,8 +31,8 @@ import picocli.CommandLine.Spec;
     })
 final class CreateDeploymentCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
-  @Mixin private final MutationOptions write = new MutationOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+  @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(
       arity = "1..*",

@@ -3,8 +3,8 @@ package kontiki.orchestrator.cli.create;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.ClusterOptions;
-import kontiki.orchestrator.cli.MutationOptions;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
     description = "Create a namespace.",
     footer = {"", "Examples:", "  kontiki ctl create namespace shop"})
 final class CreateNamespaceCommand implements Callable<Integer> {
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
-  @Mixin private final MutationOptions write = new MutationOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+  @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(paramLabel = "NAME", description = "The namespace's name.")
   private String name = "";

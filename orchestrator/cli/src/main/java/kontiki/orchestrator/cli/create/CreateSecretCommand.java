@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.ClusterOptions;
-import kontiki.orchestrator.cli.MutationOptions;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.SubcommandPreprocessor;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.pki.ca.Pem;
@@ -37,8 +37,8 @@ final class CreateSecretCommand {
 
   /** Creates a Secret with the type and data of a subcommand. */
   abstract static class AbstractSubcommand implements Callable<Integer> {
-    @Mixin private final ClusterOptions cluster = new ClusterOptions();
-    @Mixin private final MutationOptions write = new MutationOptions();
+    @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+    @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
     @Parameters(paramLabel = "NAME", description = "The Secret's name.")
     private String name = "";
@@ -61,7 +61,7 @@ final class CreateSecretCommand {
       description = "Create a Secret from files or literal values.",
       footer = {"", "Examples:", "  kontiki ctl create secret generic db --from-env-file db.env"})
   static final class Generic extends AbstractSubcommand {
-    @Mixin private final DataSourceOptions data = new DataSourceOptions();
+    @Mixin private final CreateDataFromOptions data = new CreateDataFromOptions();
 
     @Option(names = "--type", paramLabel = "TYPE", description = "The type (default: Opaque).")
     private @Nullable String type;
@@ -122,7 +122,7 @@ final class CreateSecretCommand {
     public Integer call() throws IOException {
       if (file != null) {
         Path path = Path.of(file.startsWith(KEY + "=") ? file.substring(KEY.length() + 1) : file);
-        return create(TYPE, Map.of(KEY, DataSourceOptions.content(path)));
+        return create(TYPE, Map.of(KEY, CreateDataFromOptions.content(path)));
       }
       if (username.isEmpty() || password.isEmpty()) {
         throw new IllegalArgumentException(
@@ -164,8 +164,8 @@ final class CreateSecretCommand {
 
     @Override
     public Integer call() throws IOException {
-      byte[] certificate = DataSourceOptions.content(Path.of(certificateFile));
-      byte[] key = DataSourceOptions.content(Path.of(keyFile));
+      byte[] certificate = CreateDataFromOptions.content(Path.of(certificateFile));
+      byte[] key = CreateDataFromOptions.content(Path.of(keyFile));
       if (!Pem.matches(
           Pem.certificates(new String(certificate, StandardCharsets.UTF_8), certificateFile)
               .getFirst(),

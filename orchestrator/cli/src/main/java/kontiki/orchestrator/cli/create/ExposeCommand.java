@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.ArgumentParser;
-import kontiki.orchestrator.cli.ClusterOptions;
-import kontiki.orchestrator.cli.MutationOptions;
-import kontiki.orchestrator.cli.client.ApiObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.DryRunOutputOptions;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +37,8 @@ import picocli.CommandLine.Parameters;
 public final class ExposeCommand implements Callable<Integer> {
   private static final int MAX_NAME_LENGTH = 63;
 
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
-  @Mixin private final MutationOptions write = new MutationOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+  @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(
       arity = "1..2",
@@ -108,8 +108,8 @@ public final class ExposeCommand implements Callable<Integer> {
     if (arguments.size() == 1 && !arguments.getFirst().contains("/")) {
       throw new IllegalArgumentException("specify what to expose: TYPE NAME or TYPE/NAME");
     }
-    try (CtlSession session = cluster.open()) {
-      for (ApiObject source : ApiObject.find(session, arguments, null)) {
+    try (CtlApiConnection session = cluster.open()) {
+      for (CtlFetchedObject source : CtlFetchedObject.find(session, arguments, null)) {
         JsonObject service = ArgumentParser.override(service(source), overrides);
         cluster.setNamespace(service);
         String collection = ResourceDiscovery.SERVICES.path(session.namespace());
@@ -119,7 +119,7 @@ public final class ExposeCommand implements Callable<Integer> {
     }
   }
 
-  private JsonObject service(ApiObject source) {
+  private JsonObject service(CtlFetchedObject source) {
     String own = source.name().substring(0, Math.min(MAX_NAME_LENGTH, source.name().length()));
     JsonObject service = ResourceDiscovery.SERVICES.newObject(name == null ? own : name);
     JsonObject serviceLabels =
@@ -147,7 +147,7 @@ public final class ExposeCommand implements Callable<Integer> {
     return service.put("status", JsonObject.of("loadBalancer", new JsonObject()));
   }
 
-  private JsonObject selector(ApiObject source) {
+  private JsonObject selector(CtlFetchedObject source) {
     String title = ObjectPrinter.name(source.json());
     JsonObject own =
         switch (source.kind()) {
@@ -166,7 +166,7 @@ public final class ExposeCommand implements Callable<Integer> {
     return own;
   }
 
-  private List<JsonObject> ports(ApiObject source) {
+  private List<JsonObject> ports(CtlFetchedObject source) {
     Map<Long, Set<String>> declared = declaredPorts(source);
     List<Long> numbers = port == null ? List.copyOf(declared.keySet()) : List.of(port);
     List<JsonObject> ports = new ArrayList<>();
@@ -190,7 +190,7 @@ public final class ExposeCommand implements Callable<Integer> {
   }
 
   /** Returns the object's port numbers in order, each with its protocols. */
-  private static Map<Long, Set<String>> declaredPorts(ApiObject source) {
+  private static Map<Long, Set<String>> declaredPorts(CtlFetchedObject source) {
     JsonObject spec = source.object("spec");
     List<JsonObject> ports = new ArrayList<>(spec.objects("ports"));
     (spec.has("template") ? source.object("spec", "template", "spec") : spec)

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.ClusterOptions;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.GoDurationConverter;
-import kontiki.orchestrator.cli.MutationOptions;
 import kontiki.orchestrator.cli.SubcommandPreprocessor;
-import kontiki.orchestrator.cli.client.ApiObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ObjectWaiter;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
@@ -54,7 +54,7 @@ public final class RolloutCommand {
   /** Base class of the subcommands, which run once for each selected workload. */
   abstract static class AbstractSubcommand implements Callable<Integer> {
     @Spec CommandSpec spec = CommandSpec.create();
-    @Mixin private final ClusterOptions cluster = new ClusterOptions();
+    @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
     @Parameters(
         arity = "1..*",
@@ -69,18 +69,19 @@ public final class RolloutCommand {
         description = "Filter by label.")
     private @Nullable String selector;
 
-    abstract void run(CtlSession session, ApiObject workload) throws InterruptedException;
+    abstract void run(CtlApiConnection session, CtlFetchedObject workload)
+        throws InterruptedException;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      try (CtlSession session = cluster.open()) {
-        List<ApiObject> workloads = ApiObject.find(session, arguments, selector);
+      try (CtlApiConnection session = cluster.open()) {
+        List<CtlFetchedObject> workloads = CtlFetchedObject.find(session, arguments, selector);
         if (workloads.isEmpty()) {
           spec.commandLine()
               .getErr()
               .println("No resources found in " + session.namespace() + " namespace.");
         }
-        for (ApiObject workload : workloads) {
+        for (CtlFetchedObject workload : workloads) {
           if (!KINDS.contains(workload.kind())) {
             throw new IllegalArgumentException(
                 "rollout is not supported for kind "
@@ -123,7 +124,7 @@ public final class RolloutCommand {
     private String lastMessage = "";
 
     @Override
-    void run(CtlSession session, ApiObject workload) throws InterruptedException {
+    void run(CtlApiConnection session, CtlFetchedObject workload) throws InterruptedException {
       lastMessage = "";
       Duration limit = timeout.isPositive() ? timeout : ObjectWaiter.FOREVER;
       if (!ObjectWaiter.of(session, workload).until(limit, this::report)) {
@@ -131,9 +132,9 @@ public final class RolloutCommand {
       }
     }
 
-    private boolean report(Optional<ApiObject> workload) {
-      RolloutProgress progress =
-          RolloutProgress.of(
+    private boolean report(Optional<CtlFetchedObject> workload) {
+      RolloutStatusMessage progress =
+          RolloutStatusMessage.of(
               workload.orElseThrow(() -> new IllegalStateException("object has been deleted")));
       if (!progress.message().equals(lastMessage)) {
         lastMessage = progress.message();
@@ -156,7 +157,7 @@ public final class RolloutCommand {
     private long number;
 
     @Override
-    void run(CtlSession session, ApiObject workload) {
+    void run(CtlApiConnection session, CtlFetchedObject workload) {
       List<RolloutRevision> revisions = RolloutRevision.of(session, workload);
       String title = ObjectPrinter.name(workload.json());
       if (number != 0) {
@@ -179,10 +180,10 @@ public final class RolloutCommand {
       description = "Replace the pods with a rolling update.",
       footer = {"", "Examples:", "  kontiki ctl rollout restart deployment/web"})
   static final class Restart extends AbstractSubcommand {
-    @Mixin private final MutationOptions write = new MutationOptions();
+    @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
     @Override
-    void run(CtlSession session, ApiObject workload) {
+    void run(CtlApiConnection session, CtlFetchedObject workload) {
       requireResumed(workload, "restart");
       JsonObject patch = new JsonObject();
       patch
@@ -203,7 +204,7 @@ public final class RolloutCommand {
       description = "Roll back to an earlier revision.",
       footer = {"", "Examples:", "  kontiki ctl rollout undo deployment/web --to-revision 2"})
   static final class Undo extends AbstractSubcommand {
-    @Mixin private final MutationOptions write = new MutationOptions();
+    @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
     @Option(
         names = "--to-revision",
@@ -212,7 +213,7 @@ public final class RolloutCommand {
     private long number;
 
     @Override
-    void run(CtlSession session, ApiObject workload) {
+    void run(CtlApiConnection session, CtlFetchedObject workload) {
       requireResumed(workload, "roll back");
       List<RolloutRevision> revisions = RolloutRevision.of(session, workload);
       if (number == 0 && revisions.size() < 2) {
@@ -240,10 +241,10 @@ public final class RolloutCommand {
       description = "Stop rolling out changes to a Deployment.",
       footer = {"", "Examples:", "  kontiki ctl rollout pause deployment/web"})
   static final class Pause extends AbstractSubcommand {
-    @Mixin private final MutationOptions write = new MutationOptions();
+    @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
     @Override
-    void run(CtlSession session, ApiObject workload) {
+    void run(CtlApiConnection session, CtlFetchedObject workload) {
       write.report(write.patch(session, workload, pausePatch(workload, true)), "paused");
     }
   }
@@ -254,15 +255,15 @@ public final class RolloutCommand {
       description = "Resume a paused Deployment.",
       footer = {"", "Examples:", "  kontiki ctl rollout resume deployment/web"})
   static final class Resume extends AbstractSubcommand {
-    @Mixin private final MutationOptions write = new MutationOptions();
+    @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
     @Override
-    void run(CtlSession session, ApiObject workload) {
+    void run(CtlApiConnection session, CtlFetchedObject workload) {
       write.report(write.patch(session, workload, pausePatch(workload, false)), "resumed");
     }
   }
 
-  private static JsonObject pausePatch(ApiObject workload, boolean paused) {
+  private static JsonObject pausePatch(CtlFetchedObject workload, boolean paused) {
     String title = ObjectPrinter.name(workload.json());
     if (!workload.kind().equals("Deployment")) {
       throw new IllegalArgumentException(title + ": only a Deployment can be paused and resumed");
@@ -273,7 +274,7 @@ public final class RolloutCommand {
     return JsonObject.of("spec", JsonObject.of("paused", paused ? true : null));
   }
 
-  private static void requireResumed(ApiObject workload, String action) {
+  private static void requireResumed(CtlFetchedObject workload, String action) {
     if (workload.object("spec").bool("paused")) {
       throw new IllegalStateException(
           "cannot " + action + " a paused Deployment; run 'kontiki ctl rollout resume' first");

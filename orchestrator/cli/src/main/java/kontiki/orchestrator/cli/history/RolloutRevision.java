@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.ApiObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 
 /**
@@ -21,12 +21,12 @@ record RolloutRevision(long number, JsonObject template, JsonObject annotations)
   private static final String DEPLOYMENT_ANNOTATIONS = "deployment.kubernetes.io/";
 
   /** Returns the revisions of a workload, oldest first. */
-  static List<RolloutRevision> of(CtlSession session, ApiObject workload) {
+  static List<RolloutRevision> of(CtlApiConnection session, CtlFetchedObject workload) {
     boolean deployment = workload.kind().equals("Deployment");
     ResourceDiscovery.Resource kind =
         session.discovery().kind("apps/v1", deployment ? "ReplicaSet" : "ControllerRevision");
     String uid = workload.string("metadata", "uid");
-    return ApiObject.list(session, kind, workload.namespace(), workload.selector()).stream()
+    return CtlFetchedObject.list(session, kind, workload.namespace(), workload.selector()).stream()
         .filter(one ->
             one.object("metadata").objects("ownerReferences").stream()
                 .anyMatch(owner -> uid.equals(owner.string("uid"))))
@@ -35,14 +35,14 @@ record RolloutRevision(long number, JsonObject template, JsonObject annotations)
         .toList();
   }
 
-  private static RolloutRevision ofReplicaSet(ApiObject set) {
+  private static RolloutRevision ofReplicaSet(CtlFetchedObject set) {
     JsonObject template = set.object("spec", "template");
     template.ensureObject("metadata").ensureObject("labels").remove("pod-template-hash");
     return new RolloutRevision(
         deploymentRevision(set), template, set.object("metadata", "annotations"));
   }
 
-  private static RolloutRevision ofControllerRevision(ApiObject revision) {
+  private static RolloutRevision ofControllerRevision(CtlFetchedObject revision) {
     JsonObject template = revision.object("data", "spec", "template");
     template.remove("$patch");
     return new RolloutRevision(
@@ -50,7 +50,7 @@ record RolloutRevision(long number, JsonObject template, JsonObject annotations)
   }
 
   /** Returns the revision number of a Deployment or ReplicaSet, or 0 if it has none. */
-  static long deploymentRevision(ApiObject object) {
+  static long deploymentRevision(CtlFetchedObject object) {
     String number = object.string("metadata", "annotations", DEPLOYMENT_ANNOTATIONS + "revision");
     return number.matches("\\d{1,18}") ? Long.parseLong(number) : 0;
   }
@@ -69,7 +69,7 @@ record RolloutRevision(long number, JsonObject template, JsonObject annotations)
    * Returns the merge patch that rolls a workload back to this revision; empty if it already
    * matches.
    */
-  JsonObject rollbackPatch(ApiObject workload) {
+  JsonObject rollbackPatch(CtlFetchedObject workload) {
     JsonObject changes = difference(workload.object("spec", "template"), template);
     if (changes.isEmpty()) {
       return changes;

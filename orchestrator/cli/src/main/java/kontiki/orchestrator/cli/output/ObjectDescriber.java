@@ -7,7 +7,7 @@ import java.util.List;
 import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.SecretRedactor;
+import kontiki.orchestrator.cli.client.SecretOutputRedactor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,9 @@ public final class ObjectDescriber {
 
   public static String describe(JsonObject original, List<JsonObject> events, Instant now) {
     JsonObject object =
-        SecretRedactor.isSecret(original) ? SecretRedactor.summarize(original) : original;
+        SecretOutputRedactor.isSecret(original)
+            ? SecretOutputRedactor.summarize(original)
+            : original;
     ObjectDescriber text = new ObjectDescriber();
     JsonObject metadata = object.object("metadata");
     JsonObject meta = metadata == null ? new JsonObject() : metadata;

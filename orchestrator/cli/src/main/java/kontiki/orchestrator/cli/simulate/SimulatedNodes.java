@@ -56,7 +56,7 @@ final class SimulatedNodes {
        "spec": {"holderIdentity": "%1$s", "leaseDurationSeconds": 40, "renewTime": "%2$s"}}
       """;
 
-  private final TimedApiClient api;
+  private final SimulationApiClient api;
   private final InstantSource clock;
   private final int count;
   private final int zones;
@@ -67,7 +67,7 @@ final class SimulatedNodes {
   /** The nodes with a renewal in flight. A second renewal would conflict with it. */
   private final Set<Integer> renewing = ConcurrentHashMap.newKeySet();
 
-  SimulatedNodes(TimedApiClient api, InstantSource clock, int count, int zones) {
+  SimulatedNodes(SimulationApiClient api, InstantSource clock, int count, int zones) {
     this.api = api;
     this.clock = clock;
     this.count = count;

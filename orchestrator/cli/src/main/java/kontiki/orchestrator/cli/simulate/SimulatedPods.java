@@ -63,7 +63,7 @@ final class SimulatedPods {
   }
 
   private final ApiClient client;
-  private final TimedApiClient api;
+  private final SimulationApiClient api;
   private final Executor executor;
   private final InstantSource clock;
   private final Map<String, Stage> stages = new ConcurrentHashMap<>();
@@ -73,7 +73,7 @@ final class SimulatedPods {
   private final AtomicInteger addresses = new AtomicInteger();
   private String version = "";
 
-  SimulatedPods(ApiClient client, TimedApiClient api, Executor executor, InstantSource clock) {
+  SimulatedPods(ApiClient client, SimulationApiClient api, Executor executor, InstantSource clock) {
     this.client = client;
     this.api = api;
     this.executor = executor;

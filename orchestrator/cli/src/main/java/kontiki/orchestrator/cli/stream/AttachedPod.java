@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.ApiObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ObjectWaiter;
 import kontiki.orchestrator.client.ApiException;
 
@@ -15,14 +15,14 @@ final class AttachedPod {
   /** How long the kubelet may take to report that a container has exited. */
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);
 
-  private final CtlSession session;
+  private final CtlApiConnection session;
   private final Consumer<String> notices;
   private final JsonObject container;
   private final ObjectWaiter watch;
-  private volatile ApiObject pod;
+  private volatile CtlFetchedObject pod;
   private boolean deleted;
 
-  AttachedPod(CtlSession session, ApiObject pod, Consumer<String> notices) {
+  AttachedPod(CtlApiConnection session, CtlFetchedObject pod, Consumer<String> notices) {
     this.session = session;
     this.pod = pod;
     this.notices = notices;
@@ -39,7 +39,7 @@ final class AttachedPod {
               .formatted(
                   pod.name(), waiting.string("reason", "Pending"), waiting.string("message", "")));
     }
-    String query = "?container=" + CtlSession.urlEncode(container.string("name", ""));
+    String query = "?container=" + CtlApiConnection.urlEncode(container.string("name", ""));
     // The log has the output of a container that exits before the attach request reaches it.
     if (!container.bool("stdin") || hasExited() || !attach(query)) {
       session.print(pod.path() + "/log" + query + "&follow=true");
@@ -114,7 +114,7 @@ final class AttachedPod {
     JsonObject options = JsonObject.of("apiVersion", "v1", "kind", "DeleteOptions");
     options.put("preconditions", JsonObject.of("uid", pod.string("metadata", "uid")));
     try {
-      session.send("DELETE", pod.path(), CtlSession.JSON, options);
+      session.send("DELETE", pod.path(), CtlApiConnection.JSON, options);
     } catch (ApiException apiError) {
       if (!apiError.isNotFound()) {
         throw apiError;

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.cli.ArgumentParser;
-import kontiki.orchestrator.cli.ClusterOptions;
-import kontiki.orchestrator.cli.client.ApiObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
     })
 public final class ExecCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Parameters(
       arity = "1..*",
@@ -66,8 +66,9 @@ public final class ExecCommand implements Callable<Integer> {
     if (command.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "specify a command after '--'");
     }
-    try (CtlSession session = cluster.open()) {
-      ApiObject pod = PodFinder.pod(session, PodFinder.object(session, arguments.getFirst()));
+    try (CtlApiConnection session = cluster.open()) {
+      CtlFetchedObject pod =
+          PodFinder.pod(session, PodFinder.object(session, arguments.getFirst()));
       if (PodFinder.isCompleted(pod)) {
         throw new IllegalStateException(
             "cannot exec into a container in a completed pod; current phase is "
@@ -75,8 +76,8 @@ public final class ExecCommand implements Callable<Integer> {
       }
       String name = container == null ? PodFinder.defaultContainer(pod, this::notice) : container;
       StringBuilder path = new StringBuilder(pod.path());
-      path.append("/exec?container=").append(CtlSession.urlEncode(name));
-      command.forEach(word -> path.append("&command=").append(CtlSession.urlEncode(word)));
+      path.append("/exec?container=").append(CtlApiConnection.urlEncode(name));
+      command.forEach(word -> path.append("&command=").append(CtlApiConnection.urlEncode(word)));
       int code = new RemoteCommand(stdin, tty, this::notice).run(session, path.toString());
       if (code != 0) {
         notice("command terminated with exit code " + code);

@@ -14,10 +14,10 @@ import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.stream.Stream;
-import kontiki.orchestrator.cli.ClusterOptions;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
 import kontiki.orchestrator.cli.GoDurationConverter;
-import kontiki.orchestrator.cli.client.ApiObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiTransport;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ public final class LogsCommand implements Callable<Integer> {
   private static final int MAX_LINE_BYTES = 1 << 20;
 
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Parameters(arity = "0..1", paramLabel = "POD | TYPE/NAME", description = "A pod or a workload.")
   private @Nullable String target;
@@ -117,7 +117,7 @@ public final class LogsCommand implements Callable<Integer> {
     if (since.isNegative()) {
       throw new IllegalArgumentException("--since must be greater than 0");
     }
-    try (CtlSession session = cluster.open()) {
+    try (CtlApiConnection session = cluster.open()) {
       List<Source> sources = sources(session);
       if (sources.isEmpty()) {
         notice("No resources found in " + session.namespace() + " namespace.");
@@ -134,23 +134,23 @@ public final class LogsCommand implements Callable<Integer> {
     }
   }
 
-  private List<Source> sources(CtlSession session) throws InterruptedException {
+  private List<Source> sources(CtlApiConnection session) throws InterruptedException {
     // If both pod and container are named, do not get the pod: pods/log permission is enough.
     if (target != null && container != null && target.matches("(pod/)?[^/]+")) {
       return List.of(source(session, target.substring(target.indexOf('/') + 1), container));
     }
-    List<ApiObject> pods =
+    List<CtlFetchedObject> pods =
         target == null
-            ? ApiObject.list(session, ResourceDiscovery.PODS, session.namespace(), selector)
+            ? CtlFetchedObject.list(session, ResourceDiscovery.PODS, session.namespace(), selector)
             : List.of(PodFinder.pod(session, PodFinder.object(session, target)));
     List<Source> sources = new ArrayList<>();
-    for (ApiObject pod : pods) {
+    for (CtlFetchedObject pod : pods) {
       containers(pod).forEach(name -> sources.add(source(session, pod.name(), name)));
     }
     return sources;
   }
 
-  private List<String> containers(ApiObject pod) {
+  private List<String> containers(CtlFetchedObject pod) {
     if (container != null) {
       return List.of(container);
     }
@@ -161,10 +161,10 @@ public final class LogsCommand implements Callable<Integer> {
         : List.of(PodFinder.defaultContainer(pod, this::notice));
   }
 
-  private Source source(CtlSession session, String pod, String name) {
+  private Source source(CtlApiConnection session, String pod, String name) {
     StringBuilder path = new StringBuilder(ResourceDiscovery.PODS.path(session.namespace(), pod));
     path.append("/log?container=")
-        .append(CtlSession.urlEncode(name))
+        .append(CtlApiConnection.urlEncode(name))
         .append("&follow=")
         .append(follow);
     path.append("&previous=").append(previous).append("&timestamps=").append(timestamps);
@@ -176,12 +176,12 @@ public final class LogsCommand implements Callable<Integer> {
       path.append("&sinceSeconds=").append(Math.ceilDiv(since.toNanos(), 1_000_000_000));
     }
     if (sinceTime != null) {
-      path.append("&sinceTime=").append(CtlSession.urlEncode(sinceTime));
+      path.append("&sinceTime=").append(CtlApiConnection.urlEncode(sinceTime));
     }
     return new Source(path.toString(), prefix ? "[pod/" + pod + "/" + name + "] " : "");
   }
 
-  private void followAll(CtlSession session, List<Source> sources)
+  private void followAll(CtlApiConnection session, List<Source> sources)
       throws IOException, InterruptedException {
     if (sources.size() > maxRequests) {
       throw new IllegalArgumentException(
@@ -208,7 +208,7 @@ public final class LogsCommand implements Callable<Integer> {
   }
 
   /** Writes whole lines, so that the logs of several containers do not mix within a line. */
-  private static void printLines(CtlSession session, Source source) throws IOException {
+  private static void printLines(CtlApiConnection session, Source source) throws IOException {
     byte[] start = source.prefix().getBytes(StandardCharsets.UTF_8);
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try (ApiTransport.Answer response = session.stream(source.path(), "*/*");
@@ -219,7 +219,7 @@ public final class LogsCommand implements Callable<Integer> {
         }
         line.write(next < 0 ? '\n' : next);
         if (next < 0 || next == '\n' || line.size() >= MAX_LINE_BYTES) {
-          CtlSession.write(System.out, line.toByteArray(), line.size());
+          CtlApiConnection.write(System.out, line.toByteArray(), line.size());
           line.reset();
         }
       }

@@ -6,8 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import kontiki.orchestrator.cli.client.ApiObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
 
@@ -21,29 +21,32 @@ final class PodFinder {
   private PodFinder() {}
 
   /** Gets the named object. A name without a type refers to a pod. */
-  static ApiObject object(CtlSession session, String target) {
+  static CtlFetchedObject object(CtlApiConnection session, String target) {
     String[] parts = target.split("/", 2);
     return parts.length == 1
-        ? ApiObject.get(session, ResourceDiscovery.PODS, target)
-        : ApiObject.get(session, session.discovery().resolve(parts[0]).getFirst(), parts[1]);
+        ? CtlFetchedObject.get(session, ResourceDiscovery.PODS, target)
+        : CtlFetchedObject.get(session, session.discovery().resolve(parts[0]).getFirst(), parts[1]);
   }
 
   /**
    * Returns the object if it is a pod, or else one of its pods, preferring ready and newer ones.
    */
-  static ApiObject pod(CtlSession session, ApiObject object) throws InterruptedException {
+  static CtlFetchedObject pod(CtlApiConnection session, CtlFetchedObject object)
+      throws InterruptedException {
     if (object.kind().equals("Pod")) {
       return object;
     }
-    Comparator<ApiObject> preference =
-        Comparator.comparing((ApiObject pod) -> !pod.object("metadata").has("deletionTimestamp"))
+    Comparator<CtlFetchedObject> preference =
+        Comparator.comparing(
+                (CtlFetchedObject pod) -> !pod.object("metadata").has("deletionTimestamp"))
             .thenComparing(pod -> phase(pod).equals("Running"))
             .thenComparing(pod -> "True".equals(pod.condition("Ready").string("status")))
             .thenComparing(pod -> pod.string("metadata", "creationTimestamp"));
     long deadline = System.nanoTime() + POD_TIMEOUT.toNanos();
     while (System.nanoTime() - deadline < 0) {
-      Optional<ApiObject> best =
-          ApiObject.list(session, ResourceDiscovery.PODS, object.namespace(), object.selector())
+      Optional<CtlFetchedObject> best =
+          CtlFetchedObject.list(
+                  session, ResourceDiscovery.PODS, object.namespace(), object.selector())
               .stream()
               .max(preference);
       if (best.isPresent()) {
@@ -54,23 +57,23 @@ final class PodFinder {
     throw new IllegalStateException(ObjectPrinter.name(object.json()) + " has no pods");
   }
 
-  static String phase(ApiObject pod) {
+  static String phase(CtlFetchedObject pod) {
     return pod.string("status", "phase");
   }
 
-  static boolean isCompleted(ApiObject pod) {
+  static boolean isCompleted(CtlFetchedObject pod) {
     return phase(pod).equals("Succeeded") || phase(pod).equals("Failed");
   }
 
   /** Returns the names in one of a pod's container lists, such as {@code initContainers}. */
-  static List<String> containers(ApiObject pod, String list) {
+  static List<String> containers(CtlFetchedObject pod, String list) {
     return pod.object("spec").objects(list).stream().map(one -> one.string("name", "")).toList();
   }
 
   /**
    * Returns the annotated default container, or else the first, with a notice if there are several.
    */
-  static String defaultContainer(ApiObject pod, Consumer<String> notices) {
+  static String defaultContainer(CtlFetchedObject pod, Consumer<String> notices) {
     List<String> names = containers(pod, "containers");
     String annotated =
         pod.string("metadata", "annotations", "kubectl.kubernetes.io/default-container");

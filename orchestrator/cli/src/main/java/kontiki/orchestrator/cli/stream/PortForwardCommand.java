@@ -5,9 +5,9 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import kontiki.orchestrator.cli.ClusterOptions;
-import kontiki.orchestrator.cli.client.ApiObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
 import org.slf4j.Logger;
@@ -40,7 +40,7 @@ public final class PortForwardCommand implements Callable<Integer> {
   private static final Duration POD_POLL = Duration.ofSeconds(2);
 
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Parameters(
       index = "0",
@@ -65,21 +65,21 @@ public final class PortForwardCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (CtlSession session = cluster.open()) {
-      ApiObject target = PodFinder.object(session, targetName);
-      ApiObject pod = PodFinder.pod(session, target);
-      List<PortMapping> mappings =
-          ports.stream().map(port -> PortMapping.parse(port, target, pod)).toList();
+    try (CtlApiConnection session = cluster.open()) {
+      CtlFetchedObject target = PodFinder.object(session, targetName);
+      CtlFetchedObject pod = PodFinder.pod(session, target);
+      List<PortForwardMapping> mappings =
+          ports.stream().map(port -> PortForwardMapping.parse(port, target, pod)).toList();
       if (!PodFinder.phase(pod).equals("Running")) {
         throw new IllegalStateException(
             "unable to forward port because pod is not running. Current status="
                 + PodFinder.phase(pod));
       }
       CommandLine line = spec.commandLine();
-      try (PortForwarder forwarder =
-          new PortForwarder(session, pod, line.getOut(), line.getErr())) {
+      try (PortForwardLocalListener forwarder =
+          new PortForwardLocalListener(session, pod, line.getOut(), line.getErr())) {
         forwarder.check();
-        for (PortMapping mapping : mappings) {
+        for (PortForwardMapping mapping : mappings) {
           listen(forwarder, mapping);
         }
         while (isRunning(session, pod)) {
@@ -90,7 +90,8 @@ public final class PortForwardCommand implements Callable<Integer> {
     }
   }
 
-  private void listen(PortForwarder forwarder, PortMapping mapping) throws IOException {
+  private void listen(PortForwardLocalListener forwarder, PortForwardMapping mapping)
+      throws IOException {
     int port = mapping.local();
     for (String address : addresses) {
       try {
@@ -116,9 +117,9 @@ public final class PortForwardCommand implements Callable<Integer> {
   }
 
   /** Also true while the API server is unreachable: forwarding resumes when it is back. */
-  private static boolean isRunning(CtlSession session, ApiObject pod) {
+  private static boolean isRunning(CtlApiConnection session, CtlFetchedObject pod) {
     try {
-      ApiObject now = ApiObject.get(session, ResourceDiscovery.PODS, pod.name());
+      CtlFetchedObject now = CtlFetchedObject.get(session, ResourceDiscovery.PODS, pod.name());
       return !PodFinder.isCompleted(now) && now.hasSameUid(pod);
     } catch (ApiException e) {
       if (e.isNotFound() || e.isRetriable()) {

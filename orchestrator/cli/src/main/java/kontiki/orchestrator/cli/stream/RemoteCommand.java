@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.pki.transport.streams.SpdyConnection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,7 +58,7 @@ final class RemoteCommand {
    * @param path the {@code exec} or {@code attach} path, with a query that names the container
    * @throws IOException if the process cannot be started or the connection is lost
    */
-  int run(CtlSession session, String path) throws IOException {
+  int run(CtlApiConnection session, String path) throws IOException {
     boolean tty = terminal != null;
     String streams = "&stdin=" + stdin + "&stdout=true&stderr=" + !tty + "&tty=" + tty;
     try (SpdyConnection connection = session.upgrade(path + streams, "v4.channel.k8s.io");
@@ -93,7 +93,7 @@ final class RemoteCommand {
       PrintStream output = outputs.get(data.stream());
       if (output != null) {
         printed |= data.content().length > 0;
-        CtlSession.write(output, data.content(), data.content().length);
+        CtlApiConnection.write(output, data.content(), data.content().length);
       } else if (data.stream() == statusStream && status.size() < MAX_STATUS_BYTES) {
         status.writeBytes(data.content());
       }

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.ArgumentParser;
-import kontiki.orchestrator.cli.ClusterOptions;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.GoDurationConverter;
-import kontiki.orchestrator.cli.MutationOptions;
-import kontiki.orchestrator.cli.client.ApiObject;
-import kontiki.orchestrator.cli.client.CtlSession;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +43,8 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final ClusterOptions cluster = new ClusterOptions();
-  @Mixin private final MutationOptions write = new MutationOptions();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+  @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(
       arity = "1..*",
@@ -140,11 +140,12 @@ public final class RunCommand implements Callable<Integer> {
       write.create(cluster, ResourceDiscovery.PODS, pod);
       return 0;
     }
-    try (CtlSession session = cluster.open()) {
+    try (CtlApiConnection session = cluster.open()) {
       JsonObject created =
           write.create(session, ResourceDiscovery.PODS.path(session.namespace()), pod);
       AttachedPod attached =
-          new AttachedPod(session, new ApiObject(ResourceDiscovery.PODS, created), this::notice);
+          new AttachedPod(
+              session, new CtlFetchedObject(ResourceDiscovery.PODS, created), this::notice);
       if (!remove) {
         return attached.run(startTimeout);
       }

@@ -1,0 +1,143 @@
+package kontiki.orchestrator.cli;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import kontiki.orchestrator.api.patch.MergePatch;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.cli.output.ObjectPrinter;
+import kontiki.orchestrator.client.PatchType;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The {@code --dry-run} and {@code -o} options of the commands that change objects. */
+public final class DryRunOutputOptions {
+  /** The values of {@code --dry-run}. */
+  enum DryRun {
+    none,
+    client,
+    server
+  }
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--dry-run",
+      arity = "0..1",
+      fallbackValue = "client",
+      paramLabel = "client|server",
+      description = "Do not persist changes; 'server' also validates them on the server.")
+  private DryRun dryRun = DryRun.none;
+
+  private @Nullable ObjectPrinter printer;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORMAT",
+      description = "Print the object: " + ObjectPrinter.FORMATS + ".")
+  void output(String format) {
+    try {
+      printer = new ObjectPrinter(format, true);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+  }
+
+  public boolean isDryRun() {
+    return dryRun != DryRun.none;
+  }
+
+  boolean isClientDryRun() {
+    return dryRun == DryRun.client;
+  }
+
+  boolean printsObjects() {
+    return printer != null;
+  }
+
+  /** Returns the query string of a write request. */
+  String query(String fieldManager) {
+    return "?fieldManager="
+        + CtlApiConnection.urlEncode(fieldManager)
+        + (isDryRun() ? "&dryRun=All" : "");
+  }
+
+  /** Creates an object; returns the result, which in a client dry run is the object itself. */
+  public JsonObject create(CtlApiConnection session, String collection, JsonObject object) {
+    String path = collection + query("kontiki-create") + "&fieldValidation=Strict";
+    return isClientDryRun() ? object : session.send("POST", path, CtlApiConnection.JSON, object);
+  }
+
+  /**
+   * Creates and reports an object that a command has built from its flags. A client dry run needs
+   * neither a cluster nor a kubeconfig.
+   */
+  public void create(
+      CtlConnectionOptions cluster, ResourceDiscovery.Resource resource, JsonObject object)
+      throws IOException {
+    // Otherwise 'create -R --dry-run deployment' would ignore both flags and create the object.
+    for (CommandSpec ancestor = spec.parent();
+        ancestor != null && ancestor.parent() != null;
+        ancestor = ancestor.parent()) {
+      if (!ancestor.commandLine().getParseResult().matchedOptions().isEmpty()) {
+        throw new ParameterException(
+            spec.commandLine(), "put the flags after '" + spec.name() + "'");
+      }
+    }
+    if (resource.namespaced()) {
+      cluster.setNamespace(object);
+    }
+    if (isClientDryRun()) {
+      report(object, "created");
+      return;
+    }
+    try (CtlApiConnection session = cluster.open()) {
+      report(create(session, resource.path(session.namespace()), object), "created");
+    }
+  }
+
+  /** Applies a merge patch and returns the result. */
+  public JsonObject patch(CtlApiConnection session, CtlFetchedObject target, JsonObject patch) {
+    return isClientDryRun()
+        ? MergePatch.apply(target.json(), patch)
+        : session.send(
+            "PATCH", target.path() + query("kontiki"), PatchType.MERGE.contentType(), patch);
+  }
+
+  /** Prints the object if {@code -o} is given, or else a line such as {@code pod/web created}. */
+  public void report(JsonObject object, String outcome) {
+    print(
+        printer == null
+            ? ObjectPrinter.name(object) + " " + outcome + dryRunSuffix() + "\n"
+            : printer.format(object));
+  }
+
+  /** Prints the objects in the format of {@code -o}, if it is given: several as one List. */
+  void printAll(List<JsonObject> objects) {
+    if (printer != null) {
+      print(objects.size() == 1 ? printer.format(objects.getFirst()) : printer.format(objects));
+    }
+  }
+
+  /** Returns the suffix that marks an outcome as a dry run. */
+  String dryRunSuffix() {
+    return switch (dryRun) {
+      case none -> "";
+      case client -> " (dry run)";
+      case server -> " (server dry run)";
+    };
+  }
+
+  private void print(String text) {
+    PrintWriter out = spec.commandLine().getOut();
+    (printer == null ? out : printer.destination(out)).print(text);
+    out.flush();
+  }
+}

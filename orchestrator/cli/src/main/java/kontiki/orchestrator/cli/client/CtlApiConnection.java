@@ -1,0 +1,198 @@
+package kontiki.orchestrator.cli.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.Connection;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.ca.TerminalWriter;
+import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.HttpsClient;
+import kontiki.pki.transport.UpgradedConnection;
+import kontiki.pki.transport.streams.SpdyConnection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command's connection to the API server. Sends requests by path and parses responses as JSON.
+ * Any thread may send requests; only one may use discovery.
+ */
+public final class CtlApiConnection implements AutoCloseable {
+  public static final String JSON = "application/json";
+  private static final int MAX_RESPONSE_BYTES = 256 << 20;
+
+  private final ApiClient client;
+  private final Connection connection;
+  private final String namespace;
+  private @Nullable ResourceDiscovery discovery;
+  private @Nullable HttpsClient upgradeClient;
+
+  private CtlApiConnection(ApiClient client, Connection connection, String namespace) {
+    this.connection = connection;
+    this.client = client;
+    this.namespace = namespace;
+  }
+
+  public static CtlApiConnection open(KubeConfig config, @Nullable String namespace) {
+    Connection connection = config.connection();
+    return new CtlApiConnection(
+        ApiClient.connect(config),
+        connection,
+        namespace == null ? connection.namespace() : namespace);
+  }
+
+  /** Returns the namespace for objects that do not specify one. */
+  public String namespace() {
+    return namespace;
+  }
+
+  /** Returns the server's resources, which are fetched once and cached. */
+  public ResourceDiscovery discovery() {
+    ResourceDiscovery cached = discovery;
+    if (cached == null) {
+      cached = ResourceDiscovery.of(this);
+      discovery = cached;
+    }
+    return cached;
+  }
+
+  /**
+   * Sends a GET request.
+   *
+   * @throws ApiException if the request fails
+   */
+  public JsonObject get(String path, String accept) {
+    return send(ApiRequest.get(path).withHeader("Accept", accept));
+  }
+
+  /** Sends a GET request that accepts JSON. */
+  public JsonObject get(String path) {
+    return get(path, JSON);
+  }
+
+  /**
+   * Sends a JSON body with the given content type.
+   *
+   * @throws ApiException if the request fails
+   */
+  public JsonObject send(String method, String path, String contentType, JsonObject body) {
+    try {
+      return send(ApiRequest.of(method, path, contentType, Json.write(body)));
+    } catch (ApiException e) {
+      throw SecretOutputRedactor.redactError(e, body);
+    }
+  }
+
+  private JsonObject send(ApiRequest request) {
+    try (ApiTransport.Answer response = client.raw(request)) {
+      byte[] bytes = response.body().readNBytes(MAX_RESPONSE_BYTES);
+      if (response.status() >= 300) {
+        throw ApiClient.refusal(response.status(), bytes);
+      }
+      String warning = response.header("warning");
+      if (warning != null) {
+        System.err.println(
+            "Warning: " + TerminalWriter.escape(warning.replaceFirst("^299 \\S+ ", "")));
+      }
+      return Json.parseObject(bytes, JsonLimits.TRUSTED);
+    } catch (IOException e) {
+      throw new ApiException(0, ApiException.UNREACHABLE, "error reading the response: " + e);
+    }
+  }
+
+  /**
+   * Opens a watch or log stream. Closing the response cancels it.
+   *
+   * @throws ApiException if the request fails
+   */
+  public ApiTransport.Answer stream(String path, String accept) {
+    ApiTransport.Answer response = client.raw(ApiRequest.get(path).withHeader("Accept", accept));
+    if (response.status() < 300) {
+      return response;
+    }
+    try (response;
+        InputStream body = response.body()) {
+      throw ApiClient.refusal(response.status(), body.readNBytes(MAX_RESPONSE_BYTES));
+    } catch (IOException e) {
+      throw ApiClient.refusal(response.status(), new byte[0]);
+    }
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+
+  /** Copies a stream to standard output as it arrives, until either is closed. */
+  public void print(String path) throws IOException {
+    try (ApiTransport.Answer response = stream(path, "*/*");
+        InputStream body = response.body()) {
+      byte[] buffer = new byte[16 << 10];
+      for (int n = body.read(buffer); n >= 0; n = body.read(buffer)) {
+        write(System.out, buffer, n);
+      }
+    }
+  }
+
+  /** Writes and flushes; a PrintStream alone would ignore a closed pipe or a full disk. */
+  public static void write(PrintStream out, byte[] bytes, int length) throws IOException {
+    out.write(bytes, 0, length);
+    if (out.checkError()) {
+      throw new IOException("cannot write the output: the pipe is closed or the disk is full");
+    }
+  }
+
+  /**
+   * Opens a SPDY connection to a pod's exec, attach or portforward subresource.
+   *
+   * @throws ApiException if the server rejects the upgrade
+   */
+  public SpdyConnection upgrade(String path, String protocol) throws IOException {
+    Headers.Builder headers =
+        Headers.builder()
+            .add("connection", "Upgrade")
+            .add("upgrade", "SPDY/3.1")
+            .add("x-stream-protocol-version", protocol)
+            .add("user-agent", "kontiki")
+            .add("content-length", "0");
+    String token = connection.bearer();
+    if (token != null) {
+      headers.add("authorization", "Bearer " + token);
+    }
+    URI uri = URI.create(client.server() + path);
+    UpgradedConnection upgraded =
+        upgradeClient().upgrade(new UpgradedConnection.Request("POST", uri, headers.build()));
+    if (upgraded.isAgreed()) {
+      return new SpdyConnection(upgraded);
+    }
+    try (upgraded) {
+      throw ApiClient.refusal(upgraded.status(), upgraded.refusal());
+    }
+  }
+
+  private synchronized HttpsClient upgradeClient() throws IOException {
+    if (upgradeClient == null) {
+      upgradeClient = HttpsClient.createHttp1(connection.identity());
+    }
+    return upgradeClient;
+  }
+
+  /** URL-encodes a query parameter or path segment. */
+  public static String urlEncode(String value) {
+    return URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  /** Parses one line of a watch stream. */
+  public static JsonObject parseWatchEvent(String line) {
+    return Json.parseObject(line.getBytes(StandardCharsets.UTF_8), JsonLimits.TRUSTED);
+  }
+}

@@ -1,0 +1,119 @@
+package kontiki.orchestrator.cli.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.output.ObjectPrinter;
+import org.jspecify.annotations.Nullable;
+
+/** An object as read from the server, with its resource. */
+public record CtlFetchedObject(ResourceDiscovery.Resource resource, JsonObject json) {
+
+  /** Gets one object in the session's namespace. */
+  public static CtlFetchedObject get(
+      CtlApiConnection session, ResourceDiscovery.Resource resource, String name) {
+    return new CtlFetchedObject(resource, session.get(resource.path(session.namespace(), name)));
+  }
+
+  /** Lists the objects that match a label selector; an empty namespace means all namespaces. */
+  public static List<CtlFetchedObject> list(
+      CtlApiConnection session,
+      ResourceDiscovery.Resource resource,
+      String namespace,
+      @Nullable String selector) {
+    String query = selector == null ? "" : "?labelSelector=" + CtlApiConnection.urlEncode(selector);
+    return session.get(resource.path(namespace) + query).objects("items").stream()
+        .map(item -> new CtlFetchedObject(resource, resource.withTypeMeta(item)))
+        .toList();
+  }
+
+  /** Gets the objects specified by {@code TYPE [NAME...]} or {@code TYPE/NAME...}. */
+  public static List<CtlFetchedObject> find(
+      CtlApiConnection session, List<String> arguments, @Nullable String selector) {
+    List<CtlFetchedObject> found = new ArrayList<>();
+    for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
+      if (target.name().isEmpty()) {
+        found.addAll(list(session, target.resource(), session.namespace(), selector));
+      } else if (selector == null) {
+        found.add(get(session, target.resource(), target.name().get()));
+      } else {
+        throw new IllegalArgumentException("name cannot be provided when a selector is specified");
+      }
+    }
+    return found;
+  }
+
+  public String kind() {
+    return resource.kind();
+  }
+
+  public String name() {
+    return ManifestReader.name(json);
+  }
+
+  /** Returns an empty string for a cluster-scoped object. */
+  public String namespace() {
+    return string("metadata", "namespace");
+  }
+
+  public String path() {
+    return resource.path(namespace(), name());
+  }
+
+  /** Returns false if the object was deleted and recreated with the same name. */
+  public boolean hasSameUid(CtlFetchedObject other) {
+    return string("metadata", "uid").equals(other.string("metadata", "uid"));
+  }
+
+  /** Returns a string field, or an empty string if it is not set. */
+  public String string(String... path) {
+    return Objects.requireNonNullElse(json.stringAt(path), "");
+  }
+
+  /** Returns an integer field, or 0 if it is not set. */
+  public long number(String... path) {
+    return Objects.requireNonNullElse(json.integerAt(path), 0L);
+  }
+
+  /** Returns an object field, or an empty object if it is not set. */
+  public JsonObject object(String... path) {
+    return Objects.requireNonNullElseGet(json.objectAt(path), JsonObject::new);
+  }
+
+  /** Returns the status condition of a type, ignoring case, or an empty object. */
+  public JsonObject condition(String type) {
+    return object("status").objects("conditions").stream()
+        .filter(condition -> type.equalsIgnoreCase(condition.string("type")))
+        .findFirst()
+        .orElseGet(JsonObject::new);
+  }
+
+  /**
+   * Returns the label selector of a workload or Service, in the syntax of {@code -l}.
+   *
+   * @throws IllegalArgumentException if the object has no pod selector
+   */
+  public String selector() {
+    JsonObject selector = object("spec", "selector");
+    boolean plain = kind().equals("Service") || kind().equals("ReplicationController");
+    List<String> terms = new ArrayList<>();
+    (plain ? selector : object("spec", "selector", "matchLabels"))
+        .forEach((key, value) -> terms.add(key + "=" + value));
+    for (JsonObject term : selector.objects("matchExpressions")) {
+      String key = term.string("key", "");
+      String values = "(" + String.join(",", term.strings("values")) + ")";
+      terms.add(
+          switch (term.string("operator", "")) {
+            case "In" -> key + " in " + values;
+            case "NotIn" -> key + " notin " + values;
+            case "DoesNotExist" -> "!" + key;
+            default -> key;
+          });
+    }
+    if (terms.isEmpty()) {
+      throw new IllegalArgumentException(ObjectPrinter.name(json) + " has no pod selector");
+    }
+    return String.join(",", terms);
+  }
+}

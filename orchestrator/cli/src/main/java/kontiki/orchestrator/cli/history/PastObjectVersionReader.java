@@ -1,0 +1,176 @@
+package kontiki.orchestrator.cli.history;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.ResourceArgument;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiTransport;
+
+/**
+ * Reads past versions of an object by listing at an exact resourceVersion, which any user with list
+ * permission can do. The API server's {@code --etcd-compaction-interval} determines how much
+ * history is available. Not thread-safe.
+ */
+final class PastObjectVersionReader {
+  private final CtlApiConnection session;
+  private final ResourceDiscovery.Resource resource;
+  private final String name;
+
+  PastObjectVersionReader(CtlApiConnection session, ResourceArgument target) {
+    this.session = session;
+    this.resource = target.resource();
+    this.name =
+        target
+            .name()
+            .orElseThrow(
+                () -> new IllegalArgumentException("specify one object, such as deployment/web"));
+  }
+
+  String path() {
+    return resource.path(session.namespace(), name);
+  }
+
+  /** Returns the object's type and name, for messages. */
+  String title() {
+    return resource.qualified() + "/" + name;
+  }
+
+  private String selector() {
+    return "&fieldSelector=" + CtlApiConnection.urlEncode("metadata.name=" + name);
+  }
+
+  /** Returns the current object, or empty if it does not exist. */
+  Optional<JsonObject> current() {
+    try {
+      return Optional.of(session.get(path(), "application/json"));
+    } catch (ApiException e) {
+      if (e.isNotFound()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Returns the object at a past revision, or empty if it did not exist then.
+   *
+   * @throws ApiException with {@link ApiException#isGone} if the revision has been compacted
+   */
+  Optional<JsonObject> at(long revision) {
+    String query = "?resourceVersionMatch=Exact&resourceVersion=" + revision + selector();
+    List<JsonObject> items =
+        session
+            .get(resource.path(session.namespace()) + query, "application/json")
+            .objects("items");
+    items.forEach(
+        item -> item.put("apiVersion", resource.apiVersion()).put("kind", resource.kind()));
+    return items.stream().findFirst();
+  }
+
+  /** Returns the last version of a deleted object, or empty if it has been compacted. */
+  Optional<JsonObject> lastBeforeDeletion() {
+    long currentRevision =
+        revision(session.get(resource.path(session.namespace()) + "?limit=1", "application/json"));
+    return findLastByWatch(currentRevision).or(() -> findLastByList(currentRevision));
+  }
+
+  /** Searches the watch events that the API server still retains, which include every deletion. */
+  private Optional<JsonObject> findLastByWatch(long currentRevision) {
+    for (long distance = Long.highestOneBit(currentRevision); distance > 0; distance /= 2) {
+      Optional<Long> deleted;
+      try {
+        deleted = lastDeletionSince(currentRevision - distance);
+      } catch (ApiException e) {
+        if (e.isGone()) {
+          continue;
+        }
+        throw e;
+      }
+      return deleted.flatMap(revision -> at(revision - 1));
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * @return the revision of the last deletion
+   * @throws ApiException with {@link ApiException#isGone} if the revision is too old to watch from
+   */
+  private Optional<Long> lastDeletionSince(long revision) {
+    String query = "?watch=true&timeoutSeconds=1&resourceVersion=" + revision + selector();
+    Optional<Long> found = Optional.empty();
+    try (ApiTransport.Answer response =
+            session.stream(resource.path(session.namespace()) + query, "application/json");
+        BufferedReader lines =
+            new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        JsonObject event = CtlApiConnection.parseWatchEvent(line);
+        JsonObject object = event.ensureObject("object");
+        switch (event.string("type", "")) {
+          case "DELETED" -> found = Optional.of(revision(object));
+          case "ERROR" ->
+              throw new ApiException(
+                  (int) object.integer("code", 500),
+                  object.string("reason", ""),
+                  object.string("message", ""));
+          default -> {
+            // The object still existed.
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new ApiException(0, ApiException.UNREACHABLE, "error reading the response: " + e);
+    }
+    return found;
+  }
+
+  /** Finds a revision at which the object existed, then bisects. May miss a short-lived object. */
+  private Optional<JsonObject> findLastByList(long currentRevision) {
+    long absentAt = currentRevision;
+    for (long distance = 1; currentRevision - distance > 0; distance *= 2) {
+      Optional<JsonObject> found;
+      try {
+        found = at(currentRevision - distance);
+      } catch (ApiException e) {
+        if (e.isGone()) {
+          return Optional.empty();
+        }
+        throw e;
+      }
+      if (found.isPresent()) {
+        return Optional.of(bisect(currentRevision - distance, absentAt, found.get()));
+      }
+      absentAt = currentRevision - distance;
+    }
+    return Optional.empty();
+  }
+
+  private JsonObject bisect(long presentAt, long absentAt, JsonObject found) {
+    JsonObject last = found;
+    long low = presentAt;
+    long high = absentAt;
+    while (high - low > 1) {
+      long middle = low + (high - low) / 2;
+      Optional<JsonObject> object = at(middle);
+      if (object.isPresent()) {
+        last = object.get();
+        low = middle;
+      } else {
+        high = middle;
+      }
+    }
+    return last;
+  }
+
+  static long revision(JsonObject object) {
+    return Long.parseLong(
+        Objects.requireNonNullElse(object.stringAt("metadata", "resourceVersion"), "0"));
+  }
+}

@@ -1,0 +1,135 @@
+package kontiki.orchestrator.cli.history;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.ResourceArgument;
+import kontiki.orchestrator.client.ApiException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code kontiki ctl undo}: restores an object to an earlier revision. */
+@Command(
+    name = "undo",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Restore an object to an earlier revision, recreating it if it was deleted.",
+      "The status is not restored. 'kontiki ctl history' lists the revisions."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  kontiki ctl undo deployment/web --to=1234",
+      "  kontiki ctl undo deployment/web --to=1234 --dry-run -o json"
+    })
+public final class UndoObjectChangeCommand implements Callable<Integer> {
+  /** The metadata fields that the API server sets. */
+  private static final List<String> SERVER_MANAGED_FIELDS =
+      List.of(
+          "creationTimestamp",
+          "deletionGracePeriodSeconds",
+          "deletionTimestamp",
+          "generation",
+          "managedFields",
+          "resourceVersion",
+          "uid");
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+
+  @Parameters(arity = "1..2", paramLabel = "TYPE/NAME", description = "The object to restore.")
+  private List<String> arguments = List.of();
+
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "REVISION",
+      description = "The revision to restore, from 'kontiki ctl history'.")
+  private long revision;
+
+  @Option(names = "--dry-run", description = "Only show what would change.")
+  private boolean dryRun;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "json",
+      description = "Print JSON.")
+  private @Nullable String output;
+
+  @Override
+  public Integer call() throws IOException {
+    if (output != null && !output.equals("json")) {
+      throw new IllegalArgumentException("--output must be json: " + output);
+    }
+    try (CtlApiConnection session = cluster.open()) {
+      ResourceArgument target = ResourceArgument.parse(session.discovery(), arguments).getFirst();
+      PastObjectVersionReader versions = new PastObjectVersionReader(session, target);
+      JsonObject desired = objectToRestore(versions);
+      Optional<JsonObject> current = versions.current();
+      String query = dryRun ? "?dryRun=All" : "";
+      JsonObject restored;
+      if (current.isPresent()) {
+        JsonObject metadata = desired.ensureObject("metadata");
+        metadata.put("uid", current.get().stringAt("metadata", "uid"));
+        metadata.put("resourceVersion", current.get().stringAt("metadata", "resourceVersion"));
+        restored = session.send("PUT", versions.path() + query, "application/json", desired);
+      } else {
+        String collection = target.resource().path(session.namespace()) + query;
+        restored = session.send("POST", collection, "application/json", desired);
+      }
+      report(versions, current.orElseGet(JsonObject::new), restored);
+      return 0;
+    }
+  }
+
+  private JsonObject objectToRestore(PastObjectVersionReader versions) {
+    JsonObject object;
+    try {
+      object =
+          versions
+              .at(revision)
+              .orElseThrow(() ->
+                  new IllegalArgumentException(
+                      versions.title() + " did not exist at revision " + revision));
+    } catch (ApiException e) {
+      if (e.isGone()) {
+        throw new IllegalArgumentException(
+            "revision " + revision + " has been compacted: see 'kontiki ctl history'", e);
+      }
+      throw e;
+    }
+    object.remove("status");
+    JsonObject metadata = object.ensureObject("metadata");
+    SERVER_MANAGED_FIELDS.forEach(metadata::remove);
+    return object;
+  }
+
+  private void report(PastObjectVersionReader versions, JsonObject before, JsonObject restored) {
+    var out = spec.commandLine().getOut();
+    List<ObjectDiff.Change> changes =
+        before.isEmpty() ? List.of() : ObjectDiff.between(before, restored);
+    if (output == null) {
+      String outcome = before.isEmpty() ? " recreated" : " restored to revision " + revision;
+      out.println(versions.title() + outcome + (dryRun ? " (dry run)" : ""));
+      changes.forEach(change -> out.println("  " + change));
+    } else {
+      JsonObject result =
+          JsonObject.of("object", versions.title(), "revision", revision)
+              .put("madeAgain", before.isEmpty())
+              .put("dryRun", dryRun)
+              .put("changes", ObjectDiff.toJson(changes));
+      out.println(Json.writeText(result));
+    }
+    out.flush();
+  }
+}

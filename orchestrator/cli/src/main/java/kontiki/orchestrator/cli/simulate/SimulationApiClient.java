@@ -1,0 +1,111 @@
+package kontiki.orchestrator.cli.simulate;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntConsumer;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
+import org.HdrHistogram.AtomicHistogram;
+
+/**
+ * Sends single-object requests with bounded concurrency and records their latencies. Thread-safe.
+ */
+final class SimulationApiClient {
+  private static final int MAX_CONCURRENCY = 64;
+  private static final long MAX_MICROS = Duration.ofMinutes(10).toNanos() / 1000;
+  private static final int DIGITS = 3;
+  private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
+
+  private final ApiClient client;
+  private final Semaphore permits = new Semaphore(MAX_CONCURRENCY);
+  private final SortedMap<String, AtomicHistogram> micros = new ConcurrentSkipListMap<>();
+  private final Map<String, LongAdder> failures = new ConcurrentSkipListMap<>();
+
+  SimulationApiClient(ApiClient client) {
+    this.client = client;
+  }
+
+  /**
+   * Sends a request and parses the response.
+   *
+   * @param operation the request's label in the latency table
+   * @throws ApiException if the server rejects the request or is unreachable
+   */
+  JsonObject send(String operation, String method, String path, JsonObject body) {
+    String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
+    ApiRequest request =
+        ApiRequest.of(method, path, type, Json.write(body)).withTimeout(REQUEST_TIMEOUT);
+    permits.acquireUninterruptibly();
+    try {
+      long start = System.nanoTime();
+      byte[] response = client.send(request);
+      long took = (System.nanoTime() - start) / 1000;
+      micros
+          .computeIfAbsent(operation, _ -> new AtomicHistogram(MAX_MICROS, DIGITS))
+          .recordValue(Math.clamp(took, 0, MAX_MICROS));
+      return Json.parseObject(response, JsonLimits.TRUSTED);
+    } finally {
+      permits.release();
+    }
+  }
+
+  /** Like {@link #send}, but counts a failure and returns empty instead of throwing. */
+  Optional<JsonObject> trySend(String operation, String method, String path, JsonObject body) {
+    try {
+      return Optional.of(send(operation, method, path, body));
+    } catch (ApiException e) {
+      failures.computeIfAbsent(operation + ": " + e.reason(), _ -> new LongAdder()).increment();
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the latencies in microseconds, by operation. */
+  SortedMap<String, AtomicHistogram> latencies() {
+    return micros;
+  }
+
+  /** Returns the number of failed requests, by operation and reason. */
+  Map<String, LongAdder> failures() {
+    return failures;
+  }
+
+  /**
+   * Runs a task in parallel for each index below the count.
+   *
+   * @throws ApiException the first failure; tasks that have not started by then are skipped
+   */
+  static void forEachParallel(int count, IntConsumer task) throws InterruptedException {
+    AtomicReference<ApiException> failed = new AtomicReference<>();
+    Semaphore workers = new Semaphore(MAX_CONCURRENCY);
+    for (int i = 0; i < count && failed.get() == null; i++) {
+      int number = i;
+      workers.acquire();
+      var _ =
+          Thread.ofVirtual()
+              .start(() -> {
+                try {
+                  task.accept(number);
+                } catch (ApiException e) {
+                  failed.compareAndSet(null, e);
+                } finally {
+                  workers.release();
+                }
+              });
+    }
+    workers.acquire(MAX_CONCURRENCY);
+    ApiException first = failed.get();
+    if (first != null) {
+      throw first;
+    }
+  }
+}
