@@ -46,7 +46,7 @@ public final class Json {
    * @param trimPods whether to drop the pod fields that controllers do not use
    */
   static ObjectReader streamingReader(Class<?> type, boolean trimPods) {
-    return (trimPods ? InformerTransform.mapper() : mapper())
+    return (trimPods ? PodCacheTrimmer.mapper() : mapper())
         .readerFor(type)
         .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
   }

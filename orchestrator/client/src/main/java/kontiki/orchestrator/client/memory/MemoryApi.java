@@ -48,14 +48,14 @@ public final class MemoryApi implements ApiTransport {
     FORBIDDEN
   }
 
-  private final MemoryStore store = new MemoryStore();
-  private final MemoryWriteHandler writes;
+  private final FakeApiObjectStore store = new FakeApiObjectStore();
+  private final FakeApiWriteHandler writes;
   private Faults faults = Faults.NONE;
   private Set<String> permitted = Set.of();
   private final List<String> proxied = new ArrayList<>();
 
   public MemoryApi(InstantSource clock, RandomGenerator random) {
-    this.writes = new MemoryWriteHandler(store, () -> Timestamps.format(clock.instant()), random);
+    this.writes = new FakeApiWriteHandler(store, () -> Timestamps.format(clock.instant()), random);
   }
 
   /** Sets the faults to inject into subsequent requests. */
@@ -75,12 +75,12 @@ public final class MemoryApi implements ApiTransport {
 
   /** Breaks every open watch, as a lost connection does. */
   public synchronized void breakWatches() {
-    store.watches().forEach(MemoryWatchStream::abort);
+    store.watches().forEach(FakeApiWatchStream::abort);
   }
 
   /** Closes every open watch normally, as a server does when the watch times out. */
   public synchronized void endWatches() {
-    store.watches().forEach(MemoryWatchStream::finish);
+    store.watches().forEach(FakeApiWatchStream::finish);
   }
 
   /** Sends a bookmark to every watch. */
@@ -122,15 +122,15 @@ public final class MemoryApi implements ApiTransport {
     try {
       String path = request.path();
       if (path.equals("/api") || path.equals("/apis")) {
-        return ok(200, MemoryDiscovery.document(path));
+        return ok(200, FakeApiDiscovery.document(path));
       }
-      return route(request, MemoryRequestPath.parse(path));
+      return route(request, FakeApiRequestPath.parse(path));
     } catch (ApiException e) {
       return failure(e);
     }
   }
 
-  private Answer route(ApiRequest request, MemoryRequestPath path) {
+  private Answer route(ApiRequest request, FakeApiRequestPath path) {
     byte[] bytes = request.body();
     Map<String, Object> body = bytes == null ? Map.of() : Json.map(Json.tree(bytes));
     if (path.plural().equals("subjectaccessreviews")) {
@@ -156,13 +156,13 @@ public final class MemoryApi implements ApiTransport {
     };
   }
 
-  private Object delete(MemoryRequestPath path, Map<String, Object> options) {
+  private Object delete(FakeApiRequestPath path, Map<String, Object> options) {
     if (path.name() != null) {
       return writes.delete(path, path.name(), options);
     }
     for (Map<String, Object> object : store.list(path)) {
-      MemoryRequestPath objectPath =
-          new MemoryRequestPath(
+      FakeApiRequestPath objectPath =
+          new FakeApiRequestPath(
               path.group(),
               path.version(),
               UnstructuredMaps.text(object, "metadata", "namespace"),
@@ -175,7 +175,7 @@ public final class MemoryApi implements ApiTransport {
     return Map.of("kind", "Status", "status", "Success");
   }
 
-  private Answer read(MemoryRequestPath path) {
+  private Answer read(FakeApiRequestPath path) {
     if (path.name() != null) {
       return ok(200, writes.require(path, path.name()));
     }
@@ -185,7 +185,7 @@ public final class MemoryApi implements ApiTransport {
     return ok(200, list(path));
   }
 
-  private Map<String, Object> list(MemoryRequestPath path) {
+  private Map<String, Object> list(FakeApiRequestPath path) {
     List<Map<String, Object>> all = store.list(path);
     String token = path.query().get("continue");
     int from = 0;
@@ -236,7 +236,7 @@ public final class MemoryApi implements ApiTransport {
 
     @Override
     public void close() {
-      if (body instanceof MemoryWatchStream watch) {
+      if (body instanceof FakeApiWatchStream watch) {
         watch.close();
       }
     }

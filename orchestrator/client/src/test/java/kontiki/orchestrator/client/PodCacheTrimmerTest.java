@@ -15,7 +15,7 @@ import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
 
-class InformerTransformTest {
+class PodCacheTrimmerTest {
   private static final String POD =
       """
       {"kind": "Pod", "apiVersion": "v1",

@@ -17,8 +17,8 @@ import tools.jackson.databind.util.StdConverter;
  * deduplicates equal parts ({@link InterningModule}). Updating such a pod as a whole would lose the
  * dropped fields, so controllers must patch it or update only its status.
  */
-final class InformerTransform {
-  private InformerTransform() {}
+final class PodCacheTrimmer {
+  private PodCacheTrimmer() {}
 
   @JsonIgnoreProperties({
     "args",

@@ -11,30 +11,30 @@ import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the write verbs of {@link MemoryApi}. Guarded by its lock. */
-final class MemoryWriteHandler {
+final class FakeApiWriteHandler {
   private static final String LETTERS = "bcdfghjklmnpqrstvwxz2456789";
   private static final int SUFFIX_LENGTH = 5;
 
-  private final MemoryStore store;
+  private final FakeApiObjectStore store;
   private final Supplier<String> now;
   private final RandomGenerator random;
 
-  MemoryWriteHandler(MemoryStore store, Supplier<String> now, RandomGenerator random) {
+  FakeApiWriteHandler(FakeApiObjectStore store, Supplier<String> now, RandomGenerator random) {
     this.store = store;
     this.now = now;
     this.random = random;
   }
 
-  Map<String, Object> require(MemoryRequestPath path, String name) {
+  Map<String, Object> require(FakeApiRequestPath path, String name) {
     Map<String, Object> found =
-        store.get(path.collection(), MemoryStore.key(path.namespace(), name));
+        store.get(path.collection(), FakeApiObjectStore.key(path.namespace(), name));
     if (found == null) {
       throw new ApiException(404, "NotFound", path.collection() + " \"" + name + "\" not found");
     }
     return found;
   }
 
-  Map<String, Object> create(MemoryRequestPath path, Map<String, Object> body) {
+  Map<String, Object> create(FakeApiRequestPath path, Map<String, Object> body) {
     Map<String, Object> object = body;
     String name = UnstructuredMaps.text(body, "metadata", "name");
     if (name.isEmpty()) {
@@ -45,7 +45,7 @@ final class MemoryWriteHandler {
       object = UnstructuredMaps.withMeta(object, "namespace", path.namespace());
       rejectIfNamespaceTerminating(path.namespace());
     }
-    if (store.get(path.collection(), MemoryStore.key(path.namespace(), name)) != null) {
+    if (store.get(path.collection(), FakeApiObjectStore.key(path.namespace(), name)) != null) {
       throw new ApiException(
           409, "AlreadyExists", path.collection() + " \"" + name + "\" already exists");
     }
@@ -101,7 +101,7 @@ final class MemoryWriteHandler {
     return out.toString();
   }
 
-  Map<String, Object> replace(MemoryRequestPath path, Map<String, Object> body) {
+  Map<String, Object> replace(FakeApiRequestPath path, Map<String, Object> body) {
     String name = Objects.requireNonNull(path.name());
     Map<String, Object> old = require(path, name);
     String version = UnstructuredMaps.text(body, "metadata", "resourceVersion");
@@ -110,7 +110,7 @@ final class MemoryWriteHandler {
   }
 
   Map<String, Object> patch(
-      MemoryRequestPath path, Map<String, Object> patch, @Nullable String contentType) {
+      FakeApiRequestPath path, Map<String, Object> patch, @Nullable String contentType) {
     if (contentType == null || !contentType.contains("merge-patch")) {
       throw new ApiException(
           415, "UnsupportedMediaType", "only merge patches are supported, not " + contentType);
@@ -125,7 +125,7 @@ final class MemoryWriteHandler {
   }
 
   private static void checkVersion(
-      Map<String, Object> old, String version, MemoryRequestPath path) {
+      Map<String, Object> old, String version, FakeApiRequestPath path) {
     if (!version.isEmpty()
         && !version.equals(UnstructuredMaps.text(old, "metadata", "resourceVersion"))) {
       throw new ApiException(
@@ -141,7 +141,7 @@ final class MemoryWriteHandler {
   }
 
   private Map<String, Object> write(
-      MemoryRequestPath path, Map<String, Object> old, Map<String, Object> desired) {
+      FakeApiRequestPath path, Map<String, Object> old, Map<String, Object> desired) {
     Map<String, Object> object = new LinkedHashMap<>(desired);
     Map<String, Object> oldMeta = UnstructuredMaps.object(old.get("metadata"));
     for (String preservedField :
@@ -178,7 +178,7 @@ final class MemoryWriteHandler {
   /**
    * Returns whether an object is being deleted and no finalizer or grace period blocks its removal.
    */
-  private static boolean canBeRemoved(MemoryRequestPath path, Map<String, Object> object) {
+  private static boolean canBeRemoved(FakeApiRequestPath path, Map<String, Object> object) {
     if (UnstructuredMaps.at(object, "metadata", "deletionTimestamp") == null) {
       return false;
     }
@@ -194,7 +194,7 @@ final class MemoryWriteHandler {
     return !inGrace && !hasFinalizers && !hasNamespaceFinalizers;
   }
 
-  Map<String, Object> postSubresource(MemoryRequestPath path, Map<String, Object> body) {
+  Map<String, Object> postSubresource(FakeApiRequestPath path, Map<String, Object> body) {
     String name = Objects.requireNonNull(path.name());
     if (!"binding".equals(path.subresource())) {
       throw new ApiException(404, "NotFound", "unknown subresource " + path.subresource());
@@ -213,7 +213,7 @@ final class MemoryWriteHandler {
     return Map.of("kind", "Status", "status", "Success");
   }
 
-  Map<String, Object> delete(MemoryRequestPath path, String name, Map<String, Object> options) {
+  Map<String, Object> delete(FakeApiRequestPath path, String name, Map<String, Object> options) {
     Map<String, Object> object = require(path, name);
     String uid = UnstructuredMaps.text(options, "preconditions", "uid");
     if (!uid.isEmpty() && !uid.equals(UnstructuredMaps.text(object, "metadata", "uid"))) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A parsed API path: {@code /apis/GROUP/VERSION/namespaces/NS/PLURAL/NAME/SUB?query}. */
-record MemoryRequestPath(
+record FakeApiRequestPath(
     String group,
     String version,
     @Nullable String namespace,
@@ -18,7 +18,7 @@ record MemoryRequestPath(
     @Nullable String subresource,
     Map<String, String> query) {
 
-  static MemoryRequestPath parse(String path) {
+  static FakeApiRequestPath parse(String path) {
     int queryStart = path.indexOf('?');
     String plain = queryStart < 0 ? path : path.substring(0, queryStart);
     List<String> parts = new ArrayList<>();
@@ -40,7 +40,7 @@ record MemoryRequestPath(
     String plural = parts.get(at++);
     String name = at < parts.size() ? parts.get(at++) : null;
     String subresource = at < parts.size() ? parts.get(at) : null;
-    return new MemoryRequestPath(
+    return new FakeApiRequestPath(
         group, version, namespace, plural, name, subresource, query(path, queryStart));
   }
 

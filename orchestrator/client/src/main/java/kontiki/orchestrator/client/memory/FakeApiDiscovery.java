@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /** The discovery documents of {@link MemoryApi}, which list the kinds that controllers use. */
-final class MemoryDiscovery {
+final class FakeApiDiscovery {
   private static final List<String> VERBS =
       List.of("create", "delete", "deletecollection", "get", "list", "patch", "update", "watch");
 
-  private MemoryDiscovery() {}
+  private FakeApiDiscovery() {}
 
   static Map<String, Object> document(String path) {
     List<Object> groups = new ArrayList<>();

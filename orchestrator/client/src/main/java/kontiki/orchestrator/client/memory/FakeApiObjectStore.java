@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Stores objects with a single revision counter and a history for watches, like the real datastore.
  * Guarded by the lock of {@link MemoryApi}.
  */
-final class MemoryStore {
+final class FakeApiObjectStore {
   /**
    * The number of events kept for watches that start in the past. Older start revisions get 410.
    */
@@ -31,14 +31,14 @@ final class MemoryStore {
       @Nullable String namespace,
       @Nullable String labels,
       @Nullable String fields,
-      MemoryWatchStream out) {
+      FakeApiWatchStream out) {
 
     boolean selects(@Nullable Map<String, Object> object) {
       return object != null
           && (namespace == null
               || namespace.equals(UnstructuredMaps.text(object, "metadata", "namespace")))
-          && MemorySelectorMatcher.labels(labels, object)
-          && MemorySelectorMatcher.fields(fields, object);
+          && FakeApiSelectorMatcher.labels(labels, object)
+          && FakeApiSelectorMatcher.fields(fields, object);
     }
   }
 
@@ -66,14 +66,14 @@ final class MemoryStore {
     return objects(collection).get(key);
   }
 
-  List<Map<String, Object>> list(MemoryRequestPath path) {
+  List<Map<String, Object>> list(FakeApiRequestPath path) {
     Watcher selector =
         new Watcher(
             path.collection(),
             path.namespace(),
             path.query().get("labelSelector"),
             path.query().get("fieldSelector"),
-            new MemoryWatchStream());
+            new FakeApiWatchStream());
     return objects(path.collection()).values().stream().filter(selector::selects).toList();
   }
 
@@ -130,7 +130,7 @@ final class MemoryStore {
     }
   }
 
-  private static void send(MemoryWatchStream out, String type, Object object) {
+  private static void send(FakeApiWatchStream out, String type, Object object) {
     Map<String, Object> event = new LinkedHashMap<>();
     event.put("type", type);
     event.put("object", object);
@@ -147,9 +147,9 @@ final class MemoryStore {
     compacted = Math.max(compacted, upTo);
   }
 
-  MemoryWatchStream watch(MemoryRequestPath path) {
+  FakeApiWatchStream watch(FakeApiRequestPath path) {
     String from = path.query().getOrDefault("resourceVersion", "0");
-    MemoryWatchStream out = new MemoryWatchStream();
+    FakeApiWatchStream out = new FakeApiWatchStream();
     Watcher watcher =
         new Watcher(
             path.collection(),
@@ -185,7 +185,7 @@ final class MemoryStore {
     }
   }
 
-  List<MemoryWatchStream> watches() {
+  List<FakeApiWatchStream> watches() {
     return watchers.stream().map(Watcher::out).toList();
   }
 }

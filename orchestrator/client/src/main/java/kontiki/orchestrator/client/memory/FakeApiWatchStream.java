@@ -9,7 +9,7 @@ import java.util.Deque;
  * The response body of an in-memory watch. The server appends lines, and a single reader consumes
  * them.
  */
-final class MemoryWatchStream extends InputStream {
+final class FakeApiWatchStream extends InputStream {
   private final Deque<byte[]> lines = new ArrayDeque<>();
   private int position;
   private boolean finished;

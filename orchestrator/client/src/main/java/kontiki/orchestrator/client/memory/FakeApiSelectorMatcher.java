@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Evaluates label and field selectors in their string form, such as {@code a=b,c!=d,e in
  * (f,g),h,!i}.
  */
-final class MemorySelectorMatcher {
-  private MemorySelectorMatcher() {}
+final class FakeApiSelectorMatcher {
+  private FakeApiSelectorMatcher() {}
 
   static boolean labels(@Nullable String selector, Map<String, Object> object) {
     if (selector == null || selector.isEmpty()) {
