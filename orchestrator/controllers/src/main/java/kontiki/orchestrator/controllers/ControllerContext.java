@@ -19,11 +19,11 @@ import kontiki.orchestrator.client.WorkQueue;
  */
 public record ControllerContext(
     ApiClient client,
-    ClusterInformers cluster,
+    ControllerSharedInformers cluster,
     Function<String, Events> events,
     InstantSource clock,
     RandomGenerator random,
-    BatchParallelizer parallelizer) {
+    ControllerApiCallBatch parallelizer) {
 
   /**
    * Creates a work loop keyed by the objects of an informer. An object that cannot be decoded, or

@@ -19,7 +19,7 @@ import kontiki.orchestrator.client.LeaderElectionFlags;
 import kontiki.orchestrator.controllers.autoscaling.AutoscalerOptions;
 import kontiki.orchestrator.controllers.certificates.CsrSigningFlags;
 import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerAddressPool;
-import kontiki.orchestrator.controllers.nodeipam.PodCidrFlags;
+import kontiki.orchestrator.controllers.nodeipam.NodeIpamFlags;
 import kontiki.orchestrator.controllers.nodelifecycle.NodeEvictionOptions;
 import kontiki.orchestrator.controllers.serviceaccount.LegacyTokenSigner;
 import kontiki.orchestrator.controllers.serviceaccount.RootCaBundle;
@@ -68,7 +68,7 @@ public final class ControllersCommand implements Callable<Integer> {
       description = "Key that signs tokens in Secrets of type kubernetes.io/service-account-token.")
   private @Nullable Path serviceAccountKey;
 
-  @Mixin private PodCidrFlags podCidrs = new PodCidrFlags();
+  @Mixin private NodeIpamFlags podCidrs = new NodeIpamFlags();
 
   @Option(
       names = "--cluster-dns",
@@ -141,11 +141,11 @@ public final class ControllersCommand implements Callable<Integer> {
     ControllerContext context =
         new ControllerContext(
             client,
-            new ClusterInformers(new InformerSet(client, clock, random)),
+            new ControllerSharedInformers(new InformerSet(client, clock, random)),
             component -> new EventRecorder(client, component, null, clock),
             clock,
             random,
-            BatchParallelizer.bounded(MAX_CONCURRENT_POD_REQUESTS));
+            ControllerApiCallBatch.bounded(MAX_CONCURRENT_POD_REQUESTS));
     ControllerSet controllers = new ControllerSet(context, options);
     ElectedProcess process =
         new ElectedProcess(client, election.settings("kube-controller-manager"), controllers);

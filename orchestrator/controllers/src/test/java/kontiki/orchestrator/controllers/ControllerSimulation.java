@@ -96,7 +96,8 @@ final class ControllerSimulation {
   private ControllerProcess start() {
     List<Informer<?>> informers = new ArrayList<>();
     List<WorkLoop<?>> loops = new ArrayList<>();
-    ClusterInformers cluster = new ClusterInformers(new InformerSet(client, clock, random));
+    ControllerSharedInformers cluster =
+        new ControllerSharedInformers(new InformerSet(client, clock, random));
     ControllerContext context =
         new ControllerContext(
             client,
@@ -104,7 +105,7 @@ final class ControllerSimulation {
             component -> new RecordingEvents(),
             clock,
             random,
-            BatchParallelizer.SEQUENTIAL);
+            ControllerApiCallBatch.SEQUENTIAL);
     ControllerOptions options =
         new ControllerOptions(
             rootCertificates,

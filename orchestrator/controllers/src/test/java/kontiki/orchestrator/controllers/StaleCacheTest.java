@@ -33,11 +33,11 @@ class StaleCacheTest {
   private final Random random = new Random(1);
   private final MemoryApi api = new MemoryApi(clock, random);
   private final ApiClient client = new ApiClient(api);
-  private final ClusterInformers cluster =
-      new ClusterInformers(new InformerSet(client, clock, random));
+  private final ControllerSharedInformers cluster =
+      new ControllerSharedInformers(new InformerSet(client, clock, random));
   private final ControllerContext context =
       new ControllerContext(
-          client, cluster, _ -> new NoOpEvents(), clock, random, BatchParallelizer.SEQUENTIAL);
+          client, cluster, _ -> new NoOpEvents(), clock, random, ControllerApiCallBatch.SEQUENTIAL);
 
   private static ObjectMeta metadata(String name) {
     return new ObjectMetaBuilder()

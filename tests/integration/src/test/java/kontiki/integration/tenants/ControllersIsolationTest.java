@@ -12,10 +12,10 @@ import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.controllers.BatchParallelizer;
-import kontiki.orchestrator.controllers.ClusterInformers;
 import kontiki.orchestrator.controllers.Controller;
+import kontiki.orchestrator.controllers.ControllerApiCallBatch;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.ControllerSharedInformers;
 import kontiki.orchestrator.controllers.autoscaling.AutoscalerOptions;
 import kontiki.orchestrator.controllers.autoscaling.HorizontalPodAutoscalerController;
 import kontiki.orchestrator.controllers.cronjob.CronJobController;
@@ -124,8 +124,8 @@ class ControllersIsolationTest extends NamespaceIsolationProperty {
   Object plan(Snapshot objects) throws InterruptedException {
     FrozenApiTransport api = new FrozenApiTransport(objects.all());
     ApiClient client = new ApiClient(api);
-    ClusterInformers cluster =
-        new ClusterInformers(new InformerSet(client, () -> NOW, new Random(1)));
+    ControllerSharedInformers cluster =
+        new ControllerSharedInformers(new InformerSet(client, () -> NOW, new Random(1)));
     List<String> failures = new ArrayList<>();
     Events events =
         new Events() {
@@ -147,7 +147,7 @@ class ControllersIsolationTest extends NamespaceIsolationProperty {
                 _ -> events,
                 () -> NOW,
                 new Random(1),
-                BatchParallelizer.SEQUENTIAL));
+                ControllerApiCallBatch.SEQUENTIAL));
     cluster.informers().all().forEach(Informer::poll);
     for (Controller controller : controllers) {
       for (WorkLoop<?> loop : controller.loops()) {

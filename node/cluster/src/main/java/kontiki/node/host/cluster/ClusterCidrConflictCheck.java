@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.controllers.nodeipam.PodCidrFlags;
+import kontiki.orchestrator.controllers.nodeipam.NodeIpamFlags;
 
 /**
  * Checks that the pod and Service CIDRs are compatible with each other and with the host's
@@ -44,7 +44,7 @@ final class ClusterCidrConflictCheck {
         return problem;
       }
     }
-    return PodCidrFlags.problem(network.podCidr());
+    return NodeIpamFlags.problem(network.podCidr());
   }
 
   /** Validates a single CIDR. */

@@ -34,9 +34,9 @@ import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.orchestrator.client.volume.VolumeMatch;
-import kontiki.orchestrator.controllers.ClusterInformers;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.ControllerSharedInformers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +65,7 @@ public final class AttachDetachController extends Controller {
 
   public AttachDetachController(ControllerContext context) {
     super("attachdetach", context);
-    ClusterInformers cluster = context.cluster();
+    ControllerSharedInformers cluster = context.cluster();
     this.nodes = context.client().resource(Node.class);
     this.attachments = context.client().resource(VolumeAttachment.class);
     this.volumes = context.client().resource(PersistentVolume.class);
@@ -81,7 +81,7 @@ public final class AttachDetachController extends Controller {
     registerHandlers(cluster);
   }
 
-  private void registerHandlers(ClusterInformers cluster) {
+  private void registerHandlers(ControllerSharedInformers cluster) {
     cluster.volumes.handler(
         ResourceHandler.each(volume -> {
           if (volume.getSpec().getCsi() != null) {
@@ -116,7 +116,8 @@ public final class AttachDetachController extends Controller {
   }
 
   private @Nullable Duration reconcile(String name) {
-    List<VolumeAttachment> existing = attachmentStore.byIndex(ClusterInformers.VOLUME, name);
+    List<VolumeAttachment> existing =
+        attachmentStore.byIndex(ControllerSharedInformers.VOLUME, name);
     Optional<PersistentVolume> volume =
         volumeStore
             .get(name)

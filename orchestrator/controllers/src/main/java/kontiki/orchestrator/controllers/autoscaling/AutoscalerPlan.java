@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import kontiki.orchestrator.controllers.autoscaling.ScalingBehavior.Cause;
+import kontiki.orchestrator.controllers.autoscaling.HpaLimitedReplicaCount.Cause;
 
 /** The next action for an HPA. */
 sealed interface AutoscalerPlan {

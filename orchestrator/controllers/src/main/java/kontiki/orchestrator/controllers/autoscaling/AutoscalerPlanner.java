@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import kontiki.orchestrator.controllers.autoscaling.AutoscalerPlan.Outcome;
-import kontiki.orchestrator.controllers.autoscaling.ScalingBehavior.Cause;
+import kontiki.orchestrator.controllers.autoscaling.HpaLimitedReplicaCount.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,11 +119,11 @@ final class AutoscalerPlanner {
       Instant now) {
     HorizontalPodAutoscalerSpec spec = autoscaler.getSpec();
     int desired = Objects.requireNonNull(recommendation.desired());
-    ScalingBehavior.ReplicaRequest request =
-        new ScalingBehavior.ReplicaRequest(
+    HpaLimitedReplicaCount.ReplicaRequest request =
+        new HpaLimitedReplicaCount.ReplicaRequest(
             current, minReplicas(spec), spec.getMaxReplicas(), desired);
-    ScalingBehavior scaling =
-        ScalingBehavior.of(request, spec.getBehavior(), history, options.stabilization, now);
+    HpaLimitedReplicaCount scaling =
+        HpaLimitedReplicaCount.of(request, spec.getBehavior(), history, options.stabilization, now);
     draft.setCondition(AutoscalerStatusDraft.ABLE_TO_SCALE, true, scaling.ableToScale());
     draft.setCondition(AutoscalerStatusDraft.SCALING_LIMITED, scaling.isLimited(), scaling.limit());
     if (scaling.replicas() == current) {

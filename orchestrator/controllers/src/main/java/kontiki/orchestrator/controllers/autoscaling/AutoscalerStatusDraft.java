@@ -48,7 +48,7 @@ final class AutoscalerStatusDraft {
   }
 
   /** Sets a condition. Its transition time changes only if its status does. */
-  void setCondition(String type, boolean value, ScalingBehavior.Cause cause) {
+  void setCondition(String type, boolean value, HpaLimitedReplicaCount.Cause cause) {
     String status = value ? "True" : "False";
     int at = 0;
     while (at < conditions.size() && !conditions.get(at).getType().equals(type)) {

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.api.selector.LabelSelector;
-import kontiki.orchestrator.controllers.autoscaling.ScalingBehavior.Cause;
+import kontiki.orchestrator.controllers.autoscaling.HpaLimitedReplicaCount.Cause;
 
 /**
  * A snapshot of the workload that an HPA scales.

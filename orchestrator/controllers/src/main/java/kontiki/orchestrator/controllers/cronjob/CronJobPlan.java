@@ -43,7 +43,7 @@ record CronJobPlan(
    */
   static CronJobPlan decide(CronJob cronJob, List<Job> jobs, Instant now) {
     CronJobStatusUpdate running = CronJobStatusUpdate.of(cronJob, jobs);
-    ScheduleDecision next = ScheduleDecision.decide(cronJob, running.status(), now);
+    CronJobStartDecision next = CronJobStartDecision.decide(cronJob, running.status(), now);
     List<String> active =
         running.status().getActive().stream().map(ObjectReference::getUid).toList();
     boolean replaces =

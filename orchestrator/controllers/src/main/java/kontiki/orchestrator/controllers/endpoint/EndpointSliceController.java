@@ -52,7 +52,7 @@ public final class EndpointSliceController extends Controller {
     @Override
     public void updated(Node old, Node node) {
       if (!ZoneCpuDistribution.zone(old).equals(ZoneCpuDistribution.zone(node))) {
-        enqueue(ServiceBackend::hasSelector);
+        enqueue(EndpointPod::hasSelector);
       } else if (!ZoneCpuDistribution.weight(old).equals(ZoneCpuDistribution.weight(node))) {
         enqueue(TopologyHints::isEnabled);
       }
@@ -77,16 +77,16 @@ public final class EndpointSliceController extends Controller {
     }
     Service service = found.get();
     boolean skip = !slices.isUpToDate(key) || service.getMetadata().getDeletionTimestamp() != null;
-    if (!ServiceBackend.hasSelector(service) || skip) {
+    if (!EndpointPod.hasSelector(service) || skip) {
       return null;
     }
     List<Pod> candidates = pods.inNamespace(Store.namespaceOf(key));
-    if (ServiceBackend.isOverLimit(service, candidates)) {
+    if (EndpointPod.isOverLimit(service, candidates)) {
       events.warning(
           service,
           "TooManyPorts",
           "Some pods get no traffic: the EndpointSlices would have more than "
-              + ServiceBackend.MAX_SLICE_ENTRIES
+              + EndpointPod.MAX_SLICE_ENTRIES
               + " ports and labels in total. Use fewer ports or labels.");
     }
     slices.apply(

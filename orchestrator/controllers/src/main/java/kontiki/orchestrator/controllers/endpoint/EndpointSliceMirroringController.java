@@ -48,7 +48,7 @@ public final class EndpointSliceMirroringController extends Controller {
 
   private @Nullable Duration reconcile(String key) {
     boolean selectorless =
-        services.get(key).filter(service -> !ServiceBackend.hasSelector(service)).isPresent();
+        services.get(key).filter(service -> !EndpointPod.hasSelector(service)).isPresent();
     if (endpoints.unreadable(key).isPresent()) {
       return null;
     }

@@ -49,14 +49,14 @@ record EndpointSlicePlan(
     List<EndpointSlice> create = new ArrayList<>();
     List<EndpointSlice> update = new ArrayList<>();
     List<EndpointSlice> delete = new ArrayList<>(existing);
-    for (String family : ServiceBackend.families(service)) {
+    for (String family : EndpointPod.families(service)) {
       Map<List<EndpointPort>, Map<String, Endpoint>> groups = new LinkedHashMap<>();
-      List<ServiceBackend> backends = ServiceBackend.of(service, pods, family);
+      List<EndpointPod> backends = EndpointPod.of(service, pods, family);
       List<Endpoint> plain = backends.stream().map(one -> endpoint(service, one, nodes)).toList();
       Iterator<Endpoint> hinted = TopologyHints.apply(service, plain, shares).iterator();
-      IdentityHashMap<List<ServiceBackend.Port>, Map<String, Endpoint>> byPorts =
+      IdentityHashMap<List<EndpointPod.Port>, Map<String, Endpoint>> byPorts =
           new IdentityHashMap<>();
-      for (ServiceBackend backend : backends) {
+      for (EndpointPod backend : backends) {
         byPorts
             .computeIfAbsent(
                 backend.ports(),
@@ -156,7 +156,7 @@ record EndpointSlicePlan(
     Map<String, String> labels = new LinkedHashMap<>(LabelSelectors.labels(service));
     labels.put(SERVICE_NAME, service.getMetadata().getName());
     labels.put(MANAGED_BY, CONTROLLER);
-    if (ServiceBackend.isHeadless(service)) {
+    if (EndpointPod.isHeadless(service)) {
       labels.put(HEADLESS, "");
     } else {
       labels.remove(HEADLESS);
@@ -164,13 +164,13 @@ record EndpointSlicePlan(
     return labels;
   }
 
-  private static String uid(ServiceBackend backend) {
+  private static String uid(EndpointPod backend) {
     return backend.pod().getMetadata().getUid();
   }
 
-  private static List<EndpointPort> ports(ServiceBackend backend) {
+  private static List<EndpointPort> ports(EndpointPod backend) {
     Set<EndpointPort> out = new LinkedHashSet<>();
-    for (ServiceBackend.Port port : backend.ports()) {
+    for (EndpointPod.Port port : backend.ports()) {
       out.add(
           new EndpointPortBuilder()
               .withName(port.name())
@@ -183,7 +183,7 @@ record EndpointSlicePlan(
   }
 
   private static Endpoint endpoint(
-      Service service, ServiceBackend backend, Function<String, Optional<Node>> nodes) {
+      Service service, EndpointPod backend, Function<String, Optional<Node>> nodes) {
     Pod pod = backend.pod();
     String nodeName = Pods.nodeName(pod);
     String zone =

@@ -50,8 +50,7 @@ public final class EndpointsController extends Controller {
       return null;
     }
     Service service = found.get();
-    if (!ServiceBackend.hasSelector(service)
-        || service.getMetadata().getDeletionTimestamp() != null) {
+    if (!EndpointPod.hasSelector(service) || service.getMetadata().getDeletionTimestamp() != null) {
       return null;
     }
     List<EndpointSubset> subsets =

@@ -25,7 +25,7 @@ final class EndpointsPlan {
   static Map<String, String> labels(Service service) {
     Map<String, String> labels = new LinkedHashMap<>(LabelSelectors.labels(service));
     labels.put("endpoints.kubernetes.io/managed-by", "endpoint-controller");
-    if (ServiceBackend.isHeadless(service)) {
+    if (EndpointPod.isHeadless(service)) {
       labels.put(EndpointSlicePlan.HEADLESS, "");
     } else {
       labels.remove(EndpointSlicePlan.HEADLESS);
@@ -36,10 +36,10 @@ final class EndpointsPlan {
   /** Returns the addresses, grouped by their pods' ports. */
   static List<EndpointSubset> subsets(Service service, List<Pod> pods) {
     boolean publishAll = Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
-    Map<List<ServiceBackend.Port>, EndpointSubsetBuilder> groups = new LinkedHashMap<>();
+    Map<List<EndpointPod.Port>, EndpointSubsetBuilder> groups = new LinkedHashMap<>();
     int count = 0;
-    for (ServiceBackend backend :
-        ServiceBackend.of(service, pods, ServiceBackend.families(service).get(0))) {
+    for (EndpointPod backend :
+        EndpointPod.of(service, pods, EndpointPod.families(service).get(0))) {
       boolean included = publishAll || !backend.terminating();
       if (!included || backend.ports().isEmpty() || count == MAX_ADDRESSES) {
         continue;
@@ -57,9 +57,9 @@ final class EndpointsPlan {
     return groups.values().stream().map(EndpointSubsetBuilder::build).toList();
   }
 
-  private static List<EndpointPort> ports(List<ServiceBackend.Port> ports) {
+  private static List<EndpointPort> ports(List<EndpointPod.Port> ports) {
     List<EndpointPort> out = new ArrayList<>();
-    for (ServiceBackend.Port port : ports) {
+    for (EndpointPod.Port port : ports) {
       out.add(
           new EndpointPortBuilder()
               .withName(port.name().isEmpty() ? null : port.name())
@@ -71,7 +71,7 @@ final class EndpointsPlan {
     return out;
   }
 
-  private static EndpointAddress address(Service service, ServiceBackend backend) {
+  private static EndpointAddress address(Service service, EndpointPod backend) {
     Pod pod = backend.pod();
     boolean hasHostname =
         pod.getSpec().getHostname() != null

@@ -9,7 +9,7 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkQueue;
-import kontiki.orchestrator.controllers.ClusterInformers;
+import kontiki.orchestrator.controllers.ControllerSharedInformers;
 
 /**
  * Enqueues a Service when it, or a pod that it selects, changes in a way that may affect its
@@ -19,7 +19,7 @@ final class ServiceEnqueuer {
   private final Store<Service> services;
   private final WorkQueue<String> queue;
 
-  ServiceEnqueuer(ClusterInformers cluster, WorkQueue<String> queue) {
+  ServiceEnqueuer(ControllerSharedInformers cluster, WorkQueue<String> queue) {
     this.services = cluster.services.store();
     this.queue = queue;
     cluster.services.handler(ResourceHandler.each(service -> queue.add(Store.key(service))));
@@ -65,7 +65,7 @@ final class ServiceEnqueuer {
     private void enqueue(Pod pod) {
       Map<String, String> labels = LabelSelectors.labels(pod);
       for (Service service : services.inNamespace(pod.getMetadata().getNamespace())) {
-        if (ServiceBackend.hasSelector(service)
+        if (EndpointPod.hasSelector(service)
             && LabelSelectors.matches(service.getSpec().getSelector(), labels)) {
           queue.add(Store.key(service));
         }

@@ -22,9 +22,9 @@ import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerExpectations;
 import kontiki.orchestrator.controllers.WrittenVersionTracker;
+import kontiki.orchestrator.controllers.pod.ControllerPodEventMessages;
 import kontiki.orchestrator.controllers.pod.OwnedPodHandler;
 import kontiki.orchestrator.controllers.pod.PodControl;
-import kontiki.orchestrator.controllers.pod.PodEventMessages;
 import kontiki.orchestrator.controllers.pod.PodOwnership;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +67,7 @@ public final class JobController extends Controller {
             expectations,
             context.parallelizer(),
             List.of(JobPods.FINALIZER),
-            PodEventMessages.standard());
+            ControllerPodEventMessages.standard());
     WorkQueue<String> queue = new WorkQueue<>(clock);
     this.loop = context.loop(name(), context.cluster().jobs, queue, this::reconcile);
     this.orphans = new OrphanedJobPodCleaner(context, podControl);

@@ -168,19 +168,19 @@ public final class NodeDiskProvisioner extends Controller {
       return null;
     }
     Optional<Node> selectedNode = node.isEmpty() ? Optional.empty() : nodes.find(node);
-    switch (new NodeDiskPlanner(claimStore::get, volumeStore::get)
+    switch (new LocalPvProvisioningPlanner(claimStore::get, volumeStore::get)
         .decide(claim, storageClass.get(), selectedNode)) {
-      case NodeDiskPlanner.Provision(PersistentVolume volume) -> {
+      case LocalPvProvisioningPlanner.Provision(PersistentVolume volume) -> {
         createIfAbsent(() -> volumes.create(volume));
         if (NodeDiskStep.source(volume).isEmpty()) {
           recordSuccess(claim, volume);
         }
       }
-      case NodeDiskPlanner.Reject(String message) -> {
+      case LocalPvProvisioningPlanner.Reject(String message) -> {
         events.warning(claim, PROVISIONING_FAILED, message);
         return RESYNC_PERIOD;
       }
-      case NodeDiskPlanner.Reschedule(String message) -> {
+      case LocalPvProvisioningPlanner.Reschedule(String message) -> {
         events.warning(claim, PROVISIONING_FAILED, message + "; rescheduling the pod");
         var unselected =
             new PersistentVolumeClaimBuilder(claim)

@@ -22,9 +22,9 @@ import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.controllers.BatchParallelizer;
+import kontiki.orchestrator.controllers.ControllerApiCallBatch;
 import kontiki.orchestrator.controllers.ControllerExpectations;
-import kontiki.orchestrator.controllers.pod.PodEventMessages.Action;
+import kontiki.orchestrator.controllers.pod.ControllerPodEventMessages.Action;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,16 +42,17 @@ public final class PodControl {
   private final Events events;
   private final ControllerExpectations expectations;
   private final List<String> finalizers;
-  private final PodEventMessages messages;
-  private final BatchParallelizer parallelizer;
+  private final ControllerPodEventMessages messages;
+  private final ControllerApiCallBatch parallelizer;
   private final Map<String, Set<String>> unconfirmedCreations = new ConcurrentHashMap<>();
 
   public PodControl(
       Resource<Pod> pods,
       Events events,
       ControllerExpectations expectations,
-      BatchParallelizer parallelizer) {
-    this(pods, events, expectations, parallelizer, List.of(), PodEventMessages.standard());
+      ControllerApiCallBatch parallelizer) {
+    this(
+        pods, events, expectations, parallelizer, List.of(), ControllerPodEventMessages.standard());
   }
 
   /**
@@ -61,9 +62,9 @@ public final class PodControl {
       Resource<Pod> pods,
       Events events,
       ControllerExpectations expectations,
-      BatchParallelizer parallelizer,
+      ControllerApiCallBatch parallelizer,
       List<String> finalizers,
-      PodEventMessages messages) {
+      ControllerPodEventMessages messages) {
     this.pods = pods;
     this.events = events;
     this.expectations = expectations;

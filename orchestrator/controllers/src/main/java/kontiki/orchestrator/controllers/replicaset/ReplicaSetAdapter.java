@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.controllers.ClusterInformers;
+import kontiki.orchestrator.controllers.ControllerSharedInformers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 record ReplicaSetAdapter<T extends HasMetadata>(
     Class<T> type,
     String component,
-    Function<ClusterInformers, Informer<T>> informer,
+    Function<ControllerSharedInformers, Informer<T>> informer,
     Function<T, ReplicaSet> asReplicaSet,
     BiFunction<T, ReplicaSetStatus, T> withStatus) {
   static final ReplicaSetAdapter<ReplicaSet> REPLICA_SETS =

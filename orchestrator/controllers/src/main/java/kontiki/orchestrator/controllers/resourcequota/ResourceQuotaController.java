@@ -51,7 +51,7 @@ public final class ResourceQuotaController extends Controller {
 
   private final Resource<ResourceQuota> quotas;
   private final Store<ResourceQuota> store;
-  private final NamespaceObjectLister lister;
+  private final QuotaObjectLister lister;
   private final Map<String, Map<String, PendingDecrease>> pendingDecreases =
       new ConcurrentHashMap<>();
   private final WorkQueue<String> queue;
@@ -60,7 +60,7 @@ public final class ResourceQuotaController extends Controller {
     super("resourcequota", context);
     this.quotas = context.client().resource(ResourceQuota.class);
     this.store = context.cluster().resourceQuotas.store();
-    this.lister = new NamespaceObjectLister(context.client());
+    this.lister = new QuotaObjectLister(context.client());
     this.queue = new WorkQueue<>(clock);
     addLoop(new WorkLoop<>(name(), queue, this::reconcile));
     context.cluster().resourceQuotas.handler(new QuotaHandler());

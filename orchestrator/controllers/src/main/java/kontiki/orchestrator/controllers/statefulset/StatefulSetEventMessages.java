@@ -1,10 +1,10 @@
 package kontiki.orchestrator.controllers.statefulset;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import kontiki.orchestrator.controllers.pod.PodEventMessages;
+import kontiki.orchestrator.controllers.pod.ControllerPodEventMessages;
 
 /** Formats the pod events of a StatefulSet. */
-final class StatefulSetEventMessages implements PodEventMessages {
+final class StatefulSetEventMessages implements ControllerPodEventMessages {
   @Override
   public String succeeded(Action action, HasMetadata owner, String pod) {
     return describe(action, owner, pod) + " successful";

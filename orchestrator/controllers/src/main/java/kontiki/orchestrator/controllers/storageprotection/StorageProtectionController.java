@@ -17,9 +17,9 @@ import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Claims;
-import kontiki.orchestrator.controllers.ClusterInformers;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.ControllerSharedInformers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +97,7 @@ public final class StorageProtectionController<T extends HasMetadata> extends Co
    * to them.
    */
   public static Controller ofAttributesClasses(ControllerContext context) {
-    ClusterInformers cluster = context.cluster();
+    ControllerSharedInformers cluster = context.cluster();
     StorageProtectionController<VolumeAttributesClass> protection =
         new StorageProtectionController<>(
             "vac-protection",

@@ -13,9 +13,9 @@ import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
-import kontiki.orchestrator.controllers.BatchParallelizer;
-import kontiki.orchestrator.controllers.ClusterInformers;
+import kontiki.orchestrator.controllers.ControllerApiCallBatch;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.ControllerSharedInformers;
 import kontiki.orchestrator.controllers.NoOpEvents;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,10 +28,16 @@ class EndpointSliceReconcilerTest {
     Random random = new Random(1);
     MemoryApi api = new MemoryApi(clock, random);
     ApiClient client = new ApiClient(api);
-    ClusterInformers cluster = new ClusterInformers(new InformerSet(client, clock, random));
+    ControllerSharedInformers cluster =
+        new ControllerSharedInformers(new InformerSet(client, clock, random));
     ControllerContext context =
         new ControllerContext(
-            client, cluster, _ -> new NoOpEvents(), clock, random, BatchParallelizer.SEQUENTIAL);
+            client,
+            cluster,
+            _ -> new NoOpEvents(),
+            clock,
+            random,
+            ControllerApiCallBatch.SEQUENTIAL);
     EndpointSliceReconciler reconciler =
         new EndpointSliceReconciler(context, EndpointSlicePlan.CONTROLLER, new WorkQueue<>(clock));
     EndpointSlicePlan plan =

@@ -62,7 +62,7 @@ class EndpointSliceSizeLimitTest {
 
   @Test
   void podsWithSamePortsSharePortList() {
-    List<ServiceBackend> backends = ServiceBackend.of(service(10_000), pods(200, _ -> 80), "IPv4");
+    List<EndpointPod> backends = EndpointPod.of(service(10_000), pods(200, _ -> 80), "IPv4");
     assertThat(backends).hasSize(200);
     assertThat(backends.getLast().ports() == backends.getFirst().ports()).isTrue();
   }
@@ -70,8 +70,8 @@ class EndpointSliceSizeLimitTest {
   @Test
   void limitsPodsThatEachNeedOwnSlice() {
     List<Pod> pods = pods(200, i -> 1000 + i);
-    assertThat(ServiceBackend.of(service(10_000), pods, "IPv4")).hasSize(10);
-    assertThat(ServiceBackend.isOverLimit(service(10_000), pods)).isTrue();
-    assertThat(ServiceBackend.isOverLimit(service(10), pods)).isFalse();
+    assertThat(EndpointPod.of(service(10_000), pods, "IPv4")).hasSize(10);
+    assertThat(EndpointPod.isOverLimit(service(10_000), pods)).isTrue();
+    assertThat(EndpointPod.isOverLimit(service(10), pods)).isFalse();
   }
 }

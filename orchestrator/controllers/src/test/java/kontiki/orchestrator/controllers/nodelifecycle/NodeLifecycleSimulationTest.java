@@ -29,9 +29,9 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
-import kontiki.orchestrator.controllers.BatchParallelizer;
-import kontiki.orchestrator.controllers.ClusterInformers;
+import kontiki.orchestrator.controllers.ControllerApiCallBatch;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.ControllerSharedInformers;
 import kontiki.orchestrator.controllers.ControllersCommand;
 import kontiki.orchestrator.controllers.NoOpEvents;
 import kontiki.orchestrator.controllers.podgc.PodGcController;
@@ -65,7 +65,8 @@ class NodeLifecycleSimulationTest {
     long seed = number + Long.getLong("simulation.shift", 0);
     System.out.println("simulation seed=" + seed);
     random.setSeed(seed);
-    ClusterInformers cluster = new ClusterInformers(new InformerSet(client, clock, random));
+    ControllerSharedInformers cluster =
+        new ControllerSharedInformers(new InformerSet(client, clock, random));
     ControllerContext context =
         new ControllerContext(
             client,
@@ -73,7 +74,7 @@ class NodeLifecycleSimulationTest {
             component -> new NoOpEvents(),
             clock,
             random,
-            BatchParallelizer.SEQUENTIAL);
+            ControllerApiCallBatch.SEQUENTIAL);
     Duration grace =
         new CommandLine(new ControllersCommand())
             .getCommandSpec()

@@ -13,7 +13,7 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
-import kontiki.orchestrator.controllers.BatchParallelizer;
+import kontiki.orchestrator.controllers.ControllerApiCallBatch;
 import kontiki.orchestrator.controllers.ControllerExpectations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,7 +50,7 @@ class PodControlTest {
             new ApiClient(api).resource(Pod.class),
             NO_EVENTS,
             expectations,
-            BatchParallelizer.SEQUENTIAL);
+            ControllerApiCallBatch.SEQUENTIAL);
     Pod owner = pod("owner");
     expectations.expect("default/owner", 1, List.of());
     api.faults((method, path) -> method.equals("POST") ? fault : MemoryApi.Fault.NONE);
@@ -71,7 +71,7 @@ class PodControlTest {
             new ControllerExpectations(clock),
             tasks -> {
               batches.add(tasks.size());
-              BatchParallelizer.SEQUENTIAL.run(tasks);
+              ControllerApiCallBatch.SEQUENTIAL.run(tasks);
             });
     List<Pod> pods = IntStream.range(0, 9).mapToObj(number -> pod("pod-" + number)).toList();
     assertThat(control.create(pod("owner"), pods)).isEmpty();

@@ -21,7 +21,7 @@ import kontiki.orchestrator.controllers.cronjob.CronJobPlan.PendingEvent;
  *
  * @param requeueAfter the time until the next scheduled run
  */
-record ScheduleDecision(
+record CronJobStartDecision(
     Optional<Job> start, List<PendingEvent> events, Optional<Duration> requeueAfter) {
   private static final int MAX_MISSED_SCHEDULES = 100;
 
@@ -31,13 +31,13 @@ record ScheduleDecision(
           .withZone(ZoneOffset.UTC);
 
   /** Computes the decision. The status must be up to date. */
-  static ScheduleDecision decide(CronJob cronJob, CronJobStatus status, Instant now) {
+  static CronJobStartDecision decide(CronJob cronJob, CronJobStatus status, Instant now) {
     CronJobSpec spec = cronJob.getSpec();
     boolean deleting = cronJob.getMetadata().getDeletionTimestamp() != null;
     Optional<PendingEvent> problem = ZonedCronSchedule.validate(spec);
     if (deleting || problem.isPresent() || Boolean.TRUE.equals(spec.getSuspend())) {
       List<PendingEvent> events = deleting ? List.of() : problem.stream().toList();
-      return new ScheduleDecision(Optional.empty(), events, Optional.empty());
+      return new CronJobStartDecision(Optional.empty(), events, Optional.empty());
     }
     ZonedCronSchedule schedule = ZonedCronSchedule.of(spec);
     Instant last =
@@ -68,7 +68,7 @@ record ScheduleDecision(
               "InvalidSchedule",
               "invalid schedule: \"" + spec.getSchedule() + "\" : it matches no date"));
     }
-    return new ScheduleDecision(
+    return new CronJobStartDecision(
         due.map(time -> ScheduledJobs.build(cronJob, time, schedule.zone())),
         events,
         next.map(time -> Duration.between(now, time)));

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param ready whether the pod accepts new connections
  * @param serving whether the pod is ready, even if it is terminating
  */
-record ServiceBackend(
+record EndpointPod(
     Pod pod,
     String address,
     List<Port> ports,
@@ -47,8 +47,8 @@ record ServiceBackend(
    * name. Pods with the same ports share one port list. Pods beyond {@link #MAX_SLICE_ENTRIES} are
    * omitted.
    */
-  static List<ServiceBackend> of(Service service, List<Pod> pods, String family) {
-    List<ServiceBackend> out = new ArrayList<>();
+  static List<EndpointPod> of(Service service, List<Pod> pods, String family) {
+    List<EndpointPod> out = new ArrayList<>();
     boolean publishAll = Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
     Set<String> targets = namedTargets(service);
     Map<Map<String, Integer>, List<Port>> groups = new HashMap<>();
@@ -64,7 +64,7 @@ record ServiceBackend(
       boolean serving = Pods.isReady(pod);
       boolean terminating = Pods.isTerminating(pod);
       out.add(
-          new ServiceBackend(
+          new EndpointPod(
               pod,
               address(pod, family).orElseThrow(),
               groups.computeIfAbsent(numbers, _ -> ports(service, numbers)),

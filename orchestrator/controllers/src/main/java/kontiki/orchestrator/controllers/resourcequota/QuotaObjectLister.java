@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * Lists the objects in a namespace from the API server. A stale cache could release quota too
  * early. Thread-safe.
  */
-final class NamespaceObjectLister {
+final class QuotaObjectLister {
   private static final int PAGE_SIZE = 500;
 
   private final ApiClient client;
   private volatile Map<String, ResourceRef> kinds = Map.of();
 
-  NamespaceObjectLister(ApiClient client) {
+  QuotaObjectLister(ApiClient client) {
     this.client = client;
   }
 

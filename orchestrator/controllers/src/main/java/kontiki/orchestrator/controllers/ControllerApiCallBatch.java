@@ -11,18 +11,18 @@ import java.util.function.Consumer;
 
 /** Runs a batch of blocking API calls, one per object, sequentially or in parallel. */
 @FunctionalInterface
-public interface BatchParallelizer {
+public interface ControllerApiCallBatch {
   /** Runs the tasks and returns when all have finished. */
   void run(List<Runnable> tasks);
 
   /** Runs the tasks one at a time, in order. */
-  BatchParallelizer SEQUENTIAL = tasks -> tasks.forEach(Runnable::run);
+  ControllerApiCallBatch SEQUENTIAL = tasks -> tasks.forEach(Runnable::run);
 
   /**
    * Returns a parallelizer that runs up to {@code maxConcurrency} tasks at a time, across all
    * callers.
    */
-  static BatchParallelizer bounded(int maxConcurrency) {
+  static ControllerApiCallBatch bounded(int maxConcurrency) {
     Semaphore permits = new Semaphore(maxConcurrency);
     return tasks -> {
       if (tasks.size() < 2) {

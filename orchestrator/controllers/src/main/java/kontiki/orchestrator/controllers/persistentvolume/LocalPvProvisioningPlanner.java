@@ -23,7 +23,7 @@ import kontiki.orchestrator.client.volume.VolumeMatch;
  * @param claims looks up a PVC by key
  * @param volumes looks up a PV by name
  */
-record NodeDiskPlanner(
+record LocalPvProvisioningPlanner(
     Function<String, Optional<PersistentVolumeClaim>> claims,
     Function<String, Optional<PersistentVolume>> volumes) {
   private static final String HOSTNAME = "kubernetes.io/hostname";

@@ -15,17 +15,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests stabilization and rate limits for an HPA with 2 to 20 replicas. */
-class ScalingBehaviorTest {
+class HpaLimitedReplicaCountTest {
   private static final Instant NOW = PodMetricsFixture.NOW;
   private static final Duration STABILIZATION = Duration.ofMinutes(5);
 
-  private static ScalingBehavior scale(
+  private static HpaLimitedReplicaCount scale(
       int current,
       int wanted,
       @Nullable HorizontalPodAutoscalerBehavior behavior,
       ScalingHistory history) {
-    return ScalingBehavior.of(
-        new ScalingBehavior.ReplicaRequest(current, 2, 20, wanted),
+    return HpaLimitedReplicaCount.of(
+        new HpaLimitedReplicaCount.ReplicaRequest(current, 2, 20, wanted),
         behavior,
         history,
         STABILIZATION,
@@ -53,7 +53,7 @@ class ScalingBehaviorTest {
   })
   void appliesDefaultLimitsWithoutBehavior(
       int current, int wanted, int earlier, int ago, int replicas, String able, String limit) {
-    ScalingBehavior pace = scale(current, wanted, null, historyWith(earlier, ago));
+    HpaLimitedReplicaCount pace = scale(current, wanted, null, historyWith(earlier, ago));
     assertThat(pace.replicas()).isEqualTo(replicas);
     assertThat(pace.ableToScale().reason()).isEqualTo(able);
     assertThat(pace.limit().reason()).isEqualTo(limit);
@@ -97,7 +97,7 @@ class ScalingBehaviorTest {
             ? ScalingHistory.NONE
             : ScalingHistory.NONE.withScaleEvent(
                 current - change, current, NOW.minusSeconds(ago), Duration.ofMinutes(1));
-    ScalingBehavior pace = scale(current, wanted, behavior(select, 0, 0), history);
+    HpaLimitedReplicaCount pace = scale(current, wanted, behavior(select, 0, 0), history);
     assertThat(pace.replicas()).isEqualTo(replicas);
     assertThat(pace.limit().reason()).isEqualTo(limit);
   }
@@ -112,7 +112,7 @@ class ScalingBehaviorTest {
   })
   void earlierRecommendationsStabilizeScaling(
       int current, int wanted, int earlier, int ago, int replicas, String able) {
-    ScalingBehavior pace =
+    HpaLimitedReplicaCount pace =
         scale(current, wanted, behavior("Max", 60, 120), historyWith(earlier, ago));
     assertThat(pace.replicas()).isEqualTo(replicas);
     assertThat(pace.ableToScale().reason()).isEqualTo(able);

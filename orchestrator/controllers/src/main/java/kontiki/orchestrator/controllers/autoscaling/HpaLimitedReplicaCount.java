@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param limit the reason and message of the ScalingLimited condition
  * @param history the history including this recommendation
  */
-record ScalingBehavior(
+record HpaLimitedReplicaCount(
     int stabilized, int replicas, Cause ableToScale, Cause limit, ScalingHistory history) {
   /**
    * Without {@code spec.behavior}, one step scales up to at most double the replicas, or to four.
@@ -62,7 +62,7 @@ record ScalingBehavior(
     return replicas != stabilized;
   }
 
-  static ScalingBehavior of(
+  static HpaLimitedReplicaCount of(
       ReplicaRequest request,
       @Nullable HorizontalPodAutoscalerBehavior behavior,
       ScalingHistory history,
@@ -78,7 +78,7 @@ record ScalingBehavior(
             now);
   }
 
-  private static ScalingBehavior withDefaults(
+  private static HpaLimitedReplicaCount withDefaults(
       ReplicaRequest request, ScalingHistory history, Duration stabilization, Instant now) {
     ScalingHistory updatedHistory =
         history.withRecommendation(request.desired(), now, stabilization);
@@ -100,10 +100,10 @@ record ScalingBehavior(
       limit = request.max() > scaleUpLimit ? SCALE_UP_LIMIT : TOO_MANY;
     }
     Cause ableToScale = stabilized == request.desired() ? READY : SCALE_DOWN_STABILIZED;
-    return new ScalingBehavior(stabilized, replicas, ableToScale, limit, updatedHistory);
+    return new HpaLimitedReplicaCount(stabilized, replicas, ableToScale, limit, updatedHistory);
   }
 
-  private static ScalingBehavior withRules(
+  private static HpaLimitedReplicaCount withRules(
       ReplicaRequest request,
       ScalingRules up,
       ScalingRules down,
@@ -133,7 +133,7 @@ record ScalingBehavior(
         limit = request.min() < rateLimit ? SCALE_DOWN_LIMIT : TOO_FEW;
       }
     }
-    return new ScalingBehavior(
+    return new HpaLimitedReplicaCount(
         stabilized,
         replicas,
         stabilized == desired ? READY : stabilizedCause,

@@ -39,7 +39,7 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
 
 /** The shared informers used by all controllers in a process, one per kind. */
-public final class ClusterInformers {
+public final class ControllerSharedInformers {
   /** Index of VolumeAttachments by PV name. */
   public static final String VOLUME = "volume";
 
@@ -77,7 +77,7 @@ public final class ClusterInformers {
   public final Informer<IPAddress> ipAddresses;
   private final InformerSet all;
 
-  public ClusterInformers(InformerSet all) {
+  public ControllerSharedInformers(InformerSet all) {
     this.all = all;
     nodes = all.add(Node.class);
     pods =
@@ -111,7 +111,7 @@ public final class ClusterInformers {
     volumeAttachments =
         all.add(VolumeAttachment.class)
             .index(Indexes.NODE, attachment -> List.of(attachment.getSpec().getNodeName()))
-            .index(VOLUME, ClusterInformers::volume);
+            .index(VOLUME, ControllerSharedInformers::volume);
     csiDrivers = all.add(CSIDriver.class);
     volumeAttributesClasses = all.add(VolumeAttributesClass.class);
     signingRequests = all.add(CertificateSigningRequest.class);

@@ -7,7 +7,7 @@ import java.util.Locale;
  * Formats the events that an owner records about its pods. Clients search these messages, so they
  * match Kubernetes'.
  */
-public interface PodEventMessages {
+public interface ControllerPodEventMessages {
   /** An operation on a pod. */
   enum Action {
     CREATE("Created", "creating"),
@@ -34,8 +34,8 @@ public interface PodEventMessages {
   String failed(Action action, HasMetadata owner, String pod, String error);
 
   /** Returns the messages that most controllers use. */
-  static PodEventMessages standard() {
-    return new PodEventMessages() {
+  static ControllerPodEventMessages standard() {
+    return new ControllerPodEventMessages() {
       @Override
       public String succeeded(Action action, HasMetadata owner, String pod) {
         return action.past + " pod: " + pod;

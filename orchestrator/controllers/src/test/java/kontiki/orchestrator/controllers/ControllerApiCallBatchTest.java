@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class BatchParallelizerTest {
+class ControllerApiCallBatchTest {
   private final AtomicInteger done = new AtomicInteger();
 
   @Test
   void runsTasksConcurrently() {
     CyclicBarrier all = new CyclicBarrier(4);
-    BatchParallelizer.bounded(4).forEach(numbers(8), number -> await(all));
+    ControllerApiCallBatch.bounded(4).forEach(numbers(8), number -> await(all));
     assertThat(done).hasValue(8);
   }
 
@@ -26,7 +26,7 @@ class BatchParallelizerTest {
   void limitsConcurrency() {
     AtomicInteger now = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
-    BatchParallelizer.bounded(3)
+    ControllerApiCallBatch.bounded(3)
         .forEach(
             numbers(200),
             number -> {
@@ -40,7 +40,7 @@ class BatchParallelizerTest {
   @Test
   void propagatesFailureToCaller() {
     assertThatThrownBy(() ->
-            BatchParallelizer.bounded(4)
+            ControllerApiCallBatch.bounded(4)
                 .forEach(
                     numbers(3),
                     number -> {

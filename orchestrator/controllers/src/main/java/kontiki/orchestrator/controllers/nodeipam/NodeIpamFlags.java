@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The flags for the cluster CIDR and the size of each node's pod CIDR. */
-public final class PodCidrFlags {
+public final class NodeIpamFlags {
   private static final int DEFAULT_MASK_V4 = 24;
   private static final int DEFAULT_MASK_V6 = 64;
 
@@ -74,7 +74,7 @@ public final class PodCidrFlags {
    */
   public static Optional<String> problem(String clusterCidr) {
     try {
-      var _ = PodCidrSet.parseAll(clusterCidr, PodCidrFlags::defaultMask);
+      var _ = PodCidrSet.parseAll(clusterCidr, NodeIpamFlags::defaultMask);
       return Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.of(String.valueOf(e.getMessage()));
