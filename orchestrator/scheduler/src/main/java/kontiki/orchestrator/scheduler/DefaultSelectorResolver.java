@@ -15,8 +15,8 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
-import kontiki.orchestrator.scheduler.model.PodComplexityLimits;
 import kontiki.orchestrator.scheduler.model.PodInfo;
+import kontiki.orchestrator.scheduler.model.SchedulerPodSpecLimits;
 
 /** Builds the default topology spread selector of a pod from its Services and its controller. */
 final class DefaultSelectorResolver implements ClusterSnapshot.OwnerSelectors {
@@ -54,7 +54,7 @@ final class DefaultSelectorResolver implements ClusterSnapshot.OwnerSelectors {
         });
     return labels.isEmpty() && rules.isEmpty()
         ? Optional.empty()
-        : Optional.of(new LabelSelector(rules, labels)).filter(PodComplexityLimits::allows);
+        : Optional.of(new LabelSelector(rules, labels)).filter(SchedulerPodSpecLimits::allows);
   }
 
   private Optional<LabelSelector> ownerSelector(PodInfo pod) {

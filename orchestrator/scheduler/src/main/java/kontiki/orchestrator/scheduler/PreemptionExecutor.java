@@ -19,11 +19,14 @@ final class PreemptionExecutor {
 
   private final Resource<Pod> pods;
   private final SchedulerCache cache;
-  private final PodStatusUpdater statusUpdater;
+  private final SchedulerPodStatusUpdater statusUpdater;
   private final Events events;
 
   PreemptionExecutor(
-      Resource<Pod> pods, SchedulerCache cache, PodStatusUpdater statusUpdater, Events events) {
+      Resource<Pod> pods,
+      SchedulerCache cache,
+      SchedulerPodStatusUpdater statusUpdater,
+      Events events) {
     this.pods = pods;
     this.cache = cache;
     this.statusUpdater = statusUpdater;

@@ -25,7 +25,7 @@ import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.plugin.ClusterEvent;
-import kontiki.orchestrator.scheduler.plugin.PodVolumes;
+import kontiki.orchestrator.scheduler.plugin.SchedulerPodVolumeClaims;
 import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,7 +56,7 @@ final class Scheduler {
   private final InstantSource clock;
   private final RandomGenerator random;
   private final Semaphore bindings = new Semaphore(MAX_BINDINGS);
-  private final PodStatusUpdater statusUpdater;
+  private final SchedulerPodStatusUpdater statusUpdater;
   private final PreemptionExecutor preemptionExecutor;
   private final VolumeBinder volumeBinder;
   private volatile @Nullable Attempt currentAttempt;
@@ -79,7 +79,7 @@ final class Scheduler {
     this.binder = binder;
     this.clock = clock;
     this.random = random;
-    this.statusUpdater = new PodStatusUpdater(pods, clock);
+    this.statusUpdater = new SchedulerPodStatusUpdater(pods, clock);
     this.preemptionExecutor =
         new PreemptionExecutor(pods, informers.cache(), statusUpdater, events);
     this.volumeBinder = new VolumeBinder(client);
@@ -147,7 +147,7 @@ final class Scheduler {
     ScheduleResult decision = algorithmFor(pod).decide(info, snapshot, random);
     switch (decision) {
       case ScheduleResult.Scheduled placed -> {
-        PodVolumes volumes = PodVolumes.of(info, snapshot.storage());
+        SchedulerPodVolumeClaims volumes = SchedulerPodVolumeClaims.of(info, snapshot.storage());
         if (volumes.isFullyBound()) {
           bind(info, placed);
         } else {
@@ -187,7 +187,7 @@ final class Scheduler {
   }
 
   /** Nominates the node to hold the pod's resources. The pod is retried when its PVCs are bound. */
-  private void awaitVolumes(PodInfo pod, PodVolumes volumes, Node node) {
+  private void awaitVolumes(PodInfo pod, SchedulerPodVolumeClaims volumes, Node node) {
     informers.cache().nominate(pod, node.getMetadata().getName());
     binder.execute(() -> {
       try {

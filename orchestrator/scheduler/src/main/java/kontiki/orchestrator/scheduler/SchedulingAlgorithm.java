@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
-import kontiki.orchestrator.scheduler.model.PodComplexityLimits;
 import kontiki.orchestrator.scheduler.model.PodInfo;
+import kontiki.orchestrator.scheduler.model.SchedulerPodSpecLimits;
 import kontiki.orchestrator.scheduler.plugin.BalancedAllocation;
 import kontiki.orchestrator.scheduler.plugin.ClusterEvent;
 import kontiki.orchestrator.scheduler.plugin.DynamicResources;
@@ -146,7 +146,7 @@ public final class SchedulingAlgorithm {
       return new ScheduleResult.Unschedulable(
           "no nodes available to schedule pods", Set.of("NodeName"));
     }
-    Optional<String> violation = PodComplexityLimits.violation(pod.pod());
+    Optional<String> violation = SchedulerPodSpecLimits.violation(pod.pod());
     if (violation.isPresent()) {
       return new ScheduleResult.Unschedulable(violation.get(), Set.of());
     }

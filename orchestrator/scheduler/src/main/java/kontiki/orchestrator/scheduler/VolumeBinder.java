@@ -9,7 +9,7 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeMatch;
-import kontiki.orchestrator.scheduler.plugin.PodVolumes;
+import kontiki.orchestrator.scheduler.plugin.SchedulerPodVolumeClaims;
 
 /**
  * Reserves existing PVs for a pod's PVCs on the selected node, and triggers provisioning for the
@@ -25,8 +25,8 @@ final class VolumeBinder {
     this.claims = client.resource(PersistentVolumeClaim.class);
   }
 
-  void reserve(PodVolumes pod, Node node) {
-    for (PodVolumes.ClaimBinding choice : pod.planFor(node).bindings()) {
+  void reserve(SchedulerPodVolumeClaims pod, Node node) {
+    for (SchedulerPodVolumeClaims.ClaimBinding choice : pod.planFor(node).bindings()) {
       choice
           .volume()
           .ifPresentOrElse(

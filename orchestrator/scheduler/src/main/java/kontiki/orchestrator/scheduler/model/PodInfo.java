@@ -29,7 +29,9 @@ public record PodInfo(
   public static PodInfo of(Pod pod) {
     // A pod created with a nodeName bypasses the limits; its terms must not slow down other pods.
     Affinity affinity =
-        PodComplexityLimits.hasTooManyPodRules(pod.getSpec()) ? null : pod.getSpec().getAffinity();
+        SchedulerPodSpecLimits.hasTooManyPodRules(pod.getSpec())
+            ? null
+            : pod.getSpec().getAffinity();
     var podAffinity = affinity == null ? null : affinity.getPodAffinity();
     var podAntiAffinity = affinity == null ? null : affinity.getPodAntiAffinity();
     return new PodInfo(

@@ -126,7 +126,7 @@ public record ResourceAmounts(
    */
   static ResourceAmounts requests(Pod pod, boolean defaults) {
     PodSpec spec = pod.getSpec();
-    boolean extended = !PodComplexityLimits.hasTooManyRequests(spec);
+    boolean extended = !SchedulerPodSpecLimits.hasTooManyRequests(spec);
     ResourceAmounts running = NONE;
     for (Container container : spec.getContainers()) {
       running = running.plus(request(container, defaults).keepingExtended(extended));

@@ -13,7 +13,7 @@ public final class VolumeBinding implements FilterPlugin {
 
   @Override
   public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
-    PodVolumes volumes = PodVolumes.of(pod, snapshot.storage());
+    SchedulerPodVolumeClaims volumes = SchedulerPodVolumeClaims.of(pod, snapshot.storage());
     if (!volumes.problem().isEmpty()) {
       return node -> FilterStatus.podUnschedulable(volumes.problem());
     }

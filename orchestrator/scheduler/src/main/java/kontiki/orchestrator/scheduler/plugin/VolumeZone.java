@@ -31,7 +31,7 @@ public final class VolumeZone implements FilterPlugin {
   @Override
   public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
     Map<String, Set<String>> wanted = new LinkedHashMap<>();
-    for (PersistentVolume volume : PodVolumes.of(pod, snapshot.storage()).bound()) {
+    for (PersistentVolume volume : SchedulerPodVolumeClaims.of(pod, snapshot.storage()).bound()) {
       LabelSelectors.labels(volume)
           .forEach((key, value) -> {
             if (LABEL_ALIASES.containsKey(key)) {

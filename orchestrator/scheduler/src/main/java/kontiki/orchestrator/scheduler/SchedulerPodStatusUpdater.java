@@ -19,13 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Updates the status of unschedulable and preempted pods. Thread-safe. */
-final class PodStatusUpdater {
-  private static final Logger LOG = LoggerFactory.getLogger(PodStatusUpdater.class);
+final class SchedulerPodStatusUpdater {
+  private static final Logger LOG = LoggerFactory.getLogger(SchedulerPodStatusUpdater.class);
 
   private final Resource<Pod> pods;
   private final InstantSource clock;
 
-  PodStatusUpdater(Resource<Pod> pods, InstantSource clock) {
+  SchedulerPodStatusUpdater(Resource<Pod> pods, InstantSource clock) {
     this.pods = pods;
     this.clock = clock;
   }

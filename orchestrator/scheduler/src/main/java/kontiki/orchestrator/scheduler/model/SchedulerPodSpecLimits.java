@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Limits on the parts of a pod that the scheduler evaluates for every node or every other pod. A
  * single thread schedules all pods, so a pod that exceeds the limits is rejected. Pure.
  */
-public final class PodComplexityLimits {
+public final class SchedulerPodSpecLimits {
   /** Maximum terms, keys, values and namespaces in pod affinity and topology spread constraints. */
   static final int MAX_POD_RULE_ITEMS = 1000;
 
@@ -33,7 +33,7 @@ public final class PodComplexityLimits {
   /** Maximum requests for extended resources and huge pages, across all containers. */
   static final int MAX_EXTENDED_REQUESTS = 256;
 
-  private PodComplexityLimits() {}
+  private SchedulerPodSpecLimits() {}
 
   /** Returns which limit the pod exceeds, or empty if it is within the limits. */
   public static Optional<String> violation(Pod pod) {
@@ -71,7 +71,7 @@ public final class PodComplexityLimits {
   }
 
   static boolean hasTooManyPodRules(PodSpec spec) {
-    long items = terms(spec.getAffinity()).stream().mapToLong(PodComplexityLimits::items).sum();
+    long items = terms(spec.getAffinity()).stream().mapToLong(SchedulerPodSpecLimits::items).sum();
     for (TopologySpreadConstraint constraint : spec.getTopologySpreadConstraints()) {
       items += 1 + items(constraint.getLabelSelector()) + constraint.getMatchLabelKeys().size();
     }
@@ -133,7 +133,7 @@ public final class PodComplexityLimits {
                 required == null ? Stream.empty() : required.getNodeSelectorTerms().stream(),
                 affinity.getPreferredDuringSchedulingIgnoredDuringExecution().stream()
                     .map(PreferredSchedulingTerm::getPreference))
-            .mapToLong(PodComplexityLimits::items)
+            .mapToLong(SchedulerPodSpecLimits::items)
             .sum();
   }
 

@@ -28,7 +28,8 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
  * @param unbound the PVCs that wait for a node to be selected
  * @param problem why the pod cannot run on any node, or an empty string
  */
-public record PodVolumes(List<PersistentVolume> bound, List<UnboundClaim> unbound, String problem) {
+public record SchedulerPodVolumeClaims(
+    List<PersistentVolume> bound, List<UnboundClaim> unbound, String problem) {
   private static final String CONFLICT = "node(s) had volume node affinity conflict";
   private static final String NO_MATCH = "node(s) didn't find available persistent volumes to bind";
   private static final String NOT_ENOUGH_SPACE = "node(s) did not have enough free storage";
@@ -62,7 +63,7 @@ public record PodVolumes(List<PersistentVolume> bound, List<UnboundClaim> unboun
   }
 
   /** Classifies the PVCs of a pod. */
-  public static PodVolumes of(PodInfo pod, ClusterSnapshot.StorageLister storage) {
+  public static SchedulerPodVolumeClaims of(PodInfo pod, ClusterSnapshot.StorageLister storage) {
     List<PersistentVolume> bound = new ArrayList<>();
     List<UnboundClaim> unbound = new ArrayList<>();
     for (Volume volume : Claims.volumes(pod.pod()).toList()) {
@@ -124,7 +125,7 @@ public record PodVolumes(List<PersistentVolume> bound, List<UnboundClaim> unboun
             NodeDisk.DRIVER.equals(storageClass.getProvisioner()) && source.isClaimBeside(claim));
   }
 
-  private static PodVolumes withCloneSources(
+  private static SchedulerPodVolumeClaims withCloneSources(
       List<PersistentVolume> bound,
       List<UnboundClaim> unbound,
       ClusterSnapshot.StorageLister storage) {
@@ -145,11 +146,11 @@ public record PodVolumes(List<PersistentVolume> bound, List<UnboundClaim> unboun
         required.add(volume.get());
       }
     }
-    return new PodVolumes(List.copyOf(required), List.copyOf(unbound), "");
+    return new SchedulerPodVolumeClaims(List.copyOf(required), List.copyOf(unbound), "");
   }
 
-  private static PodVolumes unschedulable(String problem) {
-    return new PodVolumes(List.of(), List.of(), problem);
+  private static SchedulerPodVolumeClaims unschedulable(String problem) {
+    return new SchedulerPodVolumeClaims(List.of(), List.of(), problem);
   }
 
   private static List<PersistentVolume> candidates(
