@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP exchange on an HTTP/1.1 connection. Its state is confined to the event loop. The {@link
- * HttpExchangeTransport} methods may be called from any thread and go through the connection's
- * queue.
+ * HttpServerExchangeTransport} methods may be called from any thread and go through the
+ * connection's queue.
  */
-final class Http1Exchange implements HttpExchangeTransport {
+final class Http1Exchange implements HttpServerExchangeTransport {
   /** How much of an unread body is discarded in order to keep the connection alive. */
   static final int MAX_DISCARDED = 256 * 1024;
 
@@ -39,7 +39,7 @@ final class Http1Exchange implements HttpExchangeTransport {
   private boolean responseEnded;
   private boolean handlerDone;
   private boolean closed;
-  private @Nullable RequestBody upgradedInput;
+  private @Nullable HttpRequestBodyStream upgradedInput;
   private int unread;
   private int discarded;
 
@@ -110,12 +110,12 @@ final class Http1Exchange implements HttpExchangeTransport {
   }
 
   @Override
-  public boolean upgrade(Headers headers, RequestBody inbound) {
+  public boolean upgrade(Headers headers, HttpRequestBodyStream inbound) {
     connection.queue().add(() -> switchProtocols(headers, inbound));
     return true;
   }
 
-  private void switchProtocols(Headers headers, RequestBody inbound) {
+  private void switchProtocols(Headers headers, HttpRequestBodyStream inbound) {
     if (closed || !requestEnded) {
       inbound.fail(
           new IOException(
@@ -144,7 +144,7 @@ final class Http1Exchange implements HttpExchangeTransport {
 
   void onFailed(IOException cause) {
     closed = true;
-    RequestBody upgraded = upgradedInput;
+    HttpRequestBodyStream upgraded = upgradedInput;
     if (upgraded != null) {
       upgraded.end();
     }

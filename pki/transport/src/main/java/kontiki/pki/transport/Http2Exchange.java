@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP exchange on one HTTP/2 stream. The stream callbacks run on the event loop. The {@link
- * HttpExchangeTransport} methods may be called from any thread and go through the connection's
- * queue.
+ * HttpServerExchangeTransport} methods may be called from any thread and go through the
+ * connection's queue.
  */
-final class Http2Exchange implements Http2StreamAcceptor.StreamHandler, HttpExchangeTransport {
+final class Http2Exchange
+    implements Http2StreamAcceptor.StreamHandler, HttpServerExchangeTransport {
   /** The HTTP/1.1 hop-by-hop headers, which HTTP/2 forbids (RFC 9113, 8.2.2). */
   private static final Set<String> HOP_BY_HOP_HEADERS =
       Set.of("connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade");
@@ -120,7 +121,7 @@ final class Http2Exchange implements Http2StreamAcceptor.StreamHandler, HttpExch
   }
 
   @Override
-  public boolean upgrade(Headers headers, RequestBody inbound) {
+  public boolean upgrade(Headers headers, HttpRequestBodyStream inbound) {
     return false;
   }
 

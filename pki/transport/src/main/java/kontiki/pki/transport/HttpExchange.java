@@ -38,8 +38,8 @@ public final class HttpExchange {
 
   private final Request request;
   private final Peer peer;
-  private final HttpExchangeTransport transport;
-  private final RequestBody body;
+  private final HttpServerExchangeTransport transport;
+  private final HttpRequestBodyStream body;
   private final ByteBufAllocator allocator;
   private final Duration ioTimeout;
   private final long arrivedNanos = System.nanoTime();
@@ -47,7 +47,7 @@ public final class HttpExchange {
   private @Nullable RequestTarget target;
   private boolean responseStarted;
   private boolean closed;
-  private @Nullable RequestBody upgradedInput;
+  private @Nullable HttpRequestBodyStream upgradedInput;
   private volatile @Nullable ResponseBody response;
 
   /**
@@ -57,13 +57,13 @@ public final class HttpExchange {
   HttpExchange(
       Request request,
       Peer peer,
-      HttpExchangeTransport transport,
+      HttpServerExchangeTransport transport,
       ByteBufAllocator allocator,
       Duration ioTimeout) {
     this.request = request;
     this.peer = peer;
     this.transport = transport;
-    this.body = new RequestBody(transport);
+    this.body = new HttpRequestBodyStream(transport);
     this.allocator = allocator;
     this.ioTimeout = ioTimeout;
   }
@@ -212,7 +212,7 @@ public final class HttpExchange {
    * @throws IllegalStateException if a response was already started
    */
   public Duplex upgrade(Headers headers) throws IOException {
-    RequestBody inbound = new RequestBody(transport);
+    HttpRequestBodyStream inbound = new HttpRequestBodyStream(transport);
     if (responseStarted) {
       throw new IllegalStateException("the response has already started");
     }
@@ -261,7 +261,7 @@ public final class HttpExchange {
     }
   }
 
-  RequestBody requestBody() {
+  HttpRequestBodyStream requestBody() {
     return body;
   }
 

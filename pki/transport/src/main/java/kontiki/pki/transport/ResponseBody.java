@@ -32,7 +32,7 @@ public final class ResponseBody extends OutputStream {
   /** The initial capacity of a chunk when no more data is known to follow. */
   private static final int MIN_CAPACITY = 256;
 
-  private final HttpExchangeTransport transport;
+  private final HttpServerExchangeTransport transport;
   private final ByteBufAllocator allocator;
   private final Duration writeTimeout;
   private final ReentrantLock lock = new ReentrantLock();
@@ -47,7 +47,8 @@ public final class ResponseBody extends OutputStream {
   /**
    * @param writeTimeout how long the client may take to read {@link #LEAST_READ} bytes
    */
-  ResponseBody(HttpExchangeTransport transport, ByteBufAllocator allocator, Duration writeTimeout) {
+  ResponseBody(
+      HttpServerExchangeTransport transport, ByteBufAllocator allocator, Duration writeTimeout) {
     this.transport = transport;
     this.allocator = allocator;
     this.writeTimeout = writeTimeout;

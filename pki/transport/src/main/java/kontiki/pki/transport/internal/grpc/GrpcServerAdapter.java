@@ -52,7 +52,7 @@ public final class GrpcServerAdapter implements InternalServer {
     builder.setTracingEnabled(false);
     services.forEach(builder::addService);
     interceptors.forEach(builder::intercept);
-    builder.intercept(new GrpcPeerInterceptor());
+    builder.intercept(new GrpcCallerIdentityInterceptor());
     this.server = builder.build();
   }
 

@@ -9,7 +9,7 @@ import io.grpc.ServerInterceptor;
 import kontiki.pki.transport.GrpcPeer;
 
 /** Copies the caller's identity from the connection to the call's context. Stateless. */
-final class GrpcPeerInterceptor implements ServerInterceptor {
+final class GrpcCallerIdentityInterceptor implements ServerInterceptor {
   @Override
   public <ReqT, RespT> ServerCall.Listener<ReqT> interceptCall(
       ServerCall<ReqT, RespT> call, Metadata headers, ServerCallHandler<ReqT, RespT> next) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The event loop adds data; one other thread reads it.
  */
-final class RequestBody extends InputStream {
-  private final HttpExchangeTransport transport;
+final class HttpRequestBodyStream extends InputStream {
+  private final HttpServerExchangeTransport transport;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition arrived = lock.newCondition();
   private final Deque<ByteBuf> chunks = new ArrayDeque<>();
@@ -29,7 +29,7 @@ final class RequestBody extends InputStream {
   private long deadline;
   private @Nullable IOException failure;
 
-  RequestBody(HttpExchangeTransport transport) {
+  HttpRequestBodyStream(HttpServerExchangeTransport transport) {
     this.transport = transport;
   }
 

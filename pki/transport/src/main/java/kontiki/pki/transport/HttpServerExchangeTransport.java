@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
  * and returns immediately; calls from one thread take effect in order. After the peer disconnects,
  * they only release their arguments.
  */
-interface HttpExchangeTransport {
+interface HttpServerExchangeTransport {
   /**
    * Starts the response.
    *
@@ -31,7 +31,7 @@ interface HttpExchangeTransport {
    *
    * @return whether the protocol supports upgrades; if not, nothing was sent
    */
-  boolean upgrade(Headers headers, RequestBody inbound);
+  boolean upgrade(Headers headers, HttpRequestBodyStream inbound);
 
   /**
    * Signals that the handler is reading the body, and sends 100 Continue if the client expects it.
