@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import kontiki.chaos.checker.CheckerVerdict;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.history.HistoryFile;
-import kontiki.chaos.workload.WorkloadKind;
+import kontiki.chaos.workload.ChaosWorkloadKind;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
       ChaosRunCommand.class,
       ChaosCommand.ListCommand.class,
       ChaosCommand.CheckCommand.class,
-      ReportCommand.class
+      ChaosReportCommand.class
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -62,7 +62,7 @@ public final class ChaosCommand extends GroupCommand {
         out.printf("  %-19s %s%n", kind.flag(), kind.description());
       }
       out.println("Workloads:");
-      for (var kind : WorkloadKind.values()) {
+      for (var kind : ChaosWorkloadKind.values()) {
         out.printf("  %-19s %s%n", kind.flag(), kind.description());
       }
       out.println("Checkers for registers: linearizable, lost-writes, watches");

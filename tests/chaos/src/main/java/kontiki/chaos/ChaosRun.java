@@ -8,7 +8,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.random.RandomGeneratorFactory;
 import kontiki.chaos.checker.CheckerVerdict;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.fault.FaultPhase;
 import kontiki.chaos.fault.FaultSchedule;
@@ -50,7 +50,7 @@ public final class ChaosRun {
    * @throws IOException if the cluster does not become ready, initially or after the faults, or the
    *     history cannot be written
    */
-  public List<CheckerVerdict> run(StoreCluster cluster, ChaosWorkload workload)
+  public List<CheckerVerdict> run(ChaosEtcdCluster cluster, ChaosWorkload workload)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     cluster.awaitReady(READY_TIMEOUT);
@@ -80,7 +80,7 @@ public final class ChaosRun {
     return HistoryCheckers.check(recorded, InstantSource.system());
   }
 
-  private void injectFaults(StoreCluster cluster, ChaosWorkload workload, HistoryFile history)
+  private void injectFaults(ChaosEtcdCluster cluster, ChaosWorkload workload, HistoryFile history)
       throws IOException, InterruptedException {
     var random = RandomGeneratorFactory.of("L64X128MixRandom").create(plan.seed());
     new FaultPhase(history, () -> formatProgress(workload), out)

@@ -22,10 +22,10 @@ import kontiki.chaos.cluster.ProcessCluster;
 import kontiki.chaos.container.ContainerMemberRuntime;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.fault.FaultKind.Requirement;
-import kontiki.chaos.report.HtmlReport;
+import kontiki.chaos.report.ChaosHtmlReport;
+import kontiki.chaos.workload.ChaosWorkloadKind;
+import kontiki.chaos.workload.ChaosWorkloadSettings;
 import kontiki.chaos.workload.CompositeWorkload;
-import kontiki.chaos.workload.LoadSettings;
-import kontiki.chaos.workload.WorkloadKind;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -89,7 +89,7 @@ final class ChaosRunCommand implements Callable<Integer> {
       names = "--clients",
       paramLabel = "N",
       description = "Concurrent clients per workload (default: 9).")
-  private int clients = LoadSettings.DEFAULT.clients();
+  private int clients = ChaosWorkloadSettings.DEFAULT.clients();
 
   @Option(
       names = "--seed",
@@ -111,7 +111,7 @@ final class ChaosRunCommand implements Callable<Integer> {
   private boolean containers;
 
   @ArgGroup(exclusive = false)
-  private @Nullable ExternalStoreOptions externalStore;
+  private @Nullable ChaosExternalEtcdOptions externalStore;
 
   @Option(
       names = "--dir",
@@ -127,7 +127,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     long chosen = seed != null ? seed : ThreadLocalRandom.current().nextLong(1, 1L << 32);
     out.println("seed " + chosen);
     checkNumbers();
-    var clusterTarget = ClusterTarget.of(target, spec.commandLine().getParseResult());
+    var clusterTarget = KubernetesChaosTarget.of(target, spec.commandLine().getParseResult());
     var kinds =
         clusterTarget.isPresent()
             ? clusterTarget.get().faults(members, faults)
@@ -146,7 +146,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     }
     Files.createDirectories(dir);
     var runDirectory = new RunDirectory(dir);
-    Files.writeString(dir.resolve(HtmlReport.COMMAND), reproduceCommand(chosen, kinds) + "\n");
+    Files.writeString(dir.resolve(ChaosHtmlReport.COMMAND), reproduceCommand(chosen, kinds) + "\n");
     out.println("logs, history and report.html in " + dir);
     out.flush();
     var plan =
@@ -162,7 +162,7 @@ final class ChaosRunCommand implements Callable<Integer> {
 
   /** Executes the run and writes its report, even if the run is aborted. */
   private List<CheckerVerdict> runAndReport(
-      ChaosRun.Plan plan, RunDirectory runDirectory, Optional<ClusterTarget> clusterTarget)
+      ChaosRun.Plan plan, RunDirectory runDirectory, Optional<KubernetesChaosTarget> clusterTarget)
       throws IOException, InterruptedException {
     List<CheckerVerdict> verdicts;
     try {
@@ -212,7 +212,7 @@ final class ChaosRunCommand implements Callable<Integer> {
   }
 
   private List<FaultKind> selectStoreFaults() {
-    workloads.forEach(WorkloadKind::of);
+    workloads.forEach(ChaosWorkloadKind::of);
     if (containers && ContainerMemberRuntime.unsupportedReason().isPresent()) {
       throw new IllegalArgumentException(
           "cannot use --containers: " + ContainerMemberRuntime.unsupportedReason().get());
@@ -273,12 +273,12 @@ final class ChaosRunCommand implements Callable<Integer> {
 
   private List<CheckerVerdict> run(ChaosRun.Plan plan, Path dir)
       throws IOException, InterruptedException {
-    var load = LoadSettings.DEFAULT.withClients(clients);
+    var load = ChaosWorkloadSettings.DEFAULT.withClients(clients);
     var work =
         new CompositeWorkload(
             workloads.stream()
                 .distinct()
-                .map(name -> WorkloadKind.of(name).create(load, plan.seed()))
+                .map(name -> ChaosWorkloadKind.of(name).create(load, plan.seed()))
                 .toList());
     if (externalStore != null) {
       return externalStore.run(plan, work, spec.commandLine().getOut());

@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import kontiki.chaos.checker.CheckerVerdict;
 import kontiki.chaos.history.HistoryFile;
-import kontiki.chaos.report.HtmlReport;
+import kontiki.chaos.report.ChaosHtmlReport;
 import kontiki.chaos.report.VerdictFile;
 
 /** The output directory of a run: its command, history, verdicts, member logs and report. */
 record RunDirectory(Path path) {
 
   Path history() {
-    return path.resolve(HtmlReport.HISTORY);
+    return path.resolve(ChaosHtmlReport.HISTORY);
   }
 
   Path report() {
@@ -29,7 +29,7 @@ record RunDirectory(Path path) {
   /** Saves the verdicts and writes the report. */
   void writeResults(List<CheckerVerdict> verdicts) throws IOException {
     VerdictFile.write(verdicts(), verdicts);
-    HtmlReport.write(path, verdicts, report());
+    ChaosHtmlReport.write(path, verdicts, report());
   }
 
   /**
@@ -57,11 +57,11 @@ record RunDirectory(Path path) {
       throw new IllegalArgumentException(
           path
               + " does not contain "
-              + HtmlReport.HISTORY
+              + ChaosHtmlReport.HISTORY
               + ": pass the directory that the run printed");
     }
     var verdicts = Files.exists(verdicts()) ? VerdictFile.read(verdicts()) : checkHistory();
-    HtmlReport.write(path, verdicts, output);
+    ChaosHtmlReport.write(path, verdicts, output);
   }
 
   private List<CheckerVerdict> checkHistory() throws IOException {

@@ -15,9 +15,9 @@ import kontiki.chaos.cluster.ProcessCluster;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
+import kontiki.chaos.workload.ChaosWorkloadKind;
+import kontiki.chaos.workload.ChaosWorkloadSettings;
 import kontiki.chaos.workload.CompositeWorkload;
-import kontiki.chaos.workload.LoadSettings;
-import kontiki.chaos.workload.WorkloadKind;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +56,7 @@ class ChaosRunTest {
 
   @Test
   void etcdIsValidUnderKubernetesWorkload() throws Exception {
-    var workloads = List.of(WorkloadKind.KUBERNETES);
+    var workloads = List.of(ChaosWorkloadKind.KUBERNETES);
     assertValidUnder(8, workloads, 4, FaultKind.KILL, FaultKind.PAUSE_LEADER);
   }
 
@@ -90,12 +90,12 @@ class ChaosRunTest {
 
   private List<String> assertValidUnder(int seconds, FaultKind... kinds) throws Exception {
     return assertValidUnder(
-        seconds, List.of(WorkloadKind.REGISTERS, WorkloadKind.APPEND), 6, kinds);
+        seconds, List.of(ChaosWorkloadKind.REGISTERS, ChaosWorkloadKind.APPEND), 6, kinds);
   }
 
   /** Returns the first word of each recorded fault step. */
   private List<String> assertValidUnder(
-      int seconds, List<WorkloadKind> workloads, int checkers, FaultKind... kinds)
+      int seconds, List<ChaosWorkloadKind> workloads, int checkers, FaultKind... kinds)
       throws Exception {
     assumeTrue(Files.isExecutable(ETCD), "etcd is not installed");
     var output = new StringWriter();
@@ -112,7 +112,7 @@ class ChaosRunTest {
       var workload =
           new CompositeWorkload(
               workloads.stream()
-                  .map(kind -> kind.create(LoadSettings.DEFAULT, plan.seed()))
+                  .map(kind -> kind.create(ChaosWorkloadSettings.DEFAULT, plan.seed()))
                   .toList());
       verdicts = new ChaosRun(plan, new PrintWriter(output)).run(cluster, workload);
     }

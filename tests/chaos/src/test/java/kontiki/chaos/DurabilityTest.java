@@ -18,7 +18,7 @@ import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.fault.InvariantViolationException;
 import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
-import kontiki.chaos.workload.LoadSettings;
+import kontiki.chaos.workload.ChaosWorkloadSettings;
 import kontiki.chaos.workload.RegisterWorkload;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,7 +74,7 @@ class DurabilityTest {
     long acknowledged;
     try (ProcessCluster cluster =
         ProcessCluster.start(directory, StoreMemberMain.command(), MEMBERS, Set.of(faults))) {
-      RegisterWorkload workload = new RegisterWorkload(LoadSettings.DEFAULT, plan.seed());
+      RegisterWorkload workload = new RegisterWorkload(ChaosWorkloadSettings.DEFAULT, plan.seed());
       verdicts = new ChaosRun(plan, new PrintWriter(output)).run(cluster, workload);
       acknowledged = workload.progress().ok();
     } catch (InvariantViolationException failure) {

@@ -17,7 +17,7 @@ import kontiki.chaos.history.TransactionStep;
 /**
  * Analyzes the lists that list-append transactions read. Elements are unique, so a list reveals its
  * writers and their order. Reports anomalies in the lists themselves and builds a {@link
- * DependencyGraph} for the rest.
+ * TransactionDependencyGraph} for the rest.
  */
 final class ListAppendAnalysis {
 
@@ -227,7 +227,7 @@ final class ListAppendAnalysis {
    * were observed. The others can be assumed not to have happened. The check is complete: if the
    * lists have no anomaly and the graph has no cycle, its order explains every response.
    */
-  DependencyGraph graph() {
+  TransactionDependencyGraph graph() {
     var happened = new HashSet<Integer>();
     for (int i = 0; i < calls.size(); i++) {
       if (calls.get(i).outcome() instanceof OperationOutcome.Transacted) {
@@ -238,7 +238,7 @@ final class ListAppendAnalysis {
         .values()
         .forEach(
             read -> read.list.forEach(text -> happened.add(writer(new Element(read.key, text)))));
-    var graph = new DependencyGraph(calls);
+    var graph = new TransactionDependencyGraph(calls);
     var unseen = new HashMap<String, List<Element>>();
     appended.forEach((key, elements) -> {
       var seen = new HashSet<>(longest(key));
@@ -258,28 +258,40 @@ final class ListAppendAnalysis {
     return Objects.requireNonNull(writers.get(element)).transaction;
   }
 
-  private void addWriteEdges(DependencyGraph graph, String key, List<Element> unseen) {
+  private void addWriteEdges(TransactionDependencyGraph graph, String key, List<Element> unseen) {
     int last = -1;
     for (String text : longest(key)) {
       var element = new Element(key, text);
       if (last >= 0) {
-        graph.add(last, writer(element), DependencyGraph.Reason.WRITE_WRITE, describe(element));
+        graph.add(
+            last,
+            writer(element),
+            TransactionDependencyGraph.Reason.WRITE_WRITE,
+            describe(element));
       }
       last = writer(element);
     }
     for (var element : unseen) {
       if (last >= 0) {
-        graph.add(last, writer(element), DependencyGraph.Reason.WRITE_WRITE, describe(element));
+        graph.add(
+            last,
+            writer(element),
+            TransactionDependencyGraph.Reason.WRITE_WRITE,
+            describe(element));
       }
     }
   }
 
-  private void addReadEdges(DependencyGraph graph, InitialSize before, List<Element> unseen) {
+  private void addReadEdges(
+      TransactionDependencyGraph graph, InitialSize before, List<Element> unseen) {
     var order = longest(before.key);
     if (before.size > 0) {
       var last = new Element(before.key, order.get(before.size - 1));
       graph.add(
-          writer(last), before.transaction, DependencyGraph.Reason.WRITE_READ, describe(last));
+          writer(last),
+          before.transaction,
+          TransactionDependencyGraph.Reason.WRITE_READ,
+          describe(last));
     }
     var missed =
         before.size < order.size()
@@ -289,7 +301,7 @@ final class ListAppendAnalysis {
       graph.add(
           before.transaction,
           writer(element),
-          DependencyGraph.Reason.READ_WRITE,
+          TransactionDependencyGraph.Reason.READ_WRITE,
           describe(element));
     }
   }

@@ -50,7 +50,7 @@ public final class SerializabilityChecker implements HistoryChecker {
                 name(), acknowledged + " transactions, strictly serializable"));
   }
 
-  private CheckerVerdict invalid(DependencyGraph.Cycle cycle, List<HistoryCall> calls) {
+  private CheckerVerdict invalid(TransactionDependencyGraph.Cycle cycle, List<HistoryCall> calls) {
     var evidence = new ArrayList<String>();
     for (var edge : cycle.edges()) {
       evidence.add(describe(calls.get(edge.from())));

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member that runs as a local process. Signals are sent only to the process and its descendants.
  */
-final class MemberProcess implements StoreMember {
+final class MemberProcess implements ChaosEtcdMember {
   private static final int TERMINATE_SECONDS = 20;
 
   private final List<String> command;

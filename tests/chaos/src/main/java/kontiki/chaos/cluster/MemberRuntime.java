@@ -44,7 +44,8 @@ public interface MemberRuntime extends AutoCloseable {
    * @param environment additional environment variables
    * @param log the file to which its output is appended
    */
-  StoreMember member(String name, List<String> command, Map<String, String> environment, Path log)
+  ChaosEtcdMember member(
+      String name, List<String> command, Map<String, String> environment, Path log)
       throws IOException;
 
   /** Kills every member and closes the network. */

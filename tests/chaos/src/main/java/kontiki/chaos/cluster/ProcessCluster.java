@@ -28,18 +28,18 @@ import kontiki.pki.transport.TlsIdentity;
  * another {@link MemberRuntime}. Works with Kontiki's store or any binary that accepts etcd's
  * flags. Kills only the processes that it started.
  */
-public final class ProcessCluster implements StoreCluster {
+public final class ProcessCluster implements ChaosEtcdCluster {
   private final Path directory;
   private final List<String> executable;
   private final List<String> names;
   private final MemberRuntime site;
   private final Map<String, MemberRuntime.Urls> urls = new LinkedHashMap<>();
-  private final Map<String, StoreMember> running = new ConcurrentHashMap<>();
+  private final Map<String, ChaosEtcdMember> running = new ConcurrentHashMap<>();
   private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
-  private final MemberProbe probe;
+  private final ChaosMemberStatusClient probe;
   private final TlsIdentity identity;
   private final StorageFaults faults;
-  private final LocalMemberEnvironment environment;
+  private final LocalMemberFaultInjector environment;
 
   private ProcessCluster(
       Path directory,
@@ -52,7 +52,7 @@ public final class ProcessCluster implements StoreCluster {
     this.executable = executable;
     this.site = site;
     this.names = IntStream.rangeClosed(1, members).mapToObj(i -> "m" + i).toList();
-    this.probe = new MemberProbe(names, this::channel);
+    this.probe = new ChaosMemberStatusClient(names, this::channel);
     var plan =
         ClusterPlan.of(
             names.stream().map(name -> new ClusterPlan.Member(name, site.addresses(name))).toList(),
@@ -68,12 +68,12 @@ public final class ProcessCluster implements StoreCluster {
       urls.put(name, site.open(name));
     }
     environment =
-        new LocalMemberEnvironment(
+        new LocalMemberFaultInjector(
             site.network(),
             new PacketLossInjector(site.namespacePrefix(), urls.values()),
             faults,
-            new CertificateRotation(directory.resolve("pki"), plan),
-            LocalMemberEnvironment.needClocks(prepared)
+            new ChaosCertificateRotator(directory.resolve("pki"), plan),
+            LocalMemberFaultInjector.needClocks(prepared)
                 ? new MemberClocks(directory, names)
                 : null);
     for (String name : names) {
@@ -139,7 +139,7 @@ public final class ProcessCluster implements StoreCluster {
   /**
    * @param clusterState the value of {@code --initial-cluster-state}: new or existing
    */
-  private StoreMember member(String name, String clusterState) throws IOException {
+  private ChaosEtcdMember member(String name, String clusterState) throws IOException {
     var command = new ArrayList<>(executable);
     command.addAll(flags(name));
     command.add("--initial-cluster-state=" + clusterState);
@@ -179,7 +179,7 @@ public final class ProcessCluster implements StoreCluster {
     return Objects.requireNonNull(urls.get(name), name);
   }
 
-  private StoreMember member(String name) {
+  private ChaosEtcdMember member(String name) {
     return Objects.requireNonNull(running.get(name), name);
   }
 
@@ -244,7 +244,7 @@ public final class ProcessCluster implements StoreCluster {
   @Override
   public void cutPower() throws IOException {
     faults.cutPower(() -> {
-      for (StoreMember member : running.values()) {
+      for (ChaosEtcdMember member : running.values()) {
         member.kill();
       }
     });
@@ -281,7 +281,7 @@ public final class ProcessCluster implements StoreCluster {
   }
 
   @Override
-  public MemberEnvironment environment() {
+  public MemberFaultInjector environment() {
     return environment;
   }
 

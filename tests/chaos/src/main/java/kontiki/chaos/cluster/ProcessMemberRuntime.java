@@ -49,7 +49,7 @@ final class ProcessMemberRuntime implements MemberRuntime {
   }
 
   @Override
-  public StoreMember member(
+  public ChaosEtcdMember member(
       String name, List<String> command, Map<String, String> environment, Path log) {
     var process = new MemberProcess(command, environment, log);
     processes.put(name, process);

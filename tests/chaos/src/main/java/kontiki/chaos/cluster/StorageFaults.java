@@ -168,7 +168,7 @@ final class StorageFaults implements AutoCloseable {
     }
   }
 
-  void verifyCorruptLogIsRejected(String name, StoreMember member) throws IOException {
+  void verifyCorruptLogIsRejected(String name, ChaosEtcdMember member) throws IOException {
     member.kill();
     Path log =
         newest(name, "member/raft", "log_.*")

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import kontiki.chaos.cluster.ChaosEtcdMember;
 import kontiki.chaos.cluster.MemberRuntime;
-import kontiki.chaos.cluster.StoreMember;
 import kontiki.chaos.fault.PeerProxyNetwork;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
@@ -195,7 +195,7 @@ public final class ContainerMemberRuntime implements MemberRuntime {
   }
 
   @Override
-  public StoreMember member(
+  public ChaosEtcdMember member(
       String name, List<String> command, Map<String, String> environment, Path log)
       throws IOException {
     var binds = MemberImage.binds(Path.of(command.getFirst()), directory);

@@ -9,13 +9,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import kontiki.chaos.cluster.StoreMember;
+import kontiki.chaos.cluster.ChaosEtcdMember;
 import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.containers.GenericContainer;
 
 /** A member that runs in a new container each time it starts. */
-final class MemberContainer implements StoreMember {
+final class MemberContainer implements ChaosEtcdMember {
   private static final int TERMINATE_SECONDS = 20;
 
   private final String name;

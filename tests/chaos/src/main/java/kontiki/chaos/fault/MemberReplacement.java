@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.RetryPolicy;
@@ -41,7 +41,8 @@ final class MemberReplacement implements AutoCloseable {
   /**
    * @throws IOException if the member is not in the cluster
    */
-  MemberReplacement(StoreCluster cluster, String member) throws IOException, InterruptedException {
+  MemberReplacement(ChaosEtcdCluster cluster, String member)
+      throws IOException, InterruptedException {
     this.member = member;
     this.others =
         cluster.members().stream()

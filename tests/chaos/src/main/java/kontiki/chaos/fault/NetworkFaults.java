@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 
 /**
  * Injects network faults between members. Each method reverts its fault before returning. Not
@@ -25,10 +25,10 @@ final class NetworkFaults {
 
   private static final int MAX_LOST_PERCENT = 30;
 
-  private final StoreCluster cluster;
+  private final ChaosEtcdCluster cluster;
   private final Consumer<String> recorder;
 
-  NetworkFaults(StoreCluster cluster, Consumer<String> recorder) {
+  NetworkFaults(ChaosEtcdCluster cluster, Consumer<String> recorder) {
     this.cluster = cluster;
     this.recorder = recorder;
   }
@@ -44,7 +44,7 @@ final class NetworkFaults {
     }
   }
 
-  void block(Set<PeerLink> links, FaultSchedule.Step step)
+  void block(Set<ChaosMemberTrafficDirection> links, FaultSchedule.Step step)
       throws IOException, InterruptedException {
     String cut =
         step.kind() == FaultKind.PARTITION_ALL
@@ -70,8 +70,8 @@ final class NetworkFaults {
   void makeLeaderStale(String leader, FaultSchedule.Step step)
       throws IOException, InterruptedException {
     var environment = cluster.environment();
-    var inbound = PeerLink.to(leader, cluster.members());
-    var outbound = PeerLink.from(leader, cluster.members());
+    var inbound = ChaosMemberTrafficDirection.to(leader, cluster.members());
+    var outbound = ChaosMemberTrafficDirection.from(leader, cluster.members());
     recorder.accept(step.kind().flag() + " " + leader);
     environment.slow(inbound, STALE_LEADER_DELAY, SLOW_LINK_BYTES_PER_SECOND);
     try {
@@ -92,7 +92,10 @@ final class NetworkFaults {
     recorder.accept("slow-link " + member + " " + delay.toMillis() + "ms");
     cluster
         .environment()
-        .slow(PeerLink.of(member, cluster.members()), delay, SLOW_LINK_BYTES_PER_SECOND);
+        .slow(
+            ChaosMemberTrafficDirection.of(member, cluster.members()),
+            delay,
+            SLOW_LINK_BYTES_PER_SECOND);
     try {
       step.hold();
     } finally {

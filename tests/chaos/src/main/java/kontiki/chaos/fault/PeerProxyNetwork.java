@@ -48,8 +48,9 @@ public final class PeerProxyNetwork implements AutoCloseable {
   private static final Throttle NONE = new Throttle(Set.of(), Duration.ZERO, 1);
 
   /** The delay and bandwidth limit applied to each chunk forwarded on these links. */
-  private record Throttle(Set<PeerLink> links, Duration delay, int bytesPerSecond) {
-    long nanos(PeerLink link, int bytes) {
+  private record Throttle(
+      Set<ChaosMemberTrafficDirection> links, Duration delay, int bytesPerSecond) {
+    long nanos(ChaosMemberTrafficDirection link, int bytes) {
       return links.contains(link)
           ? delay.toNanos() + bytes * TimeUnit.SECONDS.toNanos(1) / bytesPerSecond
           : 0;
@@ -66,7 +67,7 @@ public final class PeerProxyNetwork implements AutoCloseable {
   private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
-  private Set<PeerLink> held = Set.of();
+  private Set<ChaosMemberTrafficDirection> held = Set.of();
   private Throttle throttle = NONE;
   private boolean closed;
 
@@ -117,11 +118,11 @@ public final class PeerProxyNetwork implements AutoCloseable {
 
   /** Holds back all traffic between one side and the other members. */
   public void partition(Set<String> side) {
-    hold(PeerLink.across(side, List.copyOf(listeners.keySet())));
+    hold(ChaosMemberTrafficDirection.across(side, List.copyOf(listeners.keySet())));
   }
 
   /** Holds back all traffic on these links and releases all others. */
-  public void hold(Set<PeerLink> links) {
+  public void hold(Set<ChaosMemberTrafficDirection> links) {
     change(links, NONE);
   }
 
@@ -131,13 +132,16 @@ public final class PeerProxyNetwork implements AutoCloseable {
    *
    * @param delay the one-way delay
    */
-  public void slow(Set<PeerLink> links, Duration delay, int bytesPerSecond) {
+  public void slow(Set<ChaosMemberTrafficDirection> links, Duration delay, int bytesPerSecond) {
     change(Set.of(), new Throttle(Set.copyOf(links), delay, bytesPerSecond));
   }
 
   /** Holds back all traffic on some links and {@linkplain #slow throttles} others. */
   public void holdAndSlow(
-      Set<PeerLink> newHeld, Set<PeerLink> slowLinks, Duration delay, int bytesPerSecond) {
+      Set<ChaosMemberTrafficDirection> newHeld,
+      Set<ChaosMemberTrafficDirection> slowLinks,
+      Duration delay,
+      int bytesPerSecond) {
     change(newHeld, new Throttle(Set.copyOf(slowLinks), delay, bytesPerSecond));
   }
 
@@ -150,7 +154,7 @@ public final class PeerProxyNetwork implements AutoCloseable {
     Set.copyOf(open).forEach(this::close);
   }
 
-  private void change(Set<PeerLink> newHeld, Throttle newThrottle) {
+  private void change(Set<ChaosMemberTrafficDirection> newHeld, Throttle newThrottle) {
     lock.lock();
     try {
       held = Set.copyOf(newHeld);
@@ -180,13 +184,15 @@ public final class PeerProxyNetwork implements AutoCloseable {
       open.add(client);
       client.setOption(StandardSocketOptions.TCP_NODELAY, true);
       String from = memberAt.apply((InetSocketAddress) client.getRemoteAddress()).orElse("");
-      awaitOpen(new PeerLink(from, member));
+      awaitOpen(new ChaosMemberTrafficDirection(from, member));
       server = dialer.dial();
       open.add(server);
       server.setOption(StandardSocketOptions.TCP_NODELAY, true);
       var target = server;
-      var back = Thread.ofVirtual().start(() -> pump(target, client, new PeerLink(member, from)));
-      pump(client, server, new PeerLink(from, member));
+      var back =
+          Thread.ofVirtual()
+              .start(() -> pump(target, client, new ChaosMemberTrafficDirection(member, from)));
+      pump(client, server, new ChaosMemberTrafficDirection(from, member));
       back.join();
     } catch (IOException | InterruptedException e) {
       // The member is down: its peer sees the connection close, as it would without a proxy.
@@ -198,7 +204,7 @@ public final class PeerProxyNetwork implements AutoCloseable {
   }
 
   /** Forwards until one side closes. A held link also delays the close. */
-  private void pump(SocketChannel from, SocketChannel to, PeerLink link) {
+  private void pump(SocketChannel from, SocketChannel to, ChaosMemberTrafficDirection link) {
     var buffer = ByteBuffer.allocate(CHUNK_BYTES);
     try {
       while (from.read(buffer) >= 0) {
@@ -220,7 +226,7 @@ public final class PeerProxyNetwork implements AutoCloseable {
     }
   }
 
-  private void awaitOpenQuietly(PeerLink link) {
+  private void awaitOpenQuietly(ChaosMemberTrafficDirection link) {
     try {
       awaitOpen(link);
     } catch (InterruptedException e) {
@@ -228,11 +234,12 @@ public final class PeerProxyNetwork implements AutoCloseable {
     }
   }
 
-  private void awaitOpen(PeerLink link) throws InterruptedException {
+  private void awaitOpen(ChaosMemberTrafficDirection link) throws InterruptedException {
     awaitDelivery(link, 0);
   }
 
-  private void awaitDelivery(PeerLink link, int bytes) throws InterruptedException {
+  private void awaitDelivery(ChaosMemberTrafficDirection link, int bytes)
+      throws InterruptedException {
     lock.lock();
     try {
       var slow = throttle;

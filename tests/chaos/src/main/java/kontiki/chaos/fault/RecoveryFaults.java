@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.api.pb.Compare;
@@ -52,11 +52,11 @@ final class RecoveryFaults {
 
   private static final long LEADER_TRANSFER_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-  private final StoreCluster cluster;
+  private final ChaosEtcdCluster cluster;
   private final Consumer<String> recorder;
   private long lastTransferNanos;
 
-  RecoveryFaults(StoreCluster cluster, Consumer<String> recorder) {
+  RecoveryFaults(ChaosEtcdCluster cluster, Consumer<String> recorder) {
     this.cluster = cluster;
     this.recorder = recorder;
   }

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.RetryPolicy;
@@ -56,7 +56,7 @@ public final class StoreFaultDriver {
   private static final RetryPolicy RETRIES =
       new RetryPolicy(100, Duration.ofMillis(20), Duration.ofMillis(500));
 
-  private final StoreCluster cluster;
+  private final ChaosEtcdCluster cluster;
   private final FaultSchedule schedule;
   private final Consumer<String> recorder;
   private final CountDownLatch stopped;
@@ -68,7 +68,7 @@ public final class StoreFaultDriver {
    * @param stopped no fault starts once this is counted down
    */
   public StoreFaultDriver(
-      StoreCluster cluster,
+      ChaosEtcdCluster cluster,
       FaultSchedule schedule,
       Consumer<String> recorder,
       CountDownLatch stopped) {
@@ -103,12 +103,16 @@ public final class StoreFaultDriver {
       case TERMINATE -> stopAndRestart(any, step, cluster::terminate);
       case PAUSE -> pause(any, step);
       case PAUSE_LEADER -> pause(leaderOr(any), step);
-      case PARTITION -> links.partition(PeerLink.minority(members, step.pick()), step);
+      case PARTITION ->
+          links.partition(ChaosMemberTrafficDirection.minority(members, step.pick()), step);
       case PARTITION_LEADER -> links.partition(Set.of(leaderOr(any)), step);
-      case PARTITION_ONE_WAY -> links.block(PeerLink.oneWay(members, step.pick()), step);
-      case PARTITION_BRIDGE -> links.block(PeerLink.bridged(members, step.pick()), step);
-      case PARTITION_ALL -> links.block(PeerLink.all(members), step);
-      case DEAF_LEADER -> links.block(PeerLink.to(leaderOr(any), cluster.members()), step);
+      case PARTITION_ONE_WAY ->
+          links.block(ChaosMemberTrafficDirection.oneWay(members, step.pick()), step);
+      case PARTITION_BRIDGE ->
+          links.block(ChaosMemberTrafficDirection.bridged(members, step.pick()), step);
+      case PARTITION_ALL -> links.block(ChaosMemberTrafficDirection.all(members), step);
+      case DEAF_LEADER ->
+          links.block(ChaosMemberTrafficDirection.to(leaderOr(any), cluster.members()), step);
       case STALE_LEADER -> links.makeLeaderStale(leaderOr(any), step);
       case SLOW_LINK -> links.slowLinks(any, step);
       case LOSSY_LINKS -> links.dropPackets(step);
@@ -316,7 +320,7 @@ public final class StoreFaultDriver {
     recorder.accept("full-disk " + member + (completely ? "" : " nearly"));
     cluster.environment().fillDisk(member, completely ? 0 : LOW_SPACE_BYTES);
     step.hold();
-    var alarms = new AlarmClient(cluster);
+    var alarms = new ChaosEtcdAlarmClient(cluster);
     String state = cluster.isRunning(member) ? alarms.describeActive() : "it has ended";
     cluster.environment().healDisk(member);
     recorder.accept("room " + member + " (" + state + ")");

@@ -70,7 +70,8 @@ public final class HistoryCodec {
               .with("expected", cas.expected())
               .with("value", cas.value());
       case ClientOperation.Delete delete -> line.with("do", "delete").with("key", delete.key());
-      case ClientOperation.Transaction transaction -> TransactionCodec.print(line, transaction);
+      case ClientOperation.Transaction transaction ->
+          HistoryTransactionCodec.print(line, transaction);
       case ClientOperation.Lock lock -> LockStepCodec.print(line, lock.step());
       case ClientOperation.Api api -> ApiStepCodec.print(line, api.step());
     }
@@ -88,7 +89,8 @@ public final class HistoryCodec {
       case OperationOutcome.Deleted deleted ->
           observation(
               line.with("got", "deleted").with("revision", deleted.revision()), deleted.previous());
-      case OperationOutcome.Transacted transacted -> TransactionCodec.print(line, transacted);
+      case OperationOutcome.Transacted transacted ->
+          HistoryTransactionCodec.print(line, transacted);
       case OperationOutcome.Leased leased ->
           line.with("got", "leased")
               .with("revision", leased.revision())
@@ -164,7 +166,7 @@ public final class HistoryCodec {
           new ClientOperation.CompareAndSet(
               line.text("key"), line.text("expected"), line.text("value"));
       case "delete" -> new ClientOperation.Delete(line.text("key"));
-      case "transaction" -> TransactionCodec.operation(line);
+      case "transaction" -> HistoryTransactionCodec.operation(line);
       case "lock" -> LockStepCodec.operation(line);
       case String name when name.startsWith(ApiStepCodec.PREFIX) -> ApiStepCodec.operation(line);
       case String name -> throw new IllegalArgumentException("unknown operation \"" + name + "\"");
@@ -178,7 +180,7 @@ public final class HistoryCodec {
       case "written" -> new OperationOutcome.Written(revision);
       case "refused" -> new OperationOutcome.Refused(revision, observation(line));
       case "deleted" -> new OperationOutcome.Deleted(revision, observation(line));
-      case "transacted" -> TransactionCodec.outcome(line);
+      case "transacted" -> HistoryTransactionCodec.outcome(line);
       case "leased" ->
           new OperationOutcome.Leased(revision, line.number("lease"), line.number("ttl"));
       case String name -> throw new IllegalArgumentException("unknown result \"" + name + "\"");

@@ -12,8 +12,8 @@ import kontiki.chaos.kubernetes.checker.ApiObjectChecker;
 import kontiki.chaos.kubernetes.checker.ApiWatchChecker;
 import kontiki.chaos.kubernetes.checker.ConvergenceChecker;
 import kontiki.chaos.kubernetes.checker.LeaseHolderChecker;
+import kontiki.chaos.kubernetes.checker.PodConnectivityChecker;
 import kontiki.chaos.kubernetes.checker.PodUniquenessChecker;
-import kontiki.chaos.kubernetes.checker.ProbeChecker;
 
 /** Selects the checkers for a run against a full cluster. */
 public final class ClusterCheckers {
@@ -41,9 +41,9 @@ public final class ClusterCheckers {
             new LeaseHolderChecker(LeaderElectionWorkload.RENEW_DEADLINE),
             new PodUniquenessChecker(),
             new ConvergenceChecker(),
-            ProbeChecker.SERVICE,
-            ProbeChecker.DNS)
-        .filter(checker -> !nodesDied || checker != ProbeChecker.SERVICE)
+            PodConnectivityChecker.SERVICE,
+            PodConnectivityChecker.DNS)
+        .filter(checker -> !nodesDied || checker != PodConnectivityChecker.SERVICE)
         .toList();
   }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.fault.FaultSchedule;
-import kontiki.chaos.kubernetes.DevelopmentCluster.Component;
+import kontiki.chaos.kubernetes.ChaosKubernetesCluster.Component;
 
 /**
  * Injects the scheduled faults into the components of a cluster. Every component type is targeted
@@ -38,8 +38,8 @@ final class ComponentFaultDriver {
   static final List<FaultKind> SUPPORTED_KINDS =
       Stream.concat(DEFAULT_KINDS.stream(), Stream.of(FaultKind.KILL_NODE)).toList();
 
-  private final DevelopmentCluster cluster;
-  private final OutageFaults outages;
+  private final ChaosKubernetesCluster cluster;
+  private final KubernetesOutageFaultInjector outages;
   private final FaultSchedule schedule;
   private final Consumer<String> recorder;
   private final CountDownLatch stopped;
@@ -49,8 +49,8 @@ final class ComponentFaultDriver {
    * @param stopped no fault starts once this is counted down
    */
   ComponentFaultDriver(
-      DevelopmentCluster cluster,
-      OutageFaults outages,
+      ChaosKubernetesCluster cluster,
+      KubernetesOutageFaultInjector outages,
       FaultSchedule schedule,
       Consumer<String> recorder,
       CountDownLatch stopped) {

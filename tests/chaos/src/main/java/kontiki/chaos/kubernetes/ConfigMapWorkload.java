@@ -11,10 +11,11 @@ final class ConfigMapWorkload {
 
   private ConfigMapWorkload() {}
 
-  static void start(WorkerGroup workers, RecordingApiClient session, int clients, long seed) {
+  static void start(
+      ChaosWorkerThreads workers, RecordingApiClient session, int clients, long seed) {
     for (int i = 0; i < clients; i++) {
       var random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed + 1 + i);
-      var steps = new ApiStepGenerator(ObjectKind.CONFIG_MAP.resource(), "c" + i, random);
+      var steps = new ApiStepGenerator(ChaosObjectKind.CONFIG_MAP.resource(), "c" + i, random);
       workers.start(
           "objects-" + i,
           () -> {

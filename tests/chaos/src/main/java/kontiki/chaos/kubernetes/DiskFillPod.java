@@ -41,10 +41,10 @@ final class DiskFillPod {
       """;
 
   private final RecordingApiClient session;
-  private final PodWorkloads workloads;
+  private final ChaosPodWorkloads workloads;
   private int created;
 
-  DiskFillPod(RecordingApiClient session, PodWorkloads workloads) {
+  DiskFillPod(RecordingApiClient session, ChaosPodWorkloads workloads) {
     this.session = session;
     this.workloads = workloads;
   }

@@ -16,8 +16,8 @@ final class DnsProber {
   private static final String LOOKUP_ERROR = "server can't find";
 
   private final RecordingApiClient session;
-  private final PodProcessMonitor processes;
-  private final DevelopmentCluster cluster;
+  private final ChaosPodProcessTracker processes;
+  private final ChaosKubernetesCluster cluster;
   private final String service;
 
   /**
@@ -25,8 +25,8 @@ final class DnsProber {
    */
   DnsProber(
       RecordingApiClient session,
-      PodProcessMonitor processes,
-      DevelopmentCluster cluster,
+      ChaosPodProcessTracker processes,
+      ChaosKubernetesCluster cluster,
       String service) {
     this.session = session;
     this.processes = processes;
@@ -42,9 +42,10 @@ final class DnsProber {
    */
   void probe(boolean upstreamIsDown) throws InterruptedException {
     for (String node : cluster.nodes()) {
-      var podProcess = processes.findProcess(PodWorkloads.clientPod(node));
+      var podProcess = processes.findProcess(ChaosPodWorkloads.clientPod(node));
       if (podProcess.isPresent()) {
-        String serviceName = PodWorkloads.STEADY + "." + session.namespace() + ".svc.cluster.local";
+        String serviceName =
+            ChaosPodWorkloads.STEADY + "." + session.namespace() + ".svc.cluster.local";
         query(podProcess.get(), serviceName, service, false);
         query(podProcess.get(), EXTERNAL_NAME, FakeUpstreamDns.ADDRESS, upstreamIsDown);
       }
@@ -52,19 +53,19 @@ final class DnsProber {
   }
 
   private void query(
-      PodProcessMonitor.ProcessId podProcess, String name, String address, boolean mayFail)
+      ChaosPodProcessTracker.ProcessId podProcess, String name, String address, boolean mayFail)
       throws InterruptedException {
     session.record(
         new ApiStep.Ask("names/" + name),
         () -> {
           var result =
-              PodNetworkCommand.run(
+              PodNetnsBusyboxRunner.run(
                   podProcess,
                   TIMEOUT_SECONDS,
                   "nslookup",
                   "-type=a",
                   name + ".",
-                  DevelopmentCluster.CLUSTER_DNS);
+                  ChaosKubernetesCluster.CLUSTER_DNS);
           if (result.output().lines().anyMatch(("Address: " + address)::equals)) {
             return new OperationOutcome.Read(0, new KeyObservation.Present(address, 0));
           }

@@ -48,7 +48,7 @@ public final class KubernetesChaosRun {
       Path history) {}
 
   private final Plan plan;
-  private final DevelopmentCluster cluster;
+  private final ChaosKubernetesCluster cluster;
   private final PrintWriter out;
   private final OutcomeCounters counters = new OutcomeCounters();
 
@@ -60,7 +60,7 @@ public final class KubernetesChaosRun {
       Plan plan, Path directory, String launcher, int members, PrintWriter out) {
     this.plan = plan;
     this.cluster =
-        new DevelopmentCluster(
+        new ChaosKubernetesCluster(
             directory, launcher, members, NODES, plan.faults().contains(FaultKind.FULL_DISK));
     this.out = out;
   }
@@ -129,10 +129,10 @@ public final class KubernetesChaosRun {
         var streams = cluster.connect();
         var upstreamDns = cluster.startUpstreamDns();
         var changeLog =
-            new ChangeLogRecorder(
+            new ChaosObjectChangeRecorder(
                 cluster.storeMembers(), cluster.storeIdentity(), NAMESPACE, history)) {
       var session = new RecordingApiClient(api, NAMESPACE, history, counters);
-      var workloads = new PodWorkloads(session);
+      var workloads = new ChaosPodWorkloads(session);
       long start = System.nanoTime();
       String service = workloads.start(cluster.nodes());
       var statefulSet = new StatefulSetWorkload(session, workloads);
@@ -142,27 +142,27 @@ public final class KubernetesChaosRun {
       Optional<UndisturbedPods> undisturbed =
           nodesStayUp ? Optional.of(new UndisturbedPods(session)) : Optional.empty();
       log("workloads running after %.1f s", secondsSince(start));
-      var watchers = new WorkerGroup();
+      var watchers = new ChaosWorkerThreads();
       var watches =
           watches(new RecordingApiClient(streams, NAMESPACE, history, counters), watchers);
-      var processes = new PodProcessMonitor(history);
+      var processes = new ChaosPodProcessTracker(history);
       watchers.start("pod-processes", processes::scan);
       watchers.start("named-pods", workloads::recreateNamedPods);
-      var work = new WorkerGroup();
+      var work = new ChaosWorkerThreads();
       ConfigMapWorkload.start(work, session, plan.clients(), plan.seed());
       LeaderElectionWorkload.start(work, session, plan.seed());
       work.start("disturb", disturbance(workloads));
       work.start("disturb-diaries", disturbance(statefulSet));
       work.start("read-diaries", statefulSet::read);
       for (String node : nodesStayUp ? cluster.nodes() : List.<String>of()) {
-        String pod = PodWorkloads.clientPod(node);
-        String key = "services/" + PodWorkloads.STEADY;
+        String pod = ChaosPodWorkloads.clientPod(node);
+        String key = "services/" + ChaosPodWorkloads.STEADY;
         work.start("ask-" + node, new ServiceProber(session, processes, pod, key, service)::probe);
       }
       var dnsProber = new DnsProber(session, processes, cluster, service);
       injectFaults(
           history,
-          new OutageFaults(
+          new KubernetesOutageFaultInjector(
               cluster, dnsProber, upstreamDns, new DiskFillPod(session, workloads), plan.time()));
       work.stop();
       long healed = System.nanoTime();
@@ -180,19 +180,19 @@ public final class KubernetesChaosRun {
     }
   }
 
-  private WorkerGroup.Iteration disturbance(PodWorkloads workloads) {
+  private ChaosWorkerThreads.Iteration disturbance(ChaosPodWorkloads workloads) {
     var random = random(0);
     return () -> workloads.disturb(random);
   }
 
-  private WorkerGroup.Iteration disturbance(StatefulSetWorkload statefulSet) {
+  private ChaosWorkerThreads.Iteration disturbance(StatefulSetWorkload statefulSet) {
     var random = random(2);
     return () -> statefulSet.disturb(random);
   }
 
-  private List<RecordingReflector> watches(RecordingApiClient session, WorkerGroup workers) {
+  private List<RecordingReflector> watches(RecordingApiClient session, ChaosWorkerThreads workers) {
     var watches = new ArrayList<RecordingReflector>();
-    for (var kind : ObjectKind.values()) {
+    for (var kind : ChaosObjectKind.values()) {
       var watch = new RecordingReflector(kind, session, random(-1 - kind.ordinal()));
       watches.add(watch);
       workers.start("watch-" + kind.resource(), watch::listOrWatch);
@@ -207,17 +207,19 @@ public final class KubernetesChaosRun {
   /** Lists every resource once more and waits for the watches and the change log to catch up. */
   private void finish(
       RecordingApiClient session,
-      ChangeLogRecorder changeLog,
+      ChaosObjectChangeRecorder changeLog,
       List<RecordingReflector> watches,
-      WorkerGroup watchers)
+      ChaosWorkerThreads watchers)
       throws IOException, InterruptedException {
-    for (var kind : ObjectKind.values()) {
+    for (var kind : ChaosObjectKind.values()) {
       callOrFail(session, new ApiStep.List(kind.resource()));
     }
     changeLog.awaitRevision(
         callOrFail(session, new ApiStep.Create("configmaps/watched", "watched")), WATCH_TIMEOUT);
     for (int i = 0; i < watches.size(); i++) {
-      watches.get(i).awaitRevision(changeLog.lastRevision(ObjectKind.values()[i]), WATCH_TIMEOUT);
+      watches
+          .get(i)
+          .awaitRevision(changeLog.lastRevision(ChaosObjectKind.values()[i]), WATCH_TIMEOUT);
     }
     watchers.stop();
     long end = callOrFail(session, new ApiStep.Create("configmaps/end", "end"));
@@ -236,7 +238,7 @@ public final class KubernetesChaosRun {
         "the cluster has recovered but did not acknowledge " + step + ": " + outcome);
   }
 
-  private void injectFaults(HistoryFile history, OutageFaults outages)
+  private void injectFaults(HistoryFile history, KubernetesOutageFaultInjector outages)
       throws IOException, InterruptedException {
     new FaultPhase(history, counters::toString, out)
         .run(

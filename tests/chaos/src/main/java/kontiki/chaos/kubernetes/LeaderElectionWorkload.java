@@ -27,7 +27,7 @@ final class LeaderElectionWorkload {
 
   private LeaderElectionWorkload() {}
 
-  static void start(WorkerGroup workers, RecordingApiClient session, long seed) {
+  static void start(ChaosWorkerThreads workers, RecordingApiClient session, long seed) {
     for (int lease = 0; lease < LEASES; lease++) {
       for (int i = 0; i < CANDIDATES; i++) {
         var random =

@@ -84,7 +84,7 @@ final class RecordingApiClient {
   }
 
   private OperationOutcome execute(ApiStep step) throws InterruptedException {
-    var kind = ObjectKind.of(step.key());
+    var kind = ChaosObjectKind.of(step.key());
     String name = step.key().substring(step.key().indexOf('/') + 1);
     String path = kind.path(namespace);
     return switch (step) {
@@ -113,9 +113,9 @@ final class RecordingApiClient {
     };
   }
 
-  private static JsonObject object(ObjectKind kind, String name, String value, long version) {
+  private static JsonObject object(ChaosObjectKind kind, String name, String value, long version) {
     var object = kind.object(name, value, version);
-    if (kind == ObjectKind.LEASE) {
+    if (kind == ChaosObjectKind.LEASE) {
       // Write the same fields as client-go, so that other clients can read the Lease.
       object.put(
           "spec",
@@ -167,25 +167,26 @@ final class RecordingApiClient {
   }
 
   private static OperationOutcome read(JsonObject object) {
-    long version = ObjectKind.version(object);
+    long version = ChaosObjectKind.version(object);
     return new OperationOutcome.Read(
-        version, new KeyObservation.Present(ObjectKind.value(object), version));
+        version, new KeyObservation.Present(ChaosObjectKind.value(object), version));
   }
 
   private static OperationOutcome written(JsonObject object) {
-    return new OperationOutcome.Written(ObjectKind.version(object));
+    return new OperationOutcome.Written(ChaosObjectKind.version(object));
   }
 
   private static OperationOutcome listOutcome(JsonObject list) {
     var versions = new TreeMap<String, Long>();
     for (var item : list.objects("items")) {
-      versions.put(String.valueOf(item.stringAt("metadata", "name")), ObjectKind.version(item));
+      versions.put(
+          String.valueOf(item.stringAt("metadata", "name")), ChaosObjectKind.version(item));
     }
     String text =
         versions.entrySet().stream()
             .map(entry -> entry.getKey() + "@" + entry.getValue())
             .collect(Collectors.joining(" "));
-    long revision = ObjectKind.version(list);
+    long revision = ChaosObjectKind.version(list);
     return new OperationOutcome.Read(revision, new KeyObservation.Present(text, revision));
   }
 }

@@ -27,7 +27,7 @@ final class RecordingReflector {
   private static final int MAX_SECONDS = 12;
   private static final int ERROR_DELAY_MILLIS = 300;
 
-  private final ObjectKind kind;
+  private final ChaosObjectKind kind;
   private final RecordingApiClient session;
   private final HistoryFile history;
   private final RandomGenerator random;
@@ -39,7 +39,7 @@ final class RecordingReflector {
   private volatile long reached;
   private volatile int watch;
 
-  RecordingReflector(ObjectKind kind, RecordingApiClient session, RandomGenerator random) {
+  RecordingReflector(ChaosObjectKind kind, RecordingApiClient session, RandomGenerator random) {
     this.kind = kind;
     this.session = session;
     this.history = session.history();
@@ -104,7 +104,7 @@ final class RecordingReflector {
       onWatchError(object == null ? 0 : (int) object.integer("code", 0));
       return false;
     }
-    long revision = ObjectKind.version(object);
+    long revision = ChaosObjectKind.version(object);
     if (object == null || type.equals("BOOKMARK")) {
       history.append(new HistoryEvent.WatchProgressed(history.nanos(), watchId, revision));
     } else {
@@ -114,7 +114,7 @@ final class RecordingReflector {
               revision,
               deleted ? Change.Kind.DELETE : Change.Kind.PUT,
               kind.resource() + "/" + object.stringAt("metadata", "name"),
-              deleted ? "" : ObjectKind.value(object));
+              deleted ? "" : ChaosObjectKind.value(object));
       history.append(new HistoryEvent.WatchSaw(history.nanos(), watchId, change));
     }
     advanceTo(revision);

@@ -14,7 +14,7 @@ final class ServiceProber {
   private static final String RESPONSE_PREFIX = "You've hit ";
 
   private final RecordingApiClient session;
-  private final PodProcessMonitor processes;
+  private final ChaosPodProcessTracker processes;
   private final String pod;
   private final String key;
   private final String address;
@@ -25,7 +25,7 @@ final class ServiceProber {
    */
   ServiceProber(
       RecordingApiClient session,
-      PodProcessMonitor processes,
+      ChaosPodProcessTracker processes,
       String pod,
       String key,
       String address) {
@@ -44,10 +44,10 @@ final class ServiceProber {
     return INTERVAL_MILLIS;
   }
 
-  private OperationOutcome request(PodProcessMonitor.ProcessId podProcess)
+  private OperationOutcome request(ChaosPodProcessTracker.ProcessId podProcess)
       throws InterruptedException {
     var result =
-        PodNetworkCommand.run(
+        PodNetnsBusyboxRunner.run(
             podProcess, TIMEOUT_SECONDS, "wget", "-qO-", "http://" + address + "/");
     return result.exitCode() == 0 && result.output().startsWith(RESPONSE_PREFIX)
         ? new OperationOutcome.Read(

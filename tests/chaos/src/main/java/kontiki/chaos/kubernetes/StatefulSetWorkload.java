@@ -66,11 +66,11 @@ final class StatefulSetWorkload {
       """;
 
   private final RecordingApiClient session;
-  private final PodWorkloads workloads;
+  private final ChaosPodWorkloads workloads;
   private final List<VolumeLogVerifier> verifiers =
       Stream.generate(VolumeLogVerifier::new).limit(PODS).toList();
 
-  StatefulSetWorkload(RecordingApiClient session, PodWorkloads workloads) {
+  StatefulSetWorkload(RecordingApiClient session, ChaosPodWorkloads workloads) {
     this.session = session;
     this.workloads = workloads;
   }
@@ -126,7 +126,7 @@ final class StatefulSetWorkload {
   }
 
   private OperationOutcome awaitProgress(int pod, int wanted) throws InterruptedException {
-    long deadline = System.nanoTime() + PodWorkloads.CONVERGENCE_TIMEOUT.toNanos();
+    long deadline = System.nanoTime() + ChaosPodWorkloads.CONVERGENCE_TIMEOUT.toNanos();
     VolumeLogVerifier verifier = verifiers.get(pod);
     String last = "";
     while (System.nanoTime() < deadline) {

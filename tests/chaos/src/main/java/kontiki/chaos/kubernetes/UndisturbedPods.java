@@ -28,7 +28,8 @@ final class UndisturbedPods {
     String path = "/api/v1/namespaces/" + session.namespace() + "/pods";
     for (var pod : Json.parseObject(session.client().get(path)).objects("items")) {
       String name = String.valueOf(pod.stringAt("metadata", "name"));
-      if (name.startsWith(PodWorkloads.STEADY) || name.startsWith(PodWorkloads.clientPod(""))) {
+      if (name.startsWith(ChaosPodWorkloads.STEADY)
+          || name.startsWith(ChaosPodWorkloads.clientPod(""))) {
         pods.put(name, pod);
       }
     }

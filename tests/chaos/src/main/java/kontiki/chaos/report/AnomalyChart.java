@@ -61,9 +61,9 @@ final class AnomalyChart {
     html.open(
         "svg",
         "viewBox",
-        UnitFormatter.format("0 0 %.0f %d", width, height),
+        ChaosReportUnitFormatter.format("0 0 %.0f %d", width, height),
         "style",
-        UnitFormatter.format("width:%.0fpx", width),
+        ChaosReportUnitFormatter.format("width:%.0fpx", width),
         "role",
         "img",
         "aria-label",
@@ -142,9 +142,9 @@ final class AnomalyChart {
     for (var edge : edges) {
       double x = (edge.isEnd() ? ends : begins).getOrDefault(edge.call(), 0.0);
       if (x >= free) {
-        String at = UnitFormatter.format("%.1f", x);
+        String at = ChaosReportUnitFormatter.format("%.1f", x);
         html.empty("line", "class", "grid", "x1", at, "x2", at, "y1", TOP - 6, "y2", height);
-        html.element("text", UnitFormatter.timestamp(edge.nanos(), 4), "x", at, "y", 11);
+        html.element("text", ChaosReportUnitFormatter.timestamp(edge.nanos(), 4), "x", at, "y", 11);
         free = x + TICK_WIDTH;
       }
     }
@@ -159,16 +159,16 @@ final class AnomalyChart {
     html.empty(
         "rect",
         "x",
-        UnitFormatter.format("%.1f", x),
+        ChaosReportUnitFormatter.format("%.1f", x),
         "y",
         y,
         "width",
-        UnitFormatter.format("%.1f", width),
+        ChaosReportUnitFormatter.format("%.1f", width),
         "height",
         BAR_HEIGHT,
         "rx",
         3);
-    String textAt = UnitFormatter.format("%.1f", x + PADDING);
+    String textAt = ChaosReportUnitFormatter.format("%.1f", x + PADDING);
     html.element("text", requestLabel(call), "x", textAt, "y", y + 13);
     html.element("text", responseLabel(call), "x", textAt, "y", y + 26);
     html.close();
@@ -211,9 +211,9 @@ final class AnomalyChart {
   }
 
   private static String details(RecordedCall call) {
-    return UnitFormatter.timestamp(call.beginNanos(), 6)
+    return ChaosReportUnitFormatter.timestamp(call.beginNanos(), 6)
         + ", "
-        + UnitFormatter.duration(call.latencyNanos())
+        + ChaosReportUnitFormatter.duration(call.latencyNanos())
         + ", client "
         + call.process()
         + ": "

@@ -67,7 +67,7 @@ final class AnomalySection {
     html.element(
         "h3",
         "At "
-            + UnitFormatter.timestamp(anomaly.fromNanos(), 3)
+            + ChaosReportUnitFormatter.timestamp(anomaly.fromNanos(), 3)
             + keys
             + (faults.isEmpty() ? "" : ", " + faults));
     html.open("div", "class", "wide calls");
@@ -94,8 +94,8 @@ final class AnomalySection {
     for (var call : anomaly.calls()) {
       html.open("tr", "class", anomaly.isCited(call) ? "named" : "");
       html.element("td", Long.toString(call.invocation().number()));
-      html.element("td", UnitFormatter.timestamp(call.beginNanos(), 6));
-      html.element("td", UnitFormatter.duration(call.latencyNanos()));
+      html.element("td", ChaosReportUnitFormatter.timestamp(call.beginNanos(), 6));
+      html.element("td", ChaosReportUnitFormatter.duration(call.latencyNanos()));
       html.element("td", call.process());
       html.element("td", call.kind() + " " + AnomalyChart.fields(call.requestFields()));
       html.element("td", call.status().label() + " " + AnomalyChart.fields(call.responseFields()));
@@ -111,10 +111,12 @@ final class AnomalySection {
   private void writeLogs(long nanos) throws IOException {
     long untilMillis = nanos / 1_000_000 + LOG_AFTER_MILLIS;
     boolean hasClock = run.epochMillis > 0;
-    String when = hasClock ? UnitFormatter.timestamp(untilMillis * 1_000_000, 1) : "the end";
-    for (Path log : MemberLogReader.findLogs(directory)) {
+    String when =
+        hasClock ? ChaosReportUnitFormatter.timestamp(untilMillis * 1_000_000, 1) : "the end";
+    for (Path log : ChaosMemberLogTail.findLogs(directory)) {
       var lines =
-          MemberLogReader.tailUntil(log, hasClock ? run.epochMillis + untilMillis : Long.MAX_VALUE);
+          ChaosMemberLogTail.tailUntil(
+              log, hasClock ? run.epochMillis + untilMillis : Long.MAX_VALUE);
       if (!lines.isEmpty()) {
         html.open("details", "open", "");
         html.element("summary", log.getFileName() + " until " + when);

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 
 /** The summary statistics of a history, computed in one pass over its file. */
 final class RunStatistics {
-  final CallTimeline timeline = new CallTimeline();
+  final ChaosCallTimeline timeline = new ChaosCallTimeline();
   final FaultTimeline faults = new FaultTimeline();
 
   /** The time of the last call or fault event. */

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
-import kontiki.chaos.report.CallTimeline.Bucket;
+import kontiki.chaos.report.ChaosCallTimeline.Bucket;
 
 /**
  * Draws the timeline of a run: fault labels, the throughput of each operation kind, and below it
@@ -86,7 +86,7 @@ final class TimelineChart {
   }
 
   private static String number(double value) {
-    return UnitFormatter.format("%.1f", value);
+    return ChaosReportUnitFormatter.format("%.1f", value);
   }
 
   /** Draws a shaded band for each fault, with its name as a tooltip. */
@@ -99,9 +99,9 @@ final class TimelineChart {
           "title",
           fault.name
               + ", "
-              + UnitFormatter.timestamp(fault.beginNanos, 1)
+              + ChaosReportUnitFormatter.timestamp(fault.beginNanos, 1)
               + " to "
-              + UnitFormatter.timestamp(fault.endNanos, 1));
+              + ChaosReportUnitFormatter.timestamp(fault.endNanos, 1));
       html.empty(
           "rect", "x", number(from), "y", TOP, "width", number(width), "height", bottom - TOP);
       html.close();
@@ -141,7 +141,7 @@ final class TimelineChart {
       String label =
           step < 60
               ? at + " s"
-              : UnitFormatter.format(
+              : ChaosReportUnitFormatter.format(
                   "%d:%02d", at / (step < 3600 ? 60 : 3600), step < 3600 ? at % 60 : 0);
       html.element("text", label, "x", x, "y", bottom + 16, "text-anchor", "middle");
     }
@@ -174,7 +174,9 @@ final class TimelineChart {
     int end = top + RATE_HEIGHT;
     for (int part = 0; part <= 4; part++) {
       String label =
-          scale < 4 && part % 4 != 0 ? "" : UnitFormatter.count(Math.round(scale * part / 4));
+          scale < 4 && part % 4 != 0
+              ? ""
+              : ChaosReportUnitFormatter.count(Math.round(scale * part / 4));
       drawGridLine(end - part * RATE_HEIGHT / 4.0, label);
     }
     int color = 0;
@@ -207,7 +209,7 @@ final class TimelineChart {
     return 10 * power;
   }
 
-  private void drawLatencies(CallTimeline.Series kind, int color, int top, LogScale scale)
+  private void drawLatencies(ChaosCallTimeline.Series kind, int color, int top, LogScale scale)
       throws IOException {
     int end = top + LATENCY_HEIGHT;
     for (int power = scale.first; power <= scale.last; power++) {
@@ -216,9 +218,11 @@ final class TimelineChart {
           end - LATENCY_HEIGHT * scale.fraction(Math.pow(10, power)),
           hasLabel ? LogScale.label(power) : "");
     }
-    List<ToDoubleFunction<LatencyHistogram>> measures =
+    List<ToDoubleFunction<ChaosLatencyHistogram>> measures =
         List.of(
-            LatencyHistogram::maxNanos, each -> each.percentile(99), each -> each.percentile(50));
+            ChaosLatencyHistogram::maxNanos,
+            each -> each.percentile(99),
+            each -> each.percentile(50));
     String[] names = {"max", "p99", "p50"};
     for (int i = 0; i < names.length; i++) {
       var measure = measures.get(i);
@@ -280,7 +284,7 @@ final class TimelineChart {
     final int first;
     final int last;
 
-    LogScale(CallTimeline timeline) {
+    LogScale(ChaosCallTimeline timeline) {
       double min = Double.MAX_VALUE;
       double max = 1_000_000;
       for (var kind : timeline.kinds().values()) {
@@ -303,7 +307,8 @@ final class TimelineChart {
     static String label(int power) {
       String[] units = {"ns", "µs", "ms", "s"};
       int unit = Math.min(3, power / 3);
-      return UnitFormatter.format("%.0f %s", Math.pow(10, power - 3 * unit), units[unit]);
+      return ChaosReportUnitFormatter.format(
+          "%.0f %s", Math.pow(10, power - 3 * unit), units[unit]);
     }
   }
 }

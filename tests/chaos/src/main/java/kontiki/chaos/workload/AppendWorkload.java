@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.history.OperationOutcome;
@@ -23,17 +23,18 @@ public final class AppendWorkload implements ChaosWorkload {
   private static final int MAX_KEYS = 3;
 
   private final long seed;
-  private final RotatingKeyPool keys;
+  private final ChaosWorkloadKeyPool keys;
   private final WorkloadClients clients;
 
-  public AppendWorkload(LoadSettings load, long seed) {
+  public AppendWorkload(ChaosWorkloadSettings load, long seed) {
     this.seed = seed;
-    this.keys = new RotatingKeyPool(WorkloadKind.APPEND.prefix(seed), KEYS_AT_ONCE, USES_PER_KEY);
+    this.keys =
+        new ChaosWorkloadKeyPool(ChaosWorkloadKind.APPEND.prefix(seed), KEYS_AT_ONCE, USES_PER_KEY);
     this.clients = new WorkloadClients(load);
   }
 
   @Override
-  public void start(StoreCluster cluster, HistoryFile history) {
+  public void start(ChaosEtcdCluster cluster, HistoryFile history) {
     clients.start(cluster, history, seed, AppendClient::new);
   }
 
@@ -88,12 +89,12 @@ public final class AppendWorkload implements ChaosWorkload {
   }
 
   @Override
-  public void finish(StoreCluster cluster, HistoryFile history) {
+  public void finish(ChaosEtcdCluster cluster, HistoryFile history) {
     List<TransactionStep> reads =
         keys.current().stream().<TransactionStep>map(TransactionStep.Read::new).toList();
     for (String member : cluster.members()) {
       try (var store =
-          new OperationExecutor(cluster.connect(member), WorkloadClients.CALL_TIMEOUT)) {
+          new ChaosOperationExecutor(cluster.connect(member), WorkloadClients.CALL_TIMEOUT)) {
         clients.call(store, new ClientOperation.Transaction(reads), history);
       }
     }

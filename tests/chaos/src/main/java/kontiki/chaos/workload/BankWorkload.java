@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.history.OperationOutcome;
@@ -21,9 +21,9 @@ public final class BankWorkload implements ChaosWorkload {
   private final List<String> accounts;
   private final WorkloadClients clients;
 
-  public BankWorkload(LoadSettings load, long seed) {
+  public BankWorkload(ChaosWorkloadSettings load, long seed) {
     this.seed = seed;
-    String prefix = WorkloadKind.BANK.prefix(seed);
+    String prefix = ChaosWorkloadKind.BANK.prefix(seed);
     this.accounts = IntStream.range(0, ACCOUNTS).mapToObj(i -> prefix + i).toList();
     this.clients = new WorkloadClients(load);
   }
@@ -34,14 +34,15 @@ public final class BankWorkload implements ChaosWorkload {
    * @throws IllegalStateException if the ready store does not acknowledge the deposit
    */
   @Override
-  public void start(StoreCluster cluster, HistoryFile history) {
+  public void start(ChaosEtcdCluster cluster, HistoryFile history) {
     var deposit =
         new ClientOperation.Transaction(
             accounts.stream()
                 .<TransactionStep>map(key -> new TransactionStep.Add(key, INITIAL_BALANCE))
                 .toList());
     try (var store =
-        new OperationExecutor(cluster.connect(cluster.members().getFirst()), DEPOSIT_TIMEOUT)) {
+        new ChaosOperationExecutor(
+            cluster.connect(cluster.members().getFirst()), DEPOSIT_TIMEOUT)) {
       var outcome = clients.call(store, deposit, history);
       if (!(outcome instanceof OperationOutcome.Transacted)) {
         throw new IllegalStateException("the initial deposit failed: " + outcome);
@@ -92,10 +93,10 @@ public final class BankWorkload implements ChaosWorkload {
 
   /** Reads the accounts from every member. */
   @Override
-  public void finish(StoreCluster cluster, HistoryFile history) {
+  public void finish(ChaosEtcdCluster cluster, HistoryFile history) {
     for (String member : cluster.members()) {
       try (var store =
-          new OperationExecutor(cluster.connect(member), WorkloadClients.CALL_TIMEOUT)) {
+          new ChaosOperationExecutor(cluster.connect(member), WorkloadClients.CALL_TIMEOUT)) {
         clients.call(store, balances(), history);
       }
     }

@@ -1,7 +1,7 @@
 package kontiki.chaos.workload;
 
 import java.io.IOException;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.history.HistoryFile;
 
 /**
@@ -13,7 +13,7 @@ public interface ChaosWorkload {
   record Progress(long ok, long failed, long unknown) {}
 
   /** Starts the clients and returns immediately. */
-  void start(StoreCluster cluster, HistoryFile history);
+  void start(ChaosEtcdCluster cluster, HistoryFile history);
 
   Progress progress();
 
@@ -25,5 +25,6 @@ public interface ChaosWorkload {
    *
    * @throws IOException if the store cannot be read up to the last write
    */
-  void finish(StoreCluster cluster, HistoryFile history) throws IOException, InterruptedException;
+  void finish(ChaosEtcdCluster cluster, HistoryFile history)
+      throws IOException, InterruptedException;
 }

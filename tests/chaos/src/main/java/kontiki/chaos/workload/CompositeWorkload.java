@@ -2,7 +2,7 @@ package kontiki.chaos.workload;
 
 import java.io.IOException;
 import java.util.List;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.history.HistoryFile;
 
 /** Runs several workloads concurrently, each on its own keys. */
@@ -13,7 +13,7 @@ public record CompositeWorkload(List<ChaosWorkload> all) implements ChaosWorkloa
   }
 
   @Override
-  public void start(StoreCluster cluster, HistoryFile history) {
+  public void start(ChaosEtcdCluster cluster, HistoryFile history) {
     all.forEach(workload -> workload.start(cluster, history));
   }
 
@@ -35,7 +35,7 @@ public record CompositeWorkload(List<ChaosWorkload> all) implements ChaosWorkloa
   }
 
   @Override
-  public void finish(StoreCluster cluster, HistoryFile history)
+  public void finish(ChaosEtcdCluster cluster, HistoryFile history)
       throws IOException, InterruptedException {
     for (var workload : all) {
       workload.finish(cluster, history);

@@ -3,7 +3,7 @@ package kontiki.chaos.workload;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import kontiki.chaos.checker.LockChecker;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.history.KeyObservation;
@@ -34,16 +34,17 @@ public final class LockWorkload implements ChaosWorkload {
   private final String prefix;
   private final WorkloadClients clients;
 
-  public LockWorkload(LoadSettings load, long seed) {
+  public LockWorkload(ChaosWorkloadSettings load, long seed) {
     this.seed = seed;
-    this.prefix = WorkloadKind.LOCKS.prefix(seed);
+    this.prefix = ChaosWorkloadKind.LOCKS.prefix(seed);
     this.clients =
         new WorkloadClients(
-            new LoadSettings(load.clients(), load.pauseMillis() * PAUSE_FACTOR, load.maxCalls()));
+            new ChaosWorkloadSettings(
+                load.clients(), load.pauseMillis() * PAUSE_FACTOR, load.maxCalls()));
   }
 
   @Override
-  public void start(StoreCluster cluster, HistoryFile history) {
+  public void start(ChaosEtcdCluster cluster, HistoryFile history) {
     clients.start(cluster, history, seed, LockContender::new);
   }
 
@@ -125,9 +126,9 @@ public final class LockWorkload implements ChaosWorkload {
 
   /** Polls each lock until it has no owner, now that no client renews its lease. */
   @Override
-  public void finish(StoreCluster cluster, HistoryFile history) throws InterruptedException {
+  public void finish(ChaosEtcdCluster cluster, HistoryFile history) throws InterruptedException {
     try (var store =
-        new OperationExecutor(
+        new ChaosOperationExecutor(
             cluster.connect(cluster.members().getFirst()), WorkloadClients.CALL_TIMEOUT)) {
       long deadline = System.nanoTime() + RELEASE_TIMEOUT.toNanos();
       for (int i = 0; i < LOCKS; i++) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.history.Change;
 import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
@@ -61,7 +61,7 @@ final class RegisterWatches {
     private volatile long reached;
     private volatile long targetRevision = Long.MAX_VALUE;
 
-    MemberWatch(StoreCluster cluster, String member, HistoryFile history, boolean asLog) {
+    MemberWatch(ChaosEtcdCluster cluster, String member, HistoryFile history, boolean asLog) {
       this.history = history;
       this.number = ++count;
       this.client = new KvClient(cluster.connect(member), CALL_TIMEOUT, RETRIES);
@@ -171,7 +171,7 @@ final class RegisterWatches {
     }
   }
 
-  void start(StoreCluster cluster, HistoryFile history) {
+  void start(ChaosEtcdCluster cluster, HistoryFile history) {
     try (var client =
         new KvClient(cluster.connect(cluster.members().getFirst()), FINISH_TIMEOUT, RETRIES)) {
       firstRevision = client.range(KeyRange.single(prefix)).getHeader().getRevision() + 1;
@@ -181,7 +181,7 @@ final class RegisterWatches {
     }
   }
 
-  void finish(StoreCluster cluster, HistoryFile history, LastWrite last)
+  void finish(ChaosEtcdCluster cluster, HistoryFile history, LastWrite last)
       throws IOException, InterruptedException {
     try {
       long revision = last.revision();

@@ -3,7 +3,7 @@ package kontiki.chaos.workload;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.history.KeyObservation;
@@ -28,20 +28,20 @@ public final class RegisterWorkload implements ChaosWorkload {
 
   private final long seed;
   private final String prefix;
-  private final RotatingKeyPool keys;
+  private final ChaosWorkloadKeyPool keys;
   private final WorkloadClients clients;
   private final RegisterWatches watches;
 
-  public RegisterWorkload(LoadSettings load, long seed) {
+  public RegisterWorkload(ChaosWorkloadSettings load, long seed) {
     this.seed = seed;
-    this.prefix = WorkloadKind.REGISTERS.prefix(seed);
-    this.keys = new RotatingKeyPool(prefix, KEYS_AT_ONCE, CALLS_PER_KEY);
+    this.prefix = ChaosWorkloadKind.REGISTERS.prefix(seed);
+    this.keys = new ChaosWorkloadKeyPool(prefix, KEYS_AT_ONCE, CALLS_PER_KEY);
     this.clients = new WorkloadClients(load);
     this.watches = new RegisterWatches(prefix);
   }
 
   @Override
-  public void start(StoreCluster cluster, HistoryFile history) {
+  public void start(ChaosEtcdCluster cluster, HistoryFile history) {
     watches.start(cluster, history);
     int members = cluster.members().size();
     clients.start(
@@ -116,11 +116,11 @@ public final class RegisterWorkload implements ChaosWorkload {
 
   /** Reads the keys from every member, writes a final key, and reads every member's changes. */
   @Override
-  public void finish(StoreCluster cluster, HistoryFile history)
+  public void finish(ChaosEtcdCluster cluster, HistoryFile history)
       throws IOException, InterruptedException {
     for (String member : cluster.members()) {
       try (var store =
-          new OperationExecutor(cluster.connect(member), WorkloadClients.CALL_TIMEOUT)) {
+          new ChaosOperationExecutor(cluster.connect(member), WorkloadClients.CALL_TIMEOUT)) {
         for (String key : keys.current()) {
           clients.call(store, new ClientOperation.Get(key), history);
         }
@@ -130,10 +130,11 @@ public final class RegisterWorkload implements ChaosWorkload {
   }
 
   /** Writes the final key of the run and returns its revision. */
-  private long writeLastKey(StoreCluster cluster, HistoryFile history) throws IOException {
+  private long writeLastKey(ChaosEtcdCluster cluster, HistoryFile history) throws IOException {
     var operation = new ClientOperation.Put(prefix + "last", "last");
     try (var store =
-        new OperationExecutor(cluster.connect(cluster.members().getFirst()), LAST_CALL_TIMEOUT)) {
+        new ChaosOperationExecutor(
+            cluster.connect(cluster.members().getFirst()), LAST_CALL_TIMEOUT)) {
       var outcome = clients.call(store, operation, history);
       if (outcome instanceof OperationOutcome.Written written) {
         return written.revision();

@@ -140,7 +140,7 @@ final class TransactionClient {
         found.add(
             range.getKvsCount() == 0
                 ? KeyObservation.ABSENT
-                : OperationExecutor.observation(range.getKvs(0)));
+                : ChaosOperationExecutor.observation(range.getKvs(0)));
       }
     }
     return new OperationOutcome.Transacted(response.getHeader().getRevision(), found);

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
-import kontiki.chaos.cluster.StoreCluster;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
@@ -37,19 +37,19 @@ final class WorkloadClients {
     Client client(int number, RandomGenerator random);
   }
 
-  private final LoadSettings load;
+  private final ChaosWorkloadSettings load;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final List<Thread> threads = new ArrayList<>();
   private final LongAdder ok = new LongAdder();
   private final LongAdder failed = new LongAdder();
   private final LongAdder unknown = new LongAdder();
 
-  WorkloadClients(LoadSettings load) {
+  WorkloadClients(ChaosWorkloadSettings load) {
     this.load = load;
   }
 
   /** Starts the clients, with random generators derived from the seed, and returns immediately. */
-  void start(StoreCluster cluster, HistoryFile history, long seed, Factory factory) {
+  void start(ChaosEtcdCluster cluster, HistoryFile history, long seed, Factory factory) {
     var members = cluster.members();
     for (int i = 0; i < load.clients(); i++) {
       var random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed + i + 1);
@@ -62,8 +62,9 @@ final class WorkloadClients {
     }
   }
 
-  private void runClient(Client client, StoreCluster cluster, String member, HistoryFile history) {
-    try (var store = new OperationExecutor(cluster.connect(member), CALL_TIMEOUT)) {
+  private void runClient(
+      Client client, ChaosEtcdCluster cluster, String member, HistoryFile history) {
+    try (var store = new ChaosOperationExecutor(cluster.connect(member), CALL_TIMEOUT)) {
       while (stopped.getCount() > 0 && calls() < load.maxCalls()) {
         var operation = client.next();
         var outcome = call(store, operation, history);
@@ -82,7 +83,8 @@ final class WorkloadClients {
    * Executes and records one operation. Each call gets its own process number, because its outcome
    * may be unknown.
    */
-  OperationOutcome call(OperationExecutor store, ClientOperation operation, HistoryFile history) {
+  OperationOutcome call(
+      ChaosOperationExecutor store, ClientOperation operation, HistoryFile history) {
     int process = history.newProcess();
     history.append(new HistoryEvent.Invoked(history.nanos(), process, operation));
     var outcome = store.execute(operation);

@@ -40,11 +40,11 @@ public abstract class ClusterContract {
   @TempDir protected Path directory;
 
   /** Starts an etcd cluster in the directory. */
-  protected abstract StoreCluster start(int members) throws IOException;
+  protected abstract ChaosEtcdCluster start(int members) throws IOException;
 
-  private StoreCluster ready(int members) throws IOException {
+  private ChaosEtcdCluster ready(int members) throws IOException {
     assumeTrue(Files.isExecutable(Path.of(ETCD.getFirst())), "etcd is not installed");
-    StoreCluster cluster = start(members);
+    ChaosEtcdCluster cluster = start(members);
     try {
       cluster.awaitReady(READY_TIMEOUT);
     } catch (IOException e) {
@@ -64,7 +64,7 @@ public abstract class ClusterContract {
 
   @Test
   void membersServeSameDataAndCloseLeavesNoProcesses() throws IOException {
-    try (StoreCluster cluster = ready(3)) {
+    try (ChaosEtcdCluster cluster = ready(3)) {
       assertThat(cluster.members()).hasSize(3).allMatch(cluster::isRunning);
       put(cluster, "m1", "first");
       assertThat(get(cluster, "m3")).isEqualTo("first");
@@ -79,7 +79,7 @@ public abstract class ClusterContract {
 
   @Test
   void restartedMemberKeepsItsData() throws IOException {
-    try (StoreCluster cluster = ready(1)) {
+    try (ChaosEtcdCluster cluster = ready(1)) {
       put(cluster, "m1", "kept");
       cluster.kill("m1");
       assertThat(cluster.isRunning("m1")).isFalse();
@@ -98,7 +98,7 @@ public abstract class ClusterContract {
 
   @Test
   void pausedMemberStopsRespondingUntilResumed() throws IOException {
-    try (StoreCluster cluster = ready(1)) {
+    try (ChaosEtcdCluster cluster = ready(1)) {
       put(cluster, "m1", "kept");
       cluster.pause("m1");
       assertThat(cluster.isRunning("m1")).isTrue();
@@ -116,7 +116,7 @@ public abstract class ClusterContract {
 
   @Test
   void minorityIsIsolatedUntilHealed() throws IOException {
-    try (StoreCluster cluster = ready(3)) {
+    try (ChaosEtcdCluster cluster = ready(3)) {
       String leader = cluster.leader().orElseThrow();
       String other =
           cluster.members().stream().filter(each -> !each.equals(leader)).findAny().get();
@@ -137,7 +137,7 @@ public abstract class ClusterContract {
     assumeTrue(
         PacketLossInjector.unsupportedReason().isEmpty(),
         () -> PacketLossInjector.unsupportedReason().orElseThrow());
-    try (StoreCluster cluster = ready(3)) {
+    try (ChaosEtcdCluster cluster = ready(3)) {
       var surroundings = cluster.environment();
       surroundings.startPacketLoss(10, 20);
       for (int i = 0; i < 50; i++) {
@@ -157,7 +157,7 @@ public abstract class ClusterContract {
 
   @Test
   void memberRejectsClientWithoutCertificate() throws IOException {
-    try (StoreCluster cluster = ready(1)) {
+    try (ChaosEtcdCluster cluster = ready(1)) {
       ManagedChannel channel = cluster.connect("m1");
       URI url = URI.create("https://" + channel.authority());
       channel.shutdownNow();
@@ -182,11 +182,11 @@ public abstract class ClusterContract {
     return ByteString.copyFromUtf8(text);
   }
 
-  private static void put(StoreCluster cluster, String member, String value) {
+  private static void put(ChaosEtcdCluster cluster, String member, String value) {
     put(cluster, member, value, Math.toIntExact(READY_TIMEOUT.toSeconds()));
   }
 
-  private static void put(StoreCluster cluster, String member, String value, int seconds) {
+  private static void put(ChaosEtcdCluster cluster, String member, String value, int seconds) {
     put(cluster.connect(member), value, seconds);
   }
 
@@ -202,7 +202,7 @@ public abstract class ClusterContract {
   }
 
   /** Retries, because the others need time to elect a new leader if the old one was isolated. */
-  private static void putWithRetry(StoreCluster cluster, String member, String value) {
+  private static void putWithRetry(ChaosEtcdCluster cluster, String member, String value) {
     long end = System.nanoTime() + READY_TIMEOUT.toNanos();
     while (true) {
       try {
@@ -217,11 +217,11 @@ public abstract class ClusterContract {
   }
 
   /** A linearizable read. */
-  private static String get(StoreCluster cluster, String member) {
+  private static String get(ChaosEtcdCluster cluster, String member) {
     return get(cluster, member, Math.toIntExact(READY_TIMEOUT.toSeconds()));
   }
 
-  private static String get(StoreCluster cluster, String member, int seconds) {
+  private static String get(ChaosEtcdCluster cluster, String member, int seconds) {
     ManagedChannel channel = cluster.connect(member);
     try {
       return KVGrpc.newBlockingStub(channel)
@@ -236,7 +236,7 @@ public abstract class ClusterContract {
   }
 
   /** Asserts that a read fails, with any error or a timeout. */
-  private static void assertReadFails(StoreCluster cluster, String member) {
+  private static void assertReadFails(ChaosEtcdCluster cluster, String member) {
     assertThatThrownBy(() -> get(cluster, member, NO_RESPONSE_SECONDS))
         .isInstanceOf(StatusRuntimeException.class);
   }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("long")
 class ProcessClusterTest extends ClusterContract {
   @Override
-  protected StoreCluster start(int members) throws IOException {
+  protected ChaosEtcdCluster start(int members) throws IOException {
     return ProcessCluster.start(directory, ETCD, members);
   }
 }

@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.cluster.ClusterContract;
 import kontiki.chaos.cluster.ProcessCluster;
-import kontiki.chaos.cluster.StoreCluster;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class ContainerMemberRuntimeTest extends ClusterContract {
   }
 
   @Override
-  protected StoreCluster start(int members) throws IOException {
+  protected ChaosEtcdCluster start(int members) throws IOException {
     return ProcessCluster.start(
         directory, ETCD, members, Set.of(), ContainerMemberRuntime.open(directory));
   }
@@ -34,7 +34,7 @@ class ContainerMemberRuntimeTest extends ClusterContract {
   /** With only loopback, bridge and veth devices, no packet can leave the namespace. */
   @Test
   void daemonNetworkIsIsolated() throws IOException {
-    try (StoreCluster cluster = start(1)) {
+    try (ChaosEtcdCluster cluster = start(1)) {
       assertThat(cluster.isRunning("m1")).isTrue();
       assertThat(devices(PrivateDockerDaemon.getOrStart().pid()))
           .contains("lo")

@@ -130,13 +130,13 @@ class PeerProxyNetworkTest {
       assertThat(receive(m2, RESPONSE_TIMEOUT_MILLIS)).isEqualTo(1);
       assertThat(receive(m3, RESPONSE_TIMEOUT_MILLIS)).isEqualTo(1);
       // The request from m3 reaches m1, but the response is held.
-      network.hold(Set.of(new PeerLink("m1", "m3")));
+      network.hold(Set.of(new ChaosMemberTrafficDirection("m1", "m3")));
       send(m2, 2);
       send(m3, 2);
       assertThat(receive(m2, RESPONSE_TIMEOUT_MILLIS)).isEqualTo(2);
       assertThatThrownBy(() -> receive(m3, NO_RESPONSE_MILLIS))
           .isInstanceOf(SocketTimeoutException.class);
-      network.hold(Set.of(new PeerLink("m3", "m1")));
+      network.hold(Set.of(new ChaosMemberTrafficDirection("m3", "m1")));
       assertThat(receive(m3, RESPONSE_TIMEOUT_MILLIS)).isEqualTo(2);
     }
   }
@@ -144,7 +144,7 @@ class PeerProxyNetworkTest {
   @Test
   void slowLinkDelaysTrafficUntilHealed() throws IOException {
     try (var m2 = connectAs("m2")) {
-      var links = Set.of(new PeerLink("m2", "m1"));
+      var links = Set.of(new ChaosMemberTrafficDirection("m2", "m1"));
       network.slow(links, Duration.ofMillis(NO_RESPONSE_MILLIS), 1 << 20);
       long began = System.nanoTime();
       send(m2, 1);
@@ -171,8 +171,8 @@ class PeerProxyNetworkTest {
   @Test
   void deliversDelayedResponsesWhileRequestsAreHeld() throws IOException {
     try (var m2 = connectAs("m2")) {
-      var requestLink = Set.of(new PeerLink("m2", "m1"));
-      var responseLink = Set.of(new PeerLink("m1", "m2"));
+      var requestLink = Set.of(new ChaosMemberTrafficDirection("m2", "m1"));
+      var responseLink = Set.of(new ChaosMemberTrafficDirection("m1", "m2"));
       network.slow(responseLink, Duration.ofDays(1), 1 << 20);
       send(m2, 1);
       assertThatThrownBy(() -> receive(m2, NO_RESPONSE_MILLIS))

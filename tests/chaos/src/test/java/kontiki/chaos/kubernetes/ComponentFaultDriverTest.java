@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import kontiki.chaos.kubernetes.DevelopmentCluster.Component;
+import kontiki.chaos.kubernetes.ChaosKubernetesCluster.Component;
 import org.junit.jupiter.api.Test;
 
 class ComponentFaultDriverTest {

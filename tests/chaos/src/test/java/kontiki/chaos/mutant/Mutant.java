@@ -9,10 +9,10 @@ import static kontiki.chaos.fault.FaultKind.STALE_LEADER;
 import static kontiki.chaos.fault.FaultKind.TERMINATE;
 import static kontiki.chaos.mutant.BytecodeMutation.Mode.INSTEAD;
 import static kontiki.chaos.mutant.BytecodeMutation.Mode.WITH_RESULT;
-import static kontiki.chaos.workload.WorkloadKind.APPEND;
-import static kontiki.chaos.workload.WorkloadKind.KUBERNETES;
-import static kontiki.chaos.workload.WorkloadKind.LOCKS;
-import static kontiki.chaos.workload.WorkloadKind.REGISTERS;
+import static kontiki.chaos.workload.ChaosWorkloadKind.APPEND;
+import static kontiki.chaos.workload.ChaosWorkloadKind.KUBERNETES;
+import static kontiki.chaos.workload.ChaosWorkloadKind.LOCKS;
+import static kontiki.chaos.workload.ChaosWorkloadKind.REGISTERS;
 
 import java.util.Arrays;
 import java.util.List;

@@ -16,8 +16,8 @@ import kontiki.chaos.cluster.ProcessCluster;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.fault.InvariantViolationException;
 import kontiki.chaos.workload.ChaosWorkload;
-import kontiki.chaos.workload.LoadSettings;
-import kontiki.chaos.workload.WorkloadKind;
+import kontiki.chaos.workload.ChaosWorkloadKind;
+import kontiki.chaos.workload.ChaosWorkloadSettings;
 
 /**
  * Repeats runs on one cluster until one of them produces the expected verdicts.
@@ -25,7 +25,8 @@ import kontiki.chaos.workload.WorkloadKind;
  * @param seconds the duration of each run, excluding startup, healing and checking
  * @param quietSeconds the delay in seconds before each fault
  */
-record MutationTrial(WorkloadKind workload, int seconds, int quietSeconds, List<FaultKind> faults) {
+record MutationTrial(
+    ChaosWorkloadKind workload, int seconds, int quietSeconds, List<FaultKind> faults) {
   /** The checker name used when the run itself observes a member's incorrect behaviour. */
   static final String DIRECT_OBSERVATION = "members";
 
@@ -36,7 +37,7 @@ record MutationTrial(WorkloadKind workload, int seconds, int quietSeconds, List<
   /** No run starts later than this after all members are ready. */
   private static final Duration TIME_LIMIT = Duration.ofMinutes(4);
 
-  MutationTrial(WorkloadKind workload, int seconds, int quietSeconds, FaultKind... faults) {
+  MutationTrial(ChaosWorkloadKind workload, int seconds, int quietSeconds, FaultKind... faults) {
     this(workload, seconds, quietSeconds, List.of(faults));
   }
 
@@ -72,7 +73,7 @@ record MutationTrial(WorkloadKind workload, int seconds, int quietSeconds, List<
                     Duration.ofSeconds(quietSeconds),
                     directory.resolve("history-" + next + ".jsonl")),
                 new PrintWriter(output));
-        verdicts = runAndCheck(run, cluster, workload.create(LoadSettings.DEFAULT, next));
+        verdicts = runAndCheck(run, cluster, workload.create(ChaosWorkloadSettings.DEFAULT, next));
         log.printf(
             "seed %d, judged after %d s%n%s",
             next, Duration.ofNanos(System.nanoTime() - began).toSeconds(), output);

@@ -27,7 +27,7 @@ class RunStatisticsTest {
     var random = RandomGeneratorFactory.of("L64X128MixRandom").create(5);
     long[] times =
         random.doubles(10_000, 11, 23).mapToLong(each -> (long) Math.exp(each)).toArray();
-    var latencies = new LatencyHistogram();
+    var latencies = new ChaosLatencyHistogram();
     Arrays.stream(times).forEach(latencies::add);
     Arrays.sort(times);
     for (double percent : new double[] {0.01, 1, 50, 99, 99.9}) {
@@ -42,17 +42,19 @@ class RunStatisticsTest {
 
   @Test
   void longRunWidensBucketsWithoutLosingCalls() {
-    var timeline = new CallTimeline();
+    var timeline = new ChaosCallTimeline();
     for (int second = 0; second < 86_400; second++) {
       timeline.add(call("kind" + second % 20, second * SECOND, Status.ACKNOWLEDGED));
       timeline.add(call("kind0", second * SECOND, Status.FAILED));
     }
     assertThat(timeline.bucketSeconds()).isEqualTo(256);
-    assertThat(timeline.kinds()).hasSize(CallTimeline.MAX_KINDS).containsKey(CallTimeline.OTHER);
+    assertThat(timeline.kinds())
+        .hasSize(ChaosCallTimeline.MAX_KINDS)
+        .containsKey(ChaosCallTimeline.OTHER);
     assertThat(timeline.calls()).isEqualTo(2 * 86_400);
     long drawn = 0;
     for (var kind : timeline.kinds().values()) {
-      assertThat(kind.buckets.size()).isLessThanOrEqualTo(CallTimeline.MAX_BUCKETS);
+      assertThat(kind.buckets.size()).isLessThanOrEqualTo(ChaosCallTimeline.MAX_BUCKETS);
       drawn +=
           kind.buckets.stream().mapToLong(b -> b.acknowledged.total() + b.notAcknowledged).sum();
     }

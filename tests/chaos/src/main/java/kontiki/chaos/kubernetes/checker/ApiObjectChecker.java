@@ -38,7 +38,7 @@ public final class ApiObjectChecker implements HistoryChecker {
       return new CheckerVerdict.Undecided(name(), "the store's change log was not read completely");
     }
     var calls = calls(history);
-    var versions = new ObjectVersionIndex(log.changes());
+    var versions = new ChaosObjectHistoryIndex(log.changes());
     var reached = new AcknowledgedRevisions(calls, versions);
     var problems = new ArrayList<String>();
     int changes = 0;
@@ -79,7 +79,7 @@ public final class ApiObjectChecker implements HistoryChecker {
   private static final class AcknowledgedRevisions {
     private final TreeMap<Long, Long> byLine = new TreeMap<>();
 
-    AcknowledgedRevisions(List<ApiCall> calls, ObjectVersionIndex versions) {
+    AcknowledgedRevisions(List<ApiCall> calls, ChaosObjectHistoryIndex versions) {
       for (var each : calls) {
         if (each.call.outcome() instanceof OperationOutcome.Acknowledged response) {
           byLine.put(each.call.returned(), revision(each.step, response, versions));
@@ -94,7 +94,7 @@ public final class ApiObjectChecker implements HistoryChecker {
 
     /** A delete response has no revision, so it is taken from the change log. */
     private static long revision(
-        ApiStep step, OperationOutcome.Acknowledged response, ObjectVersionIndex versions) {
+        ApiStep step, OperationOutcome.Acknowledged response, ChaosObjectHistoryIndex versions) {
       return step instanceof ApiStep.Delete delete
           ? versions.after(delete.key(), delete.version()).map(Change::revision).orElse(0L)
           : response.revision();
@@ -110,7 +110,7 @@ public final class ApiObjectChecker implements HistoryChecker {
   private static Optional<String> problem(
       ApiStep step,
       OperationOutcome.Acknowledged response,
-      ObjectVersionIndex versions,
+      ChaosObjectHistoryIndex versions,
       long reached) {
     return switch (step) {
       case ApiStep.Create create -> checkWrite(create, create.value(), 0, response, versions);
@@ -135,7 +135,7 @@ public final class ApiObjectChecker implements HistoryChecker {
       String value,
       long version,
       OperationOutcome.Acknowledged response,
-      ObjectVersionIndex versions) {
+      ChaosObjectHistoryIndex versions) {
     long revision = response.revision();
     var expected = new Change(revision, Change.Kind.PUT, step.key(), value);
     if (!versions.at(step.key(), revision).equals(Optional.of(expected))) {
@@ -148,7 +148,10 @@ public final class ApiObjectChecker implements HistoryChecker {
   }
 
   private static Optional<String> checkRead(
-      ApiStep.Get get, OperationOutcome.Read response, ObjectVersionIndex versions, long reached) {
+      ApiStep.Get get,
+      OperationOutcome.Read response,
+      ChaosObjectHistoryIndex versions,
+      long reached) {
     return switch (response.found()) {
       case KeyObservation.Present found -> {
         long version = found.modRevision();
@@ -175,7 +178,8 @@ public final class ApiObjectChecker implements HistoryChecker {
   }
 
   /** Returns whether the object is deleted by this change or a later one. */
-  private static boolean isEventuallyDeleted(String key, Change from, ObjectVersionIndex versions) {
+  private static boolean isEventuallyDeleted(
+      String key, Change from, ChaosObjectHistoryIndex versions) {
     Optional<Change> change = Optional.of(from);
     while (change.isPresent() && change.get().kind() != Change.Kind.DELETE) {
       change = versions.after(key, change.get().revision());
@@ -186,7 +190,7 @@ public final class ApiObjectChecker implements HistoryChecker {
   private static Optional<String> checkList(
       ApiStep.List list,
       OperationOutcome.Read response,
-      ObjectVersionIndex versions,
+      ChaosObjectHistoryIndex versions,
       long reached) {
     String resource = list.key();
     String listed = response.found() instanceof KeyObservation.Present found ? found.value() : "";
@@ -223,7 +227,7 @@ public final class ApiObjectChecker implements HistoryChecker {
   private static void checkPhantomWrites(
       List<ApiCall> calls,
       List<Change> changes,
-      ObjectVersionIndex versions,
+      ChaosObjectHistoryIndex versions,
       List<String> problems) {
     var possible = new HashSet<>();
     var ours = new HashSet<String>();

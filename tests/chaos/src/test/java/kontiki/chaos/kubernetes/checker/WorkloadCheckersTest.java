@@ -61,14 +61,14 @@ class WorkloadCheckersTest {
   void serviceMustAlwaysRespond() {
     var ask = new ApiStep.Ask("services/web");
     var history = new HistoryBuilder();
-    for (int i = 1; i < ProbeChecker.SERVICE.minRequests(); i++) {
+    for (int i = 1; i < PodConnectivityChecker.SERVICE.minRequests(); i++) {
       history.call(ask, HistoryBuilder.read("web-1", 0));
     }
-    history.isUndecidedFor(ProbeChecker.SERVICE);
-    history.call(ask, HistoryBuilder.read("web-2", 0)).isValidFor(ProbeChecker.SERVICE);
+    history.isUndecidedFor(PodConnectivityChecker.SERVICE);
+    history.call(ask, HistoryBuilder.read("web-2", 0)).isValidFor(PodConnectivityChecker.SERVICE);
     history
         .call(ask, new OperationOutcome.Failed("exit code 124"))
-        .isInvalidFor(ProbeChecker.SERVICE, "did not respond");
+        .isInvalidFor(PodConnectivityChecker.SERVICE, "did not respond");
   }
 
   @Test
@@ -87,12 +87,14 @@ class WorkloadCheckersTest {
     var known = new ApiStep.Ask("names/web.chaos.svc.cluster.local");
     var late = new ApiStep.Ask("names/outside.example");
     var history = new HistoryBuilder().call(known, HistoryBuilder.read("10.96.0.1", 0));
-    history.isUndecidedFor(ProbeChecker.DNS);
-    history.call(late, HistoryBuilder.read("nobody knows", 0)).isValidFor(ProbeChecker.DNS);
+    history.isUndecidedFor(PodConnectivityChecker.DNS);
+    history
+        .call(late, HistoryBuilder.read("nobody knows", 0))
+        .isValidFor(PodConnectivityChecker.DNS);
     history
         .call(late, new OperationOutcome.Failed("exit code 124"))
-        .isInvalidFor(ProbeChecker.DNS, "outside.example did not respond");
-    history.isUndecidedFor(ProbeChecker.SERVICE);
+        .isInvalidFor(PodConnectivityChecker.DNS, "outside.example did not respond");
+    history.isUndecidedFor(PodConnectivityChecker.SERVICE);
   }
 
   private static HistoryBuilder watched() {

@@ -1,0 +1,288 @@
+package kontiki.chaos.kubernetes;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import kontiki.chaos.cluster.FaultyDisk;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.transport.TlsIdentity;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster dedicated to one run, managed with {@code kontiki up} and {@code kontiki down}, with
+ * its own data directory and kubeconfig. A host can run only one cluster: if another is running,
+ * {@code up} fails and changes nothing. The supervisor restarts components that exit.
+ */
+final class ChaosKubernetesCluster implements AutoCloseable {
+  /** The DNS address that the nodes provide to pods. */
+  static final String CLUSTER_DNS = "10.96.0.10";
+
+  /** The address of this host on the node network. */
+  private static final String HOST_ADDRESS = "10.200.0.1";
+
+  /** The size of a node's disk: several times the free space that the node requires. */
+  private static final int DISK_MEBIBYTES = 4096;
+
+  private static final int FIRST_STORE_PORT = 2379;
+  private static final int POLL_MILLIS = 200;
+  private static final String RUNNING = "running";
+
+  /** A supervised process. The PID is 0 while it is not running. */
+  record Component(String name, String phase, long pid) {
+    /**
+     * Returns the name without the member or node, such as {@code store}, {@code apiserver} or
+     * {@code kubelet}.
+     */
+    String type() {
+      return name.startsWith("store-") ? "store" : name.substring(name.indexOf('/') + 1);
+    }
+
+    boolean isRunning() {
+      return phase.equals(RUNNING) && ProcessHandle.of(pid).isPresent();
+    }
+  }
+
+  private final Path runDirectory;
+  private final Path data;
+  private final String launcher;
+  private final int members;
+  private final int nodes;
+  private final boolean dedicatedDisks;
+  private final List<FaultyDisk> disks = new ArrayList<>();
+  private volatile @Nullable Process currentCommand;
+  private boolean closed;
+
+  /**
+   * @param runDirectory the run directory; the cluster's data goes in a subdirectory
+   * @param launcher the {@code kontiki} executable
+   * @param dedicatedDisks whether each node gets its own file system, backed by a file in the run
+   *     directory
+   */
+  ChaosKubernetesCluster(
+      Path runDirectory, String launcher, int members, int nodes, boolean dedicatedDisks) {
+    this.runDirectory = runDirectory.toAbsolutePath();
+    this.data = this.runDirectory.resolve("cluster");
+    this.launcher = launcher;
+    this.members = members;
+    this.nodes = nodes;
+    this.dedicatedDisks = dedicatedDisks;
+  }
+
+  /**
+   * Starts the cluster and waits until every node is ready.
+   *
+   * @throws IOException with the error from {@code up} if it fails
+   */
+  void start() throws IOException, InterruptedException {
+    for (String node : dedicatedDisks ? nodes() : List.<String>of()) {
+      disks.add(
+          FaultyDisk.mount(data.resolve("nodes").resolve(node), runDirectory, DISK_MEBIBYTES));
+    }
+    runKontiki(
+        "up",
+        "--isolated",
+        "--members",
+        Integer.toString(members),
+        "--nodes",
+        Integer.toString(nodes),
+        // Use separate processes so that each component can be killed independently.
+        "--processes",
+        "separate");
+  }
+
+  private void runKontiki(String command, String... options)
+      throws IOException, InterruptedException {
+    var words = new ArrayList<>(List.of(launcher, command, "--data-dir", data.toString()));
+    words.addAll(List.of(options));
+    Path log = runDirectory.resolve(command + ".log");
+    var builder =
+        new ProcessBuilder(words)
+            .redirectErrorStream(true)
+            .redirectInput(Path.of("/dev/null").toFile())
+            .redirectOutput(log.toFile());
+    // Leave the user's kubeconfig context unchanged.
+    builder.environment().put("KUBECONFIG", runDirectory.resolve("kubeconfig").toString());
+    builder.environment().remove("KONTIKI_JVM_OPTIONS");
+    var process = builder.start();
+    currentCommand = process;
+    if (process.waitFor() != 0) {
+      var lines = Files.readAllLines(log);
+      String error =
+          lines.stream()
+              .filter(line -> line.startsWith("error: "))
+              .findFirst()
+              .map(line -> line.substring("error: ".length()))
+              .orElse(lines.isEmpty() ? "no output" : lines.getLast());
+      throw new IOException("kontiki " + command + ": " + error);
+    }
+  }
+
+  /** Returns a client with the admin certificate. The caller must close it. */
+  ApiClient connect() throws IOException {
+    return ApiClient.connect(KubeConfig.load(data.resolve("admin.kubeconfig")));
+  }
+
+  /** Starts a DNS server on this host and makes it the nodes' upstream resolver. */
+  FakeUpstreamDns startUpstreamDns() throws IOException {
+    var server = FakeUpstreamDns.start(new InetSocketAddress(HOST_ADDRESS, 53));
+    Files.writeString(data.resolve("resolv.conf"), "nameserver " + HOST_ADDRESS + "\n");
+    return server;
+  }
+
+  List<URI> storeMembers() {
+    return IntStream.range(0, members)
+        .mapToObj(member -> URI.create("https://127.0.0.1:" + (FIRST_STORE_PORT + 2 * member)))
+        .toList();
+  }
+
+  TlsIdentity storeIdentity() throws IOException {
+    Path pki = data.resolve("pki/store-client");
+    return TlsIdentity.load(pki.resolve("kv.crt"), pki.resolve("kv.key"), pki.resolve("ca.crt"));
+  }
+
+  List<String> nodes() {
+    return IntStream.rangeClosed(1, nodes).mapToObj(node -> "kn" + node).toList();
+  }
+
+  /** Returns the components from the supervisor's latest state file, in its order. */
+  List<Component> components() throws IOException {
+    return Json.parseObject(Files.readAllBytes(data.resolve("run/state.json")))
+        .objects("components")
+        .stream()
+        .map(each ->
+            new Component(
+                each.string("name", ""), each.string("phase", ""), each.integer("pid", 0)))
+        .toList();
+  }
+
+  /**
+   * Kills everything on a node at once: its components, their children and its pods' containers.
+   */
+  void killAllOn(String node) throws IOException, InterruptedException {
+    var command = new ArrayList<>(List.of("kill", "-KILL"));
+    for (var component : components()) {
+      if (component.name.startsWith(node + "/") && component.pid > 0) {
+        command.add(Long.toString(component.pid));
+      }
+    }
+    // Containers are in the node's cgroups, and their monitor processes have the node's directory
+    // in their command line.
+    String group = "/kontiki/" + node + "/";
+    String nodeDirectory = data.resolve("nodes").resolve(node) + "/";
+    try (var processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
+      for (Path process : processes) {
+        if (fileContains(process.resolve("cgroup"), group)
+            || fileContains(process.resolve("cmdline"), nodeDirectory)) {
+          command.add(process.getFileName().toString());
+        }
+      }
+    }
+    // Ignore the exit code: kill fails if some of the processes have already exited.
+    new ProcessBuilder(command).redirectErrorStream(true).start().waitFor();
+  }
+
+  private static boolean fileContains(Path file, String words) {
+    try {
+      return Files.readString(file, StandardCharsets.ISO_8859_1).contains(words);
+    } catch (IOException exited) {
+      return false;
+    }
+  }
+
+  /** Returns whether the component is healthy in a new process within the timeout. */
+  boolean awaitRestart(Component old, Duration timeout) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (true) {
+      Optional<Component> now =
+          components().stream().filter(each -> each.name.equals(old.name)).findFirst();
+      if (now.isPresent() && now.get().pid != old.pid && now.get().isRunning()) {
+        return true;
+      }
+      if (System.nanoTime() >= deadline) {
+        return false;
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+  }
+
+  /**
+   * Waits until every component is running and healthy.
+   *
+   * @throws IOException on timeout, naming the unhealthy components
+   */
+  void awaitHealthy(Duration timeout) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (true) {
+      var unhealthy = components().stream().filter(each -> !each.isRunning()).toList();
+      if (unhealthy.isEmpty()) {
+        return;
+      }
+      if (System.nanoTime() >= deadline) {
+        throw new IOException(
+            "components still unhealthy "
+                + timeout.toSeconds()
+                + " s after the faults: "
+                + unhealthy);
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+  }
+
+  /**
+   * Copies the component logs to the run directory, then stops and removes the cluster.
+   *
+   * @throws IOException with the error from {@code down} if it could not stop everything
+   */
+  @Override
+  public synchronized void close() throws IOException {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try {
+      // The cluster may still be starting.
+      var starting = currentCommand;
+      if (starting != null) {
+        starting.destroy();
+        starting.waitFor();
+      }
+      if (!Files.exists(data)) {
+        return;
+      }
+      saveLogs();
+      try {
+        runKontiki("down", "--grace-period", "0");
+      } finally {
+        for (var disk : disks) {
+          disk.closeIfMounted();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException(
+          "interrupted: stop the cluster with 'kontiki down --data-dir " + data + "'", e);
+    }
+  }
+
+  private void saveLogs() throws IOException {
+    Path logs = data.resolve("log");
+    if (Files.isDirectory(logs)) {
+      try (var files = Files.list(logs)) {
+        for (Path log : files.filter(file -> file.toString().endsWith(".log")).toList()) {
+          Files.copy(log, runDirectory.resolve(log.getFileName()));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package kontiki.chaos.workload;
+
+import com.google.protobuf.ByteString;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+import kontiki.chaos.history.ApiStep;
+import kontiki.chaos.history.KeyObservation;
+import kontiki.chaos.history.OperationOutcome;
+import kontiki.kvstore.api.KeyRange;
+import kontiki.kvstore.api.KvClient;
+import kontiki.kvstore.api.pb.Compare;
+import kontiki.kvstore.api.pb.DeleteRangeRequest;
+import kontiki.kvstore.api.pb.PutRequest;
+import kontiki.kvstore.api.pb.RangeRequest;
+import kontiki.kvstore.api.pb.RequestOp;
+import kontiki.kvstore.api.pb.TxnRequest;
+import kontiki.kvstore.api.pb.TxnResponse;
+
+/**
+ * Executes object operations on the store as an API server does. Each change is one transaction
+ * that compares the mod revision and reads the object on a mismatch. Lists are paginated at one
+ * revision, and Events share leases. Throws the store's errors, as {@link KvClient} does.
+ */
+final class SimulatedApiServerClient {
+  /** Appears in the keys of Events, which expire. */
+  static final String EVENTS = "/events/";
+
+  private static final int PAGE_SIZE = 10;
+  private static final long LEASE_SECONDS = 4;
+  private static final long LEASE_REUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final KvClient client;
+  private long lease;
+  private long leaseNanos;
+
+  SimulatedApiServerClient(KvClient client) {
+    this.client = client;
+  }
+
+  OperationOutcome execute(ApiStep step) {
+    return switch (step) {
+      case ApiStep.Get get -> {
+        var response = client.range(RangeRequest.newBuilder().setKey(bytes(get.key())).build());
+        var found =
+            response.getKvsCount() == 0
+                ? KeyObservation.ABSENT
+                : ChaosOperationExecutor.observation(response.getKvs(0));
+        yield new OperationOutcome.Read(response.getHeader().getRevision(), found);
+      }
+      case ApiStep.List list -> list(list.key());
+      case ApiStep.Create create ->
+          written(commit(create.key(), 0, put(create.key(), create.value())));
+      case ApiStep.Update update ->
+          written(commit(update.key(), update.version(), put(update.key(), update.value())));
+      case ApiStep.Delete delete -> {
+        var request = DeleteRangeRequest.newBuilder().setKey(bytes(delete.key()));
+        var response =
+            commit(
+                delete.key(),
+                delete.version(),
+                RequestOp.newBuilder().setRequestDeleteRange(request));
+        yield response.getSucceeded()
+            ? new OperationOutcome.Deleted(
+                response.getHeader().getRevision(),
+                new KeyObservation.Present("", delete.version()))
+            : written(response);
+      }
+      case ApiStep.Settle _, ApiStep.Ask _ ->
+          throw new IllegalArgumentException("not supported by a store: " + step.key());
+    };
+  }
+
+  private RequestOp.Builder put(String key, String value) {
+    var put = PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value));
+    if (key.contains(EVENTS)) {
+      put.setLease(lease());
+    }
+    return RequestOp.newBuilder().setRequestPut(put);
+  }
+
+  private long lease() {
+    if (lease == 0 || System.nanoTime() - leaseNanos > LEASE_REUSE_NANOS) {
+      leaseNanos = System.nanoTime();
+      lease = client.leaseGrant(LEASE_SECONDS, 0).getID();
+    }
+    return lease;
+  }
+
+  private TxnResponse commit(String key, long version, RequestOp.Builder change) {
+    return client.txn(
+        TxnRequest.newBuilder()
+            .addCompare(
+                Compare.newBuilder()
+                    .setKey(bytes(key))
+                    .setTarget(Compare.CompareTarget.MOD)
+                    .setResult(Compare.CompareResult.EQUAL)
+                    .setModRevision(version))
+            .addSuccess(change)
+            .addFailure(
+                RequestOp.newBuilder()
+                    .setRequestRange(RangeRequest.newBuilder().setKey(bytes(key))))
+            .build());
+  }
+
+  private static OperationOutcome written(TxnResponse response) {
+    return response.getSucceeded()
+        ? new OperationOutcome.Written(response.getHeader().getRevision())
+        : new OperationOutcome.Failed("it has another version");
+  }
+
+  private OperationOutcome list(String resource) {
+    String prefix = resource + "/";
+    var range = KeyRange.prefix(prefix);
+    var names = new StringJoiner(" ");
+    var from = range.key();
+    long revision = 0;
+    while (true) {
+      var response =
+          client.range(
+              RangeRequest.newBuilder()
+                  .setKey(from)
+                  .setRangeEnd(range.end())
+                  .setLimit(PAGE_SIZE)
+                  .setRevision(revision)
+                  .build());
+      for (var kv : response.getKvsList()) {
+        String name = kv.getKey().toStringUtf8().substring(prefix.length());
+        names.add(name + "@" + kv.getModRevision());
+        from = kv.getKey().concat(ByteString.copyFrom(new byte[1]));
+      }
+      revision = revision == 0 ? response.getHeader().getRevision() : revision;
+      if (!response.getMore()) {
+        return new OperationOutcome.Read(
+            revision, new KeyObservation.Present(names.toString(), revision));
+      }
+    }
+  }
+
+  private static ByteString bytes(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+}
