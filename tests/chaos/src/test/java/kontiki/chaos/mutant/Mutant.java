@@ -121,7 +121,7 @@ enum Mutant {
           "kontiki.kvstore.server.raft.storage.StoreDirectory",
           "installIncoming",
           INSTEAD,
-          "StateDirectories.add",
+          "MemberDbDirectories.add",
           "replaceInPlace"),
       new MutationTrial(REGISTERS, 30, 0, OUTRUN),
       MutationTrial.DIRECT_OBSERVATION),

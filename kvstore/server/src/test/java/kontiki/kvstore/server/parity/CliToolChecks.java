@@ -16,7 +16,7 @@ final class CliToolChecks {
             75,
             "HTTP: the JSON gateway",
             "GatewayTest.gatewayMatchesEtcd",
-            "GatewayRoutesTest.everyRpcExceptRangeStreamHasPath"),
+            "GrpcGatewayPathTableTest.everyRpcExceptRangeStreamHasPath"),
         ParityCheck.of(76, "etcdctl: output formats", CliToolChecks::formats)
             .alsoCoveredBy("EtcdctlComparisonTest.readsMatchEtcdctl"),
         ParityCheck.of(77, "etcdctl: errors", CliToolChecks::errors)

@@ -29,7 +29,7 @@ class ClusterSpecTest {
     ClusterSpec moved = before.movedTo("new", directory.resolve("there"), before.network());
     assertThat(moved)
         .usingRecursiveComparison()
-        .ignoringFields("machine", "dataDirectory", "kubeconfig")
+        .ignoringFields("machineId", "dataDirectory", "kubeconfig")
         .isEqualTo(before);
     assertThat(moved.machineId()).isEqualTo("new");
     assertThat(moved.kubeconfig()).isEmpty();
