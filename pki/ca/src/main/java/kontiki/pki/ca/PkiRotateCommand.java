@@ -76,7 +76,11 @@ final class PkiRotateCommand implements Callable<Integer> {
       step = true;
     }
     if (rotation.wouldReplaceImportedCa()) {
-      out.println("warning: the CA of " + set.directory() + " was imported, and the new CA is self-signed. Clients that trust only the old CA's issuer will need the new ca.crt.");
+      out.println(
+          "warning: the CA of "
+              + set.directory()
+              + " was imported, and the new CA is self-signed. Clients that trust only the old CA's"
+              + " issuer will need the new ca.crt.");
     }
     if (!step && phase != Phase.TRUST) {
       // After an interruption, it is unknown which hosts have picked up the last phase.

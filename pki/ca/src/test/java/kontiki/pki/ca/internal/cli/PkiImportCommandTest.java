@@ -132,7 +132,8 @@ class PkiImportCommandTest {
         cli.run("import", "store-peer", "--authority", corp, "--key", tempDir.resolve("corp.key")));
     succeeds(init(cli));
 
-    assertThat(cli.run("rotate", "store-peer", "--step").out()).contains("was imported", "self-signed");
+    assertThat(cli.run("rotate", "store-peer", "--step").out())
+        .contains("was imported", "self-signed");
     succeeds(cli.run("rotate", "store-peer"));
     succeeds(cli.run("verify"));
   }
