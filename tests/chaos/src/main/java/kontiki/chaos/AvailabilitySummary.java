@@ -7,10 +7,7 @@ import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.OperationOutcome;
 import kontiki.chaos.history.RunHistory;
 
-/**
- * Measures how long the store was unavailable after each fault. This is informational, not a
- * checked property.
- */
+/** Measures how long the store was unavailable after each fault. Informational, not checked. */
 final class AvailabilitySummary {
   private AvailabilitySummary() {}
 

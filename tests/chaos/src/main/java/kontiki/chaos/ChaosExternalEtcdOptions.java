@@ -53,12 +53,7 @@ final class ChaosExternalEtcdOptions {
       description = "Client private key (PEM).")
   private Path key = Path.of("");
 
-  /**
-   * Validates the other options.
-   *
-   * @param options the parsed command line
-   * @throws IllegalArgumentException if an option cannot be used with {@code --endpoints}
-   */
+  /** Throws IllegalArgumentException if an option cannot be used with {@code --endpoints}. */
   void check(ParseResult options) {
     for (String option : MANAGED_STORE_OPTIONS) {
       if (options.hasMatchedOption(option)) {

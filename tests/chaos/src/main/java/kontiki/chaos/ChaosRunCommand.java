@@ -243,10 +243,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     return chosen;
   }
 
-  /**
-   * Returns the fault requirements that this cluster and host do not meet, with the reason for
-   * each.
-   */
+  /** Returns the fault requirements that this cluster and host do not meet, with the reasons. */
   private Map<Requirement, String> missingRequirements() {
     var missing = new EnumMap<Requirement, String>(Requirement.class);
     if (members == 1) {
@@ -309,10 +306,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     return launcher;
   }
 
-  /**
-   * Returns the command that starts a member. Only the Kontiki launcher needs the {@code etcd}
-   * subcommand.
-   */
+  /** Returns a member's command. Only the Kontiki launcher needs the {@code etcd} subcommand. */
   private List<String> storeCommand() {
     var command = new ArrayList<String>();
     if (executable != null) {

@@ -64,10 +64,7 @@ final class HistoryCheckers {
     return verdicts.stream().allMatch(CheckerVerdict.Valid.class::isInstance);
   }
 
-  /**
-   * Returns one line that lists the checkers that did not find the history valid, with their
-   * reasons.
-   */
+  /** Lists on one line the checkers that did not find the history valid, with their reasons. */
   static String problems(List<CheckerVerdict> verdicts) {
     return verdicts.stream()
         .filter(verdict -> !(verdict instanceof CheckerVerdict.Valid))

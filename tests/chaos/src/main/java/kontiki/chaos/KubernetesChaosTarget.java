@@ -13,10 +13,7 @@ import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.kubernetes.KubernetesChaosRun;
 import picocli.CommandLine.ParseResult;
 
-/**
- * Implements {@code --target cluster}: runs against a full Kubernetes cluster instead of only a
- * store.
- */
+/** Implements {@code --target cluster}: runs against all of Kubernetes, not only a store. */
 final class KubernetesChaosTarget {
   private static final List<String> STORE_ONLY_OPTIONS = List.of("--workload", "--executable");
 
@@ -25,7 +22,6 @@ final class KubernetesChaosTarget {
   /**
    * Parses {@code --target}; returns empty if the target is a store.
    *
-   * @param options the parsed command line
    * @throws IllegalArgumentException if an option does not apply to the target
    */
   static Optional<KubernetesChaosTarget> of(String target, ParseResult options) {

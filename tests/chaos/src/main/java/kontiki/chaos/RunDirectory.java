@@ -32,10 +32,7 @@ record RunDirectory(Path path) {
     ChaosHtmlReport.write(path, verdicts, report());
   }
 
-  /**
-   * Saves the verdicts and writes the report of an aborted run. Does nothing if there is no
-   * history.
-   */
+  /** Saves the verdicts and writes the report of an aborted run, if it has a history. */
   void writeFailure(IOException failure) throws IOException {
     if (Files.exists(history())) {
       var verdicts = new ArrayList<CheckerVerdict>();

@@ -5,10 +5,7 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 
-/**
- * The errors that an etcd server returns. Clients match on the code and the message, so both are
- * identical to etcd's.
- */
+/** Server errors. Clients match on the code and the message, so both are identical to etcd's. */
 public enum EtcdError {
   EMPTY_KEY(Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
   KEY_NOT_FOUND(Code.INVALID_ARGUMENT, "etcdserver: key not found"),
@@ -116,10 +113,7 @@ public enum EtcdError {
     return String.valueOf(status.getDescription());
   }
 
-  /**
-   * Returns this error as a gRPC exception. It has no stack trace, because it is an expected
-   * response and not a bug.
-   */
+  /** Returns a gRPC exception without a stack trace, because the error is expected, not a bug. */
   public StatusRuntimeException asException() {
     return new StacklessStatusException(status);
   }

@@ -8,10 +8,7 @@ import com.google.protobuf.ByteString;
  * {@code [key, end)}. Keys compare as unsigned bytes. Immutable.
  */
 public record KeyRange(ByteString key, ByteString end) {
-  /**
-   * The one-byte key 0x00. As a range end it means "no upper bound"; as a key it is the smallest
-   * key.
-   */
+  /** The byte 0x00, which is the smallest key. As a range end it means "no upper bound". */
   public static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
   public static KeyRange single(ByteString key) {
@@ -22,9 +19,7 @@ public record KeyRange(ByteString key, ByteString end) {
     return single(ByteString.copyFromUtf8(key));
   }
 
-  /**
-   * Returns the range of all keys that start with {@code prefix}. An empty prefix selects all keys.
-   */
+  /** Returns the range of keys that start with the prefix. An empty prefix selects all keys. */
   public static KeyRange prefix(ByteString prefix) {
     return prefix.isEmpty() ? all() : new KeyRange(prefix, prefixEnd(prefix));
   }
@@ -42,10 +37,7 @@ public record KeyRange(ByteString key, ByteString end) {
     return new KeyRange(ZERO, ZERO);
   }
 
-  /**
-   * Returns the smallest key greater than every key with this prefix, or {@link #ZERO} if there is
-   * none.
-   */
+  /** Returns the smallest key after all keys with this prefix, or {@link #ZERO} if none exists. */
   public static ByteString prefixEnd(ByteString prefix) {
     for (int i = prefix.size() - 1; i >= 0; i--) {
       if (prefix.byteAt(i) != (byte) 0xff) {

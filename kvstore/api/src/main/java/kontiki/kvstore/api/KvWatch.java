@@ -51,10 +51,7 @@ public final class KvWatch implements AutoCloseable {
     this.nextRevision = request.getStartRevision();
   }
 
-  /**
-   * Starts a watch like {@link KvClient#watch}, on the caller's channel, which must outlive the
-   * watch.
-   */
+  /** Like {@link KvClient#watch}, but on the caller's channel, which must outlive the watch. */
   public static KvWatch start(
       Channel channel, WatchCreateRequest request, WatchListener listener, RetryPolicy retries) {
     KvWatch watch = new KvWatch(channel, request, listener, retries);

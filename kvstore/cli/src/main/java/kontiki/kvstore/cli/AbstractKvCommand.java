@@ -19,10 +19,7 @@ import picocli.CommandLine.Spec;
 public abstract class AbstractKvCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  /**
-   * Starts declaring this command's flags and arguments in code. Annotated commands do not need
-   * this.
-   */
+  /** Starts declaring flags and arguments in code. Annotated commands do not need this. */
   final CommandSpecBuilder specBuilder(String name, String description) {
     var builder = new CommandSpecBuilder(this, name, description);
     spec = builder.spec();

@@ -16,9 +16,6 @@ import picocli.CommandLine.ScopeType;
 final class CommandSpecBuilder {
   private final CommandSpec spec;
 
-  /**
-   * @param command the command that picocli runs
-   */
   CommandSpecBuilder(Runnable command, String name, String description) {
     spec = CommandSpec.wrapWithoutInspection(command).name(name);
     spec.usageMessage().description(description);

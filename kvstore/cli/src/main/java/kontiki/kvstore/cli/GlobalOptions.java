@@ -128,10 +128,7 @@ public final class GlobalOptions {
     in = input;
   }
 
-  /**
-   * Returns the user's credentials, or null if no user is set. Prompts for the password at most
-   * once.
-   */
+  /** Returns the credentials, or null if no user is set. Prompts for the password at most once. */
   public @Nullable UserCredentials credentials() {
     if (!credentialsRead) {
       credentialsRead = true;

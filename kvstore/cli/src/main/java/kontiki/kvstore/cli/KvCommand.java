@@ -35,16 +35,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/**
- * {@code kontiki kv}: an etcdctl-compatible client, with the same flags, output formats and exit
- * codes.
- */
+/** {@code kontiki kv}: a client with etcdctl's flags, output formats and exit codes. */
 public final class KvCommand implements Runnable {
   private static final int BUFFER_BYTES = 64 << 10;
 
-  /**
-   * A subcommand's help entry and its factory, which returns a command spec or an annotated object.
-   */
+  /** A help entry and a factory that returns a command spec or an annotated object. */
   private record Subcommand(String name, String description, Supplier<Object> command) {
     CommandLine commandLine() {
       return new CommandLine(command.get());
@@ -211,10 +206,7 @@ public final class KvCommand implements Runnable {
     return true;
   }
 
-  /**
-   * Enables offline access to data directories. Without it, commands work only with running
-   * members.
-   */
+  /** Enables offline access to data directories. Otherwise, commands need running members. */
   public KvCommand withOfflineStore(OfflineStore store) {
     offlineStore = store;
     return this;

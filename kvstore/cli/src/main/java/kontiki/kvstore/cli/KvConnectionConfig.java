@@ -58,10 +58,7 @@ public record KvConnectionConfig(
         options.credentials());
   }
 
-  /**
-   * Returns the certificates from the flags, or else those of the local cluster, or null if there
-   * are none.
-   */
+  /** Returns the certificates from the flags, or else the local cluster's, or else null. */
   private static @Nullable ClientTlsConfig certificates(GlobalOptions options) {
     var fromFlags =
         certificatesFromFlags(
@@ -208,10 +205,7 @@ public record KvConnectionConfig(
         channel, MetadataUtils.newAttachHeadersInterceptor(metadata));
   }
 
-  /**
-   * Opens the lightweight client for unary calls, which starts faster than grpc-java (see
-   * docs/decisions).
-   */
+  /** Opens the lightweight client, which starts faster than grpc-java (see docs/decisions). */
   public UnaryKvClient open() {
     try {
       var store =

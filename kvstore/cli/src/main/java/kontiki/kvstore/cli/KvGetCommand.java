@@ -91,10 +91,7 @@ final class KvGetCommand extends AbstractKvCommand {
     };
   }
 
-  /**
-   * Ascending key order is the server's default, so it is omitted from the request, as etcd's
-   * client does.
-   */
+  /** Like etcd's client, omits ascending key order, which is the server's default. */
   private RangeRequest.SortOrder sortOrder() {
     boolean byKey = sortTarget() == RangeRequest.SortTarget.KEY;
     return switch (order.get().toUpperCase(Locale.ROOT)) {
@@ -120,10 +117,7 @@ final class KvGetCommand extends AbstractKvCommand {
     };
   }
 
-  /**
-   * Builds a key range from the KEY and END arguments and the {@code --prefix} and {@code
-   * --from-key} flags.
-   */
+  /** Builds a key range from KEY, END, {@code --prefix} and {@code --from-key}. */
   static final class KeyRangeParser {
     private KeyRangeParser() {}
 

@@ -31,10 +31,7 @@ public abstract class KvSubcommand extends AbstractKvCommand {
     return options().connection();
   }
 
-  /**
-   * Returns the connection settings for other endpoints. Non-null TLS files override the global
-   * flags.
-   */
+  /** Returns the settings for other endpoints. Non-null TLS files override the global flags. */
   protected final KvConnectionConfig connection(
       List<String> endpoints, @Nullable Path cacert, @Nullable Path cert, @Nullable Path key) {
     return connection().withEndpoints(endpoints, cacert, cert, key);
@@ -67,10 +64,7 @@ public abstract class KvSubcommand extends AbstractKvCommand {
     return new KvCommandException(KvCommandException.ExitCode.BAD_FEATURE, message);
   }
 
-  /**
-   * Returns an error for existing data that prevents the command from running (exit code 3, as in
-   * etcdctl).
-   */
+  /** Returns an error for existing data that blocks the command (exit code 3, as in etcdctl). */
   protected static RuntimeException invalid(String message) {
     return new KvCommandException(KvCommandException.ExitCode.INVALID_INPUT, message);
   }

@@ -95,10 +95,7 @@ final class KvWatchRunner {
     current = stream;
   }
 
-  /**
-   * Requests a progress notification, which is printed when it arrives. Does nothing while
-   * disconnected.
-   */
+  /** Requests a progress notification, to print on arrival. Does nothing while disconnected. */
   synchronized void requestProgress() throws InterruptedException {
     var stream = current;
     if (stream == null) {

@@ -8,9 +8,7 @@ import java.nio.charset.StandardCharsets;
 import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads passwords from the terminal or standard input, which keeps them out of the process list.
- */
+/** Reads passwords from the terminal or standard input to keep them out of the process list. */
 public final class PasswordReader {
   private static final int MAX_BYTES = 1024;
 

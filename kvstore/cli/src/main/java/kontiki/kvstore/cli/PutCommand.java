@@ -42,10 +42,7 @@ final class PutCommand extends AbstractKvCommand {
     }
   }
 
-  /**
-   * Builds the request. Within {@code txn}, standard input holds the transaction, so no value is
-   * read from it.
-   */
+  /** Within {@code txn}, standard input holds the transaction, so no value is read from it. */
   PutRequest request(boolean valueFromInput) throws IOException {
     if (arguments.get().isEmpty() || arguments.get().size() > 2) {
       throw KvCommandException.badArguments(

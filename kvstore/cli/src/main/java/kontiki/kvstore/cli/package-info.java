@@ -1,5 +1,3 @@
-/**
- * The {@code kontiki kv} client, compatible with etcdctl's commands, output formats and exit codes.
- */
+/** The {@code kontiki kv} client, with etcdctl's commands, output formats and exit codes. */
 @org.jspecify.annotations.NullMarked
 package kontiki.kvstore.cli;

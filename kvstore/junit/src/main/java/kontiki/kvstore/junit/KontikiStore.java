@@ -42,10 +42,7 @@ public final class KontikiStore
     return new KontikiStore(false);
   }
 
-  /**
-   * Returns a store that is {@linkplain #clear cleared} before each test. The tests of the class
-   * must run sequentially.
-   */
+  /** Returns a store {@linkplain #clear cleared} before each test. Tests must run sequentially. */
   public KontikiStore emptiedBeforeEach() {
     return new KontikiStore(true);
   }
@@ -86,10 +83,7 @@ public final class KontikiStore
     return read(key());
   }
 
-  /**
-   * Deletes all keys, leases, users and roles. Connections and watches stay open, and the revision
-   * is not reset.
-   */
+  /** Deletes all keys, leases, users and roles. Keeps connections, watches and the revision. */
   public synchronized void clear() {
     requireRunning().clear();
   }

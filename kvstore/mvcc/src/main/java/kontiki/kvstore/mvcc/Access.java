@@ -73,10 +73,7 @@ public final class Access {
     }
   }
 
-  /**
-   * Requires write permission on every key attached to the lease. Always passes for lease 0 (no
-   * lease).
-   */
+  /** Requires write permission on all the lease's keys. Always passes for lease 0 (no lease). */
   public void leaseWrites(long lease) {
     if (lease != 0 && !auth.isAdmin(caller)) {
       for (ByteString key : LeaseTable.keys(view, lease)) {

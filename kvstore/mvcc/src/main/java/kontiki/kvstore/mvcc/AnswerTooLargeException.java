@@ -1,8 +1,6 @@
 package kontiki.kvstore.mvcc;
 
-/**
- * Thrown when a range response would exceed the memory limit for one response. Has no stack trace.
- */
+/** Thrown when a range response would exceed the per-response memory limit. Has no stack trace. */
 public final class AnswerTooLargeException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -77,10 +77,7 @@ public final class AuthState {
     return enabled;
   }
 
-  /**
-   * Returns the auth revision, which increases with each change. Identities from an older revision
-   * are rejected.
-   */
+  /** The auth revision increases with each change. Identities from an older one are rejected. */
   public long revision() {
     return revision;
   }

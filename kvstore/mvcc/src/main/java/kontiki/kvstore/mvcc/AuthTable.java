@@ -35,10 +35,7 @@ final class AuthTable {
         all(view, ROLE, Role.parser()));
   }
 
-  /**
-   * Writes the difference between two states. Unchanged users and roles are the same instances in
-   * both.
-   */
+  /** Writes the difference. Unchanged users and roles are the same instances in both states. */
   static void write(WriteSet writes, AuthState before, AuthState after) {
     if (before == after) {
       return;

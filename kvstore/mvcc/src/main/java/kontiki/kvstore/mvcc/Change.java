@@ -6,10 +6,7 @@ import kontiki.kvstore.api.pb.EncodedEvent;
 import kontiki.kvstore.api.pb.Event;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A change to one key, as watchers see it. The event is encoded once and shared by all watchers.
- * Thread-safe.
- */
+/** A change to one key, whose event is encoded once and shared by all watchers. Thread-safe. */
 public final class Change {
   private final StoredVersion version;
   private final Supplier<@Nullable StoredVersion> before;

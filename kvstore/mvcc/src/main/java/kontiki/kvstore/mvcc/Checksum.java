@@ -11,10 +11,7 @@ package kontiki.kvstore.mvcc;
  *     than the history
  */
 public record Checksum(long revision, long compactRevision, int history, int keys) {
-  /**
-   * Returns whether both checksums cover the same revisions, so that different hashes imply
-   * different data.
-   */
+  /** Returns whether both cover the same revisions, so different hashes imply different data. */
   public boolean isComparable(Checksum other) {
     return revision == other.revision && compactRevision == other.compactRevision;
   }

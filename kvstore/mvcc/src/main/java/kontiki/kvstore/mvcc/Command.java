@@ -7,10 +7,7 @@ import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.TxnRequest;
 
-/**
- * A state machine command in a log entry. Requests are validated by {@link RequestChecks} before
- * they are proposed.
- */
+/** A state machine command in a log entry. {@link RequestChecks} runs before it is proposed. */
 public sealed interface Command {
   record Put(PutRequest request) implements Command {}
 

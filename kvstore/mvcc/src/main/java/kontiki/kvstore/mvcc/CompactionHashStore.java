@@ -28,10 +28,7 @@ final class CompactionHashStore {
     return lookup(view, HASH_KEY, revision) != null;
   }
 
-  /**
-   * Saves the hash. Must run before any of its input is removed. Reads all history up to the
-   * compact revision.
-   */
+  /** Must run before any input of the hash is removed. Reads history up to the compact revision. */
   static void save(WriteSet writes, EngineView view, StoreState state) {
     writes.put(Table.META, HASH_KEY, pair(state.compactRevision(), of(view, state)));
   }

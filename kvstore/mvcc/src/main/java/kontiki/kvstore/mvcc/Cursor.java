@@ -17,9 +17,7 @@ public interface Cursor extends AutoCloseable {
 
   byte[] value();
 
-  /**
-   * Copies as much of the value as fits into {@code target} and returns the value's full length.
-   */
+  /** Copies as much of the value as fits into {@code target} and returns its full length. */
   default int value(byte[] target) {
     byte[] value = value();
     System.arraycopy(value, 0, target, 0, Math.min(value.length, target.length));

@@ -8,9 +8,7 @@ import java.nio.file.Path;
  * whole {@link WriteSet}s.
  */
 public interface Engine extends AutoCloseable {
-  /**
-   * Returns a snapshot of the current state, unaffected by later writes. The caller must close it.
-   */
+  /** Returns a snapshot that is unaffected by later writes. The caller must close it. */
   EngineView view();
 
   /** Applies the writes atomically. Views opened after this returns include them. */

@@ -151,10 +151,7 @@ public record Entry(Origin origin, long timeMillis, List<Command> commands) {
     }
   }
 
-  /**
-   * Parses an entry, whose requests alias {@code bytes}. Throws IllegalStateException for an
-   * unknown format.
-   */
+  /** The requests alias {@code bytes}. Throws IllegalStateException for an unknown format. */
   public static Entry decode(ByteString bytes) {
     CodedInputStream in = bytes.newCodedInput();
     in.enableAliasing(true);

@@ -53,10 +53,7 @@ final class KvHash {
     return revision >= state.revision() ? VersionIterator.HEAD : revision;
   }
 
-  /**
-   * Without any keys etcd's keep set is empty, and it then skips only versions that are already
-   * removed.
-   */
+  /** Without keys etcd's keep set is empty, so it skips only versions that are already removed. */
   private static boolean hasKeys(EngineView view, StoreState state, long revision) {
     try (VersionIterator scan = VersionIterator.open(view, KeyRange.all(), at(state, revision))) {
       return scan.next();

@@ -17,9 +17,7 @@ record MvccOldVersionKey(byte[] key, Revision revision) {
     return at(key, revision.main(), revision.sub());
   }
 
-  /**
-   * Returns the seek position for the versions of {@code key} written at or before {@code main}.
-   */
+  /** Returns the seek position for the key's versions written at or before {@code main}. */
   static byte[] notAfter(byte[] key, long main) {
     return at(key, main, Integer.MAX_VALUE);
   }

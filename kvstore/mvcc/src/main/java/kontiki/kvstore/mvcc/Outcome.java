@@ -15,10 +15,7 @@ public sealed interface Outcome {
   /** The command was rejected and changed nothing. */
   record Refused(EtcdError error) implements Outcome {}
 
-  /**
-   * The command succeeded, but no response was built because no client of this member is waiting
-   * for it.
-   */
+  /** The command succeeded, but has no response because no client of this member is waiting. */
   enum Unanswered implements Outcome {
     UNANSWERED
   }

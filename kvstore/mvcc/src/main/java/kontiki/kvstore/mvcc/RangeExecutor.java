@@ -11,10 +11,7 @@ import kontiki.kvstore.api.pb.RangeRequest.SortOrder;
 import kontiki.kvstore.api.pb.RangeRequest.SortTarget;
 import kontiki.kvstore.api.pb.RangeResponse;
 
-/**
- * Executes range requests with etcd's exact semantics for limit, count, filters and sorting. Has no
- * side effects.
- */
+/** Executes ranges with etcd's exact limit, count, filter and sort semantics. No side effects. */
 final class RangeExecutor {
   private RangeExecutor() {}
 

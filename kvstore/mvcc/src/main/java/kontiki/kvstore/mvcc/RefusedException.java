@@ -2,10 +2,7 @@ package kontiki.kvstore.mvcc;
 
 import kontiki.kvstore.api.EtcdError;
 
-/**
- * Thrown when a request is rejected with an error that is returned to the client. Has no stack
- * trace.
- */
+/** Thrown to reject a request with an error that is returned to the client. Has no stack trace. */
 public final class RefusedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -184,9 +184,7 @@ public final class StoreView implements AutoCloseable {
     return ClusterTable.members(engine);
   }
 
-  /**
-   * Returns whether the initial members have been recorded, so that the member table is complete.
-   */
+  /** Returns whether the initial members are recorded, so that the member table is complete. */
   public boolean isFounded() {
     return ClusterTable.isBootstrapped(engine);
   }

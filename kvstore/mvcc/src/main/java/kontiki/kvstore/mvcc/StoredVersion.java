@@ -166,10 +166,7 @@ public final class StoredVersion {
         .build();
   }
 
-  /**
-   * Returns the serialized KeyValue. Unless the value is omitted, these are the stored bytes, not a
-   * copy.
-   */
+  /** Returns the stored bytes, not a copy, unless the value is omitted. */
   ByteString encodedKeyValue(boolean keyOnly) {
     if (keyOnly && !value().isEmpty()) {
       return keyValue(true).toByteString();

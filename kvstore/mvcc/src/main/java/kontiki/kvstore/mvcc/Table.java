@@ -6,9 +6,7 @@ public enum Table {
   META,
   /** Maps each user key to its latest {@link StoredVersion}. Deleted keys are absent. */
   LATEST,
-  /**
-   * Maps each {@link Revision} to the {@link StoredVersion} that it wrote, a put or a tombstone.
-   */
+  /** Maps each {@link Revision} to the {@link StoredVersion} it wrote, a put or a tombstone. */
   HISTORY,
   /**
    * Maps the {@link MvccOldVersionKey} of each superseded version in HISTORY to the revision of its

@@ -37,10 +37,7 @@ final class TxnExecutor {
     this.maxRangeBytes = maxRangeBytes;
   }
 
-  /**
-   * The selected branch of a transaction, with the selected branches of its nested transactions in
-   * order.
-   */
+  /** A transaction's selected branch, with those of its nested transactions in order. */
   private record Branch(boolean succeeded, List<RequestOp> ops, List<Branch> nested) {}
 
   /**

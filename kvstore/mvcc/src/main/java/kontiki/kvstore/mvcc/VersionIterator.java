@@ -101,10 +101,7 @@ final class VersionIterator implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Returns the next latest version that is not newer than the revision, and leaves the cursor on
-   * it.
-   */
+  /** Returns the next latest version not newer than the revision, and leaves the cursor on it. */
   private byte @Nullable [] nextLatest() {
     for (; latest.valid(); latest.next()) {
       byte[] bytes = latest.value();

@@ -20,9 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Dispatches raft apply events to the member's components. Must be connected before raft starts.
- */
+/** Dispatches apply events to the member's components. Must be connected before raft starts. */
 final class ApplyEventDispatcher implements ApplyListener {
   private static final Logger LOG = LoggerFactory.getLogger(ApplyEventDispatcher.class);
 
@@ -46,10 +44,7 @@ final class ApplyEventDispatcher implements ApplyListener {
     this.onFault = onFault;
   }
 
-  /**
-   * Sets the function that diagnoses a fault before it is reported. Called once, when peers can be
-   * queried.
-   */
+  /** Sets what diagnoses a fault before it is reported. Called once, when peers can be queried. */
   void setFaultExplainer(UnaryOperator<Throwable> explainer) {
     faultExplainer = explainer;
   }

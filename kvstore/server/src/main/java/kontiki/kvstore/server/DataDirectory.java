@@ -135,11 +135,7 @@ final class DataDirectory implements AutoCloseable {
     return member;
   }
 
-  /**
-   * Returns the current disk usage.
-   *
-   * @param usedBytes bytes used by the storage engine
-   */
+  /** Returns the current disk usage, given the bytes used by the storage engine. */
   SpaceQuota.DiskUsage space(long usedBytes) {
     try {
       return new SpaceQuota.DiskUsage(usedBytes, disk.getUsableSpace(), disk.getTotalSpace());

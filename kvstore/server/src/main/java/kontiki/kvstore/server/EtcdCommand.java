@@ -198,10 +198,7 @@ public final class EtcdCommand implements Callable<Integer> {
     return 1;
   }
 
-  /**
-   * Validates the flags and builds the configuration; throws StartException naming the invalid
-   * flag.
-   */
+  /** Validates the flags, and throws a StartException that names the invalid one. */
   EtcdConfig config() {
     if (configFile != null) {
       return fromFile(configFile);

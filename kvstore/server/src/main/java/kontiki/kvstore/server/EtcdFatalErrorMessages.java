@@ -5,9 +5,7 @@ import java.util.Locale;
 import kontiki.kvstore.server.raft.storage.CorruptionErrors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Describes the fatal error that stopped a member, with recovery advice where the cause is known.
- */
+/** Describes the fatal error that stopped a member, with recovery advice for known causes. */
 final class EtcdFatalErrorMessages {
   private static final String DISK_FULL = "no space left on device";
 

@@ -202,9 +202,7 @@ final class EtcdFlags {
     add(new Flag(name, isBoolean, Treatment.FIXED, List.of(values), reason));
   }
 
-  /**
-   * @param silentValues values that match the actual behavior and cause no warning
-   */
+  /** {@code silentValues} match the actual behavior and cause no warning. */
   private static void ignored(
       String name, boolean isBoolean, String reason, String... silentValues) {
     add(new Flag(name, isBoolean, Treatment.IGNORED, List.of(silentValues), reason));

@@ -1,8 +1,6 @@
 package kontiki.kvstore.server;
 
-/**
- * Thrown when a member cannot start as configured. The one-line message says why and what to do.
- */
+/** Thrown when a member cannot start as configured. One line says why and what to do. */
 public final class EtcdMemberStartException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -73,9 +73,7 @@ public final class EtcdServer implements AutoCloseable {
   private static final Duration LEADER_TRANSFER_TIMEOUT = Duration.ofMillis(700);
   private static final int NO_LEADER_ELECTION_TIMEOUTS = 3;
 
-  /**
-   * One open call is allowed per this many bytes of heap. An idle watch uses about a fifth of that.
-   */
+  /** One open call is allowed per this many heap bytes. An idle watch uses about a fifth of it. */
   private static final int HEAP_BYTES_PER_CALL = 16 << 10;
 
   private final EtcdConfig config;
@@ -363,10 +361,7 @@ public final class EtcdServer implements AutoCloseable {
     var _ = node.proposer().proposeAsLeader(new Command.LeaseExpire(lease), term);
   }
 
-  /**
-   * Transfers leadership on a graceful shutdown, so that clients wait milliseconds instead of
-   * seconds.
-   */
+  /** Runs on a graceful shutdown, so that clients wait milliseconds instead of seconds. */
   private void transferLeadership() {
     if (!node.role().isLeader()) {
       return;

@@ -34,9 +34,7 @@ final class IdleGcTrigger {
     this.heapBytesAfterGc = heapBytes.getAsLong();
   }
 
-  /**
-   * @param appliedIndex the last applied raft index
-   */
+  /** Takes the last applied raft index. */
   void tick(long appliedIndex) {
     idleTicks = appliedIndex - lastAppliedIndex > MAX_IDLE_ENTRIES ? 0 : idleTicks + 1;
     lastAppliedIndex = appliedIndex;

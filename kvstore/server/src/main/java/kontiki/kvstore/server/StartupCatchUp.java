@@ -22,9 +22,7 @@ import org.slf4j.LoggerFactory;
 record StartupCatchUp(BooleanSupplier hasLeader, Supplier<CompletableFuture<Outcome>> barrier) {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCatchUp.class);
 
-  /**
-   * After this timeout clients are accepted anyway, so that a lagging member can report its status.
-   */
+  /** Clients are accepted anyway after this, so that a lagging member can report its status. */
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final long POLL_MILLIS = 10;

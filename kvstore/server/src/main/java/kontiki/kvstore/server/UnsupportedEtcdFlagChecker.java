@@ -7,10 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks flags that are not options of {@link EtcdCommand}: each is accepted, ignored with a
- * warning, or rejected.
- */
+/** Accepts, ignores with a warning, or rejects each flag that {@link EtcdCommand} lacks. */
 final class UnsupportedEtcdFlagChecker {
   private final TreeMap<String, EtcdFlags.Flag> known = EtcdFlags.all();
   private final List<String> warnings = new ArrayList<>();

@@ -53,9 +53,7 @@ final class ContainerdSnapshotClient {
     return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
-  /**
-   * Returns the snapshotter's name, derived from the image filesystems that the runtime reports.
-   */
+  /** Derives the snapshotter's name from the image filesystems that the runtime reports. */
   static String snapshotter(List<FilesystemUsage> filesystems) {
     return filesystems.stream()
         .map(filesystem -> Path.of(filesystem.getFsId().getMountpoint()).getFileName())
@@ -80,10 +78,7 @@ final class ContainerdSnapshotClient {
         "the container runtime does not support mounting images");
   }
 
-  /**
-   * Returns the mounts of a read-only view of a layer and its parents, creating the view if
-   * necessary.
-   */
+  /** Returns the mounts of a read-only view of a layer and its parents. */
   List<ImageMount> getOrCreateView(String snapshotter, String key, String layer) {
     try {
       return mounts(stubWithDeadline().mounts(request(snapshotter, key)));

@@ -71,9 +71,7 @@ public final class CriClient implements CriRuntime, AutoCloseable {
     return new CriClient(sockets.channel(socket), sockets, pullProgressTimeout);
   }
 
-  /**
-   * Returns the socket path of an endpoint in the format of {@code --container-runtime-endpoint}.
-   */
+  /** Takes an endpoint in the format of {@code --container-runtime-endpoint}. */
   public static Path socketPath(String endpoint) {
     String path =
         endpoint.startsWith("unix://") ? endpoint.substring("unix://".length()) : endpoint;

@@ -55,10 +55,7 @@ public interface CriRuntime {
 
   List<PodSandbox> listPodSandboxes(PodSandboxFilter filter);
 
-  /**
-   * Creates a container without starting it. {@code sandboxConfig} must be the config that the
-   * sandbox was created with.
-   */
+  /** Does not start the container. {@code sandboxConfig} must be the sandbox's original config. */
   String createContainer(String sandboxId, ContainerConfig config, PodSandboxConfig sandboxConfig);
 
   void startContainer(String containerId);

@@ -73,10 +73,7 @@ final class PullWatchdog {
     }
   }
 
-  /**
-   * Returns empty if progress is unknown: the runtime is not containerd, or a layer completed
-   * during the check.
-   */
+  /** Returns empty if the runtime is not containerd, or a layer completed during the check. */
   private Optional<Progress> progress() {
     try {
       List<Ingest> downloads =

@@ -3,10 +3,7 @@ package kontiki.node.csi;
 import io.grpc.Status;
 import java.io.IOException;
 
-/**
- * Thrown when a call to a CSI driver fails. The message comes from the driver and is for display
- * only.
- */
+/** Thrown when a CSI driver call fails. The message is the driver's and is for display only. */
 public final class CsiException extends IOException {
   private static final long serialVersionUID = 1L;
 

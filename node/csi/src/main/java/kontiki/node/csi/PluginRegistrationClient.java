@@ -28,11 +28,7 @@ public final class PluginRegistrationClient implements AutoCloseable {
         .invoke(() -> stub().getInfo(InfoRequest.getDefaultInstance()));
   }
 
-  /**
-   * Reports the registration result to the plugin.
-   *
-   * @param error why registration failed, or empty on success
-   */
+  /** Reports the result to the plugin: why registration failed, or an empty string on success. */
   public void notifyRegistrationStatus(String error) throws CsiException {
     RegistrationStatus status =
         RegistrationStatus.newBuilder()

@@ -1,6 +1,4 @@
-/**
- * Clients for the Container Storage Interface (CSI) and for driver registration, over Unix sockets.
- */
+/** Unix socket clients for the Container Storage Interface (CSI) and for driver registration. */
 @NullMarked
 package kontiki.node.csi;
 

@@ -171,9 +171,7 @@ final class DedicatedAddressController implements AutoCloseable {
     }
   }
 
-  /**
-   * Opens and closes sockets to match the Gateway's ports, and returns the node's port for each.
-   */
+  /** Opens and closes sockets to match the Gateway's ports. Returns the node's port for each. */
   private SortedMap<Integer, Integer> listen(String key, Map<Integer, Port> ports) {
     GatewayServer running = Objects.requireNonNull(server);
     Map<Socket, InetSocketAddress> open = sockets.computeIfAbsent(key, absent -> new HashMap<>());

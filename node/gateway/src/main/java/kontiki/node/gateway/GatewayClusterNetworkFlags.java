@@ -41,9 +41,7 @@ final class GatewayClusterNetworkFlags {
     }
   }
 
-  /**
-   * @param listeners the addresses that the gateway binds
-   */
+  /** Takes the addresses that the gateway binds. */
   ClusterInternalDestinations network(List<InetSocketAddress> listeners) {
     return new ClusterInternalDestinations(
         domain,

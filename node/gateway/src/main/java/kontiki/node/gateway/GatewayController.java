@@ -155,10 +155,7 @@ final class GatewayController implements AutoCloseable {
     dedicatedAddresses.ifPresent(own -> own.start(server, shared));
   }
 
-  /**
-   * Waits for the caches to sync and builds the first route table. Returns false if the call should
-   * be retried.
-   */
+  /** Waits for the caches and builds the first route table. Returns false if a retry is needed. */
   boolean awaitSync(Duration timeout) throws InterruptedException {
     if (!informers.awaitSync(timeout)) {
       return false;

@@ -13,9 +13,7 @@ import kontiki.node.gateway.route.RouteEntry;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Events;
 
-/**
- * Builds the routes of Ingresses, watches the Secrets that they need, and reports their problems.
- */
+/** Builds the routes of Ingresses, watches the Secrets they need, and reports their problems. */
 final class IngressRoutePlanner implements AutoCloseable {
   /** No handler is called when a Secret turns out not to exist, so its informer is polled. */
   private static final Duration LOADING_POLL_INTERVAL = Duration.ofMillis(500);
@@ -24,9 +22,7 @@ final class IngressRoutePlanner implements AutoCloseable {
   private final IngressEventReporter events;
   private final Consumer<Duration> requeueAfter;
 
-  /**
-   * @param requeueAfter schedules another call of {@link #plan}; may be called from any thread
-   */
+  /** {@code requeueAfter} schedules another {@link #plan}, and may be called from any thread. */
   IngressRoutePlanner(
       ApiClient api, Events events, InstantSource clock, Consumer<Duration> requeueAfter) {
     this.secrets = new AuthSecretWatcher(api, clock, () -> requeueAfter.accept(Duration.ZERO));

@@ -10,10 +10,7 @@ import kontiki.node.gateway.gatewayapi.TlsSecretState;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Store;
 
-/**
- * Reports an unusable TLS Secret on each Ingress that references it, once per problem. Not
- * thread-safe.
- */
+/** Reports each problem of a TLS Secret once on each Ingress that uses it. Not thread-safe. */
 final class TlsSecretEventReporter {
   private record Report(String uid, String problem) {}
 

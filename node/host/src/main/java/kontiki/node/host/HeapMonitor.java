@@ -28,10 +28,7 @@ final class HeapMonitor {
 
   private boolean hasWarned;
 
-  /**
-   * Starts a thread that polls the heap for the life of the process. The first poll is delayed
-   * until after startup.
-   */
+  /** Starts a thread that polls the heap from after startup until the process exits. */
   static void start() {
     Thread.ofVirtual()
         .name("heap-watch")

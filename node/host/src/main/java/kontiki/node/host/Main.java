@@ -83,10 +83,7 @@ public final class Main implements Runnable {
     System.exit(code);
   }
 
-  /**
-   * Runs one command line, writing to the given streams, and returns its exit code. Control
-   * characters are escaped.
-   */
+  /** Runs a command line and returns its exit code. Control characters in output are escaped. */
   public static int run(PrintWriter rawOut, PrintWriter rawErr, String... args) {
     PrintWriter out = TerminalWriter.over(rawOut);
     PrintWriter err = TerminalWriter.over(rawErr);

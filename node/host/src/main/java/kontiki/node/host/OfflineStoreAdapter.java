@@ -7,10 +7,7 @@ import kontiki.kvstore.cli.snapshot.OfflineStore;
 import kontiki.kvstore.mvcc.Checksum;
 import kontiki.kvstore.server.OfflineMaintenance;
 
-/**
- * Gives the kv commands access to the data directory of a stopped member, using the server's
- * classes.
- */
+/** Lets the kv commands access a stopped member's data directory through the server's classes. */
 final class OfflineStoreAdapter implements OfflineStore {
   @Override
   public boolean isDataDirectory(Path directory) {

@@ -73,9 +73,7 @@ public final class Kubelet implements AutoCloseable {
   /** How long to wait for the first response from the container runtime. */
   private static final Duration RUNTIME_STARTUP_TIMEOUT = Duration.ofMinutes(2);
 
-  /**
-   * How long a starting kubelet waits for the API server before it falls back to its checkpoints.
-   */
+  /** How long a starting kubelet waits for the API server before using its checkpoints. */
   private static final Duration INITIAL_SYNC_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration RUNTIME_POLL_INTERVAL = Duration.ofMillis(50);
@@ -220,9 +218,7 @@ public final class Kubelet implements AutoCloseable {
     return new Kubelet(config, deps).start(config);
   }
 
-  /**
-   * Like {@link #start}, but first waits briefly for the API server while already serving /healthz.
-   */
+  /** Like {@link #start}, but first waits briefly for the API server while serving /healthz. */
   static Kubelet startAfterServer(KubeletConfig config, Dependencies deps)
       throws IOException, InterruptedException {
     Kubelet kubelet = new Kubelet(config, deps);
@@ -263,10 +259,7 @@ public final class Kubelet implements AutoCloseable {
     return node.node();
   }
 
-  /**
-   * Watches the node's pods. Runs the checkpointed pods if the API server is unreachable at
-   * startup.
-   */
+  /** Watches the node's pods. Runs checkpointed ones if the API server is unreachable at start. */
   private void watchPods() {
     try {
       // Sync Services first: containers get environment variables for them.

@@ -25,10 +25,7 @@ import org.jspecify.annotations.Nullable;
  * that has a ready endpoint. Pure.
  */
 final class LoadBalancerAnnouncements {
-  /**
-   * Marks Services whose IP comes from the built-in pool. Other load balancers announce their own
-   * IPs.
-   */
+  /** Marks Services with an IP from the built-in pool. Other load balancers announce their own. */
   private static final String FROM_POOL = "kontiki.io/AddressFromPool";
 
   private static final String EXCLUDE_LABEL =

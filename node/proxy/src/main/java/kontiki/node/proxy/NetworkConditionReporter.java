@@ -44,10 +44,7 @@ public final class NetworkConditionReporter {
     this.clock = clock;
   }
 
-  /**
-   * Reports that policies are not enforced. If the update fails, the next policy failure retries
-   * it.
-   */
+  /** Reports that policies are not enforced. The next policy failure retries a failed update. */
   void reportFailure(Node node, String cause) {
     if (unavailable(node).isEmpty()) {
       try {

@@ -53,11 +53,7 @@ public final class NodeNetworkConflictResolver {
   /** Node names by address or key. */
   private Map<String, String> owners = new HashMap<>();
 
-  /**
-   * Creates a validator for one node's proxy.
-   *
-   * @param localNode the name of that node
-   */
+  /** Creates a validator for the proxy of the named node. */
   public NodeNetworkConflictResolver(String localNode, List<ClusterCidrs> ranges) {
     this.localNode = localNode;
     this.reserved = ClusterCidrs.reserved(ranges);

@@ -154,9 +154,7 @@ public final class NodeNetworkSyncer implements AutoCloseable {
     loop.run();
   }
 
-  /**
-   * Returns why the node is out of sync with the cluster, or empty if it is in sync. Thread-safe.
-   */
+  /** Returns why the node is out of sync with the cluster, or empty if it is not. Thread-safe. */
   public Optional<String> syncError() {
     return loop.syncError();
   }
@@ -302,10 +300,7 @@ public final class NodeNetworkSyncer implements AutoCloseable {
     return backends.plugins().isEmpty() ? Optional.empty() : backends.plugins().get().find(setting);
   }
 
-  /**
-   * Running pods keep their routes even if policies fail. The first pods wait until policies are
-   * applied.
-   */
+  /** Running pods keep their routes even if policies fail. The first pods wait for policies. */
   private void applyNetwork() throws IOException {
     PodNetworkMode mode = setting.mode();
     if (network == null || network.mode() != mode) {

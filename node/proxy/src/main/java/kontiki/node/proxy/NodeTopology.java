@@ -10,11 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 
-/**
- * The name and zone of the local node, used to apply topology hints to endpoints. Pure.
- *
- * @param zone empty if the node has no zone
- */
+/** The local node's name and zone (empty if none), for applying endpoint topology hints. Pure. */
 record NodeTopology(String node, String zone) {
   /**
    * Returns the endpoints of a port, marking those that hints assign to other nodes or zones. Node

@@ -16,10 +16,7 @@ import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The picocli mixin for the credentials with which this node authenticates to the API server and to
- * other nodes.
- */
+/** The mixin for the credentials that authenticate this node to the API server and other nodes. */
 final class ProxyCredentialFlags {
   @Option(
       names = "--node-kubeconfig",

@@ -212,9 +212,7 @@ final class ProxyExternalIpValidator {
                 + ALLOWED_NAMESPACES_ANNOTATION);
   }
 
-  /**
-   * If the Service is older, {@link NodeNetworkConflictResolver} rejects the node's claim instead.
-   */
+  /** If the Service is older, {@link NodeNetworkConflictResolver} rejects the node's claim. */
   private boolean isOlderThanNodes(Service service, String address) {
     return nodes.getOrDefault(address, List.of()).stream()
         .allMatch(node -> ProxyConflictAgeOrder.OLDEST_FIRST.compare(service, node) < 0);

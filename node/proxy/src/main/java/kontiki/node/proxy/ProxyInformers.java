@@ -56,10 +56,7 @@ final class ProxyInformers implements AutoCloseable {
         .start();
   }
 
-  /**
-   * Reports added and deleted objects, and both versions of an object whose extracted field has
-   * changed.
-   */
+  /** Reports added and deleted objects, and both versions if the extracted field has changed. */
   private record FieldChangeHandler<T>(Function<T, Object> of, Consumer<T> changed)
       implements ResourceHandler<T> {
     @Override

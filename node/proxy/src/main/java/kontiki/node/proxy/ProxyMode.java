@@ -45,11 +45,7 @@ public enum ProxyMode {
     };
   }
 
-  /**
-   * Checks that this host supports the mode.
-   *
-   * @throws IllegalArgumentException if it does not; the message suggests an alternative
-   */
+  /** Throws IllegalArgumentException with an alternative if this host does not support the mode. */
   public void check() {
     if (this == IPVS) {
       IpvsVirtualServers.missingRequirement()
@@ -74,9 +70,7 @@ public enum ProxyMode {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /**
-   * Creates the proxy for this mode. It removes the rules of other modes once its own are applied.
-   */
+  /** Creates this mode's proxy, which removes other modes' rules once its own are applied. */
   public ServiceProxyModeBackend proxy(
       NetworkNamespaceCommandRunner node,
       List<ClusterCidrs> ranges,

@@ -22,10 +22,7 @@ final class ProxyObjectReader {
 
   private ProxyObjectReader() {}
 
-  /**
-   * Returns every Service port that this proxy handles, with its endpoints as seen from {@code
-   * node}.
-   */
+  /** Returns every Service port this proxy handles, with its endpoints as seen from the node. */
   static List<ServicePortInfo> servicePorts(
       Collection<Service> services, Collection<EndpointSlice> slices, String node) {
     NodeTopology topology = new NodeTopology(node, "");

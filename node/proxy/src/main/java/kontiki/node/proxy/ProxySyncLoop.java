@@ -23,9 +23,7 @@ import org.slf4j.LoggerFactory;
  * report changes and read the status.
  */
 final class ProxySyncLoop {
-  /**
-   * The minimum interval between rounds once the burst is used up. Changes in between are batched.
-   */
+  /** The minimum time between rounds once the burst is used up. Changes in between are batched. */
   private static final Duration MIN_SYNC_INTERVAL = Duration.ofMillis(100);
 
   private static final Duration BURST = MIN_SYNC_INTERVAL.multipliedBy(10);
@@ -36,19 +34,13 @@ final class ProxySyncLoop {
   /** How often to verify the kernel's state, even if nothing has changed. */
   private static final Duration VERIFY_INTERVAL = Duration.ofSeconds(60);
 
-  /**
-   * Every command has a timeout, so a round takes seconds at most. After this long the loop counts
-   * as hung.
-   */
+  /** After this long the loop counts as hung, since command timeouts limit a round to seconds. */
   static final Duration HANG_TIMEOUT = VERIFY_INTERVAL.multipliedBy(5);
 
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
   private static final Logger LOG = LoggerFactory.getLogger(ProxySyncLoop.class);
 
-  /**
-   * The stages in execution order. Pods can start after the network stage, and external traffic is
-   * attracted last.
-   */
+  /** The stages in order. Pods can start after the network stage; external traffic comes last. */
   enum Stage {
     RULES,
     DNS,
@@ -59,10 +51,7 @@ final class ProxySyncLoop {
 
   /** Runs one stage. */
   interface StageRunner {
-    /**
-     * Applies the desired state. With {@code verify}, also checks and repairs the kernel's current
-     * state.
-     */
+    /** Applies the desired state. {@code verify} also checks and repairs the kernel's state. */
     void run(Stage stage, boolean verify) throws IOException;
   }
 
@@ -157,10 +146,7 @@ final class ProxySyncLoop {
     return failures.values().stream().findFirst().map(Failure::reason);
   }
 
-  /**
-   * Returns whether the Service rules are in sync. A recent failure is tolerated, since it may be
-   * transient.
-   */
+  /** Returns whether Service rules are in sync, tolerating a recent, possibly transient failure. */
   boolean isServiceProxyHealthy() {
     Failure failure = failures.get(Stage.RULES);
     return livenessError().isEmpty()

@@ -15,9 +15,7 @@ import kontiki.node.proxy.rules.ServiceNftTableBuilder;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
 
-/**
- * The nftables rules of a small example cluster, to check that a host's nft and kernel load them.
- */
+/** A small example cluster's nftables rules, to check that a host's nft and kernel load them. */
 public final class SampleNftRules {
   private static final String POD_CIDR = "10.244.0.0/24";
   private static final String POD = "10.244.0.2";

@@ -21,10 +21,7 @@ import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The parsed endpoints of one Service in one IP family. An invalid slice does not affect the
- * others. Pure.
- */
+/** One Service's parsed endpoints in one IP family. An invalid slice affects no others. Pure. */
 final class ServiceEndpoints {
   private record PortKey(String name, Protocol protocol) {}
 
@@ -32,9 +29,7 @@ final class ServiceEndpoints {
   private record Backend(
       ServiceEndpoint endpoint, EndpointHints hints, Map<PortKey, Integer> ports) {}
 
-  /**
-   * Decides which endpoints are kept when there are too many, or when two have the same address.
-   */
+  /** Decides which endpoints are kept when there are too many or two have the same address. */
   private static final Comparator<Backend> PREFERRED_FIRST =
       Comparator.comparing((Backend one) -> !one.endpoint().ready())
           .thenComparing(one -> !one.endpoint().local());

@@ -44,11 +44,7 @@ public final class ServicePlanner {
   /** The error of each Service whose rules nft or iptables has rejected. */
   private IdentityHashMap<TranslatedService, String> refused = new IdentityHashMap<>();
 
-  /**
-   * Creates a planner for one node.
-   *
-   * @param ranges the cluster's CIDRs, one entry per IP family
-   */
+  /** Creates a planner for one node, given the cluster's CIDRs with one entry per IP family. */
   public ServicePlanner(String node, List<ClusterCidrs> ranges) {
     this(node, ranges, MAX_NODE_RULES);
   }
@@ -84,10 +80,7 @@ public final class ServicePlanner {
     return new ServiceProxyInputResult<>(plansOf(all).map(addresses::allowed).toList(), problems);
   }
 
-  /**
-   * Computes and applies the plans. If the rules are rejected, finds and skips the Services at
-   * fault.
-   */
+  /** Computes and applies the plans. If the rules are rejected, skips the Services at fault. */
   public ServiceProxyInputResult<List<ServicePlan>> apply(
       Collection<Service> services,
       Collection<EndpointSlice> slices,

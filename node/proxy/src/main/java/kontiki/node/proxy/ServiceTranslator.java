@@ -250,11 +250,7 @@ final class ServiceTranslator {
     return port.getNodePort() == null || port.getNodePort() == 0 ? 0 : port(port.getNodePort());
   }
 
-  /**
-   * Validates a port number.
-   *
-   * @throws IllegalArgumentException if it is missing or out of range
-   */
+  /** Validates a port, or throws IllegalArgumentException if it is missing or out of range. */
   static int port(@Nullable Integer number) {
     if (number == null || number < 1 || number > MAX_PORT) {
       throw new IllegalArgumentException(number + " is not a port number");

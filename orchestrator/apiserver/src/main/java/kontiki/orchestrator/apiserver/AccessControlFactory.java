@@ -54,10 +54,7 @@ final class AccessControlFactory {
     this.storage = storage;
   }
 
-  /**
-   * Builds the admission chain in Kubernetes' order. ResourceQuota is last because it charges for
-   * the final object.
-   */
+  /** Builds the chain in Kubernetes' order, with ResourceQuota last to charge the final object. */
   AdmissionChain admission(
       Authorizer authorizer,
       RbacAuthorizer rbac,

@@ -51,10 +51,7 @@ import picocli.CommandLine.Option;
 public final class ApiServerCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(ApiServerCommand.class);
 
-  /**
-   * After this timeout the server listens without the datastore. It is live, but not ready until it
-   * connects.
-   */
+  /** After this timeout the server listens, live but not ready until the datastore connects. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final int CONNECT_RETRY_MILLIS = 50;

@@ -109,9 +109,7 @@ final class RegistryComponents {
     return registry;
   }
 
-  /**
-   * Returns the reloader of the encryption, authentication and authorization configuration files.
-   */
+  /** Returns the reloader of the encryption, authentication and authorization config files. */
   ConfigReloaderGroup configReloader(
       ApiServerConfiguration configuration,
       AuthenticatorChain authenticators,

@@ -80,10 +80,7 @@ final class ServerCredentials {
     return identities;
   }
 
-  /**
-   * Fails early, because an expired certificate would otherwise only show up as TLS errors in
-   * clients.
-   */
+  /** Fails early, since an expired certificate would otherwise only cause TLS errors in clients. */
   private static void requireValid(Path file, X509Certificate certificate) {
     Instant now = InstantSource.system().instant();
     if (now.isAfter(certificate.getNotAfter().toInstant())) {

@@ -21,11 +21,7 @@ public final class CtlConnectionOptions {
   /** Creates the options, which picocli populates. */
   public CtlConnectionOptions() {}
 
-  /**
-   * Loads the kubeconfig.
-   *
-   * @throws IOException if it is missing or invalid; the message names the file
-   */
+  /** Loads the kubeconfig, or throws an IOException naming the file if it is missing or invalid. */
   public KubeConfig load() throws IOException {
     return kubeconfig.load();
   }

@@ -26,10 +26,7 @@ final class CtlPvcUsageTable {
   private final Map<String, SortedSet<String>> nodes = new TreeMap<>();
   private final Map<String, JsonObject> volumeStats = new HashMap<>();
 
-  /**
-   * @param volumes all known PVs
-   * @param pods the pods in the namespaces of the PVCs
-   */
+  /** Creates a table from all known PVs and the pods in the namespaces of the PVCs. */
   CtlPvcUsageTable(Collection<JsonObject> volumes, Collection<JsonObject> pods) {
     volumes.forEach(volume -> this.volumes.put(name(volume), volume));
     pods.stream().filter(CtlPvcUsageTable::isActive).forEach(this::addPod);

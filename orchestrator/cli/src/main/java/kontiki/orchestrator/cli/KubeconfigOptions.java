@@ -21,11 +21,7 @@ public final class KubeconfigOptions {
   /** Creates the options, which picocli populates. */
   public KubeconfigOptions() {}
 
-  /**
-   * Loads the kubeconfig.
-   *
-   * @throws IOException if it is missing or invalid; the message names the file
-   */
+  /** Loads the kubeconfig, or throws an IOException naming the file if it is missing or invalid. */
   public KubeConfig load() throws IOException {
     Path file = file();
     if (!Files.exists(file)) {

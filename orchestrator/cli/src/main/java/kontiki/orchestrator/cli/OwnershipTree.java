@@ -13,9 +13,7 @@ import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The ownerReference graph of one namespace, or of the cluster-scoped objects. Immutable once read.
- */
+/** The ownerReference graph of a namespace or of cluster-scoped objects. Immutable once read. */
 final class OwnershipTree {
   private static final String TABLE =
       "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";

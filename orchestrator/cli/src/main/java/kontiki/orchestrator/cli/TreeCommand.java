@@ -69,10 +69,7 @@ final class TreeCommand implements Callable<Integer> {
     }
   }
 
-  /**
-   * @param prefix the prefix of this object's line
-   * @param childPrefix the prefix of its dependents' lines
-   */
+  /** Prints an object's line after {@code prefix}, and its dependents after {@code childPrefix}. */
   private static void print(
       PrintWriter out,
       OwnershipTree graph,

@@ -1,4 +1,2 @@
-/**
- * The {@code kontiki ctl} command and its shared options. Its subcommands are ordinary API clients.
- */
+/** The {@code kontiki ctl} command and its shared options. Subcommands are plain API clients. */
 package kontiki.orchestrator.cli;

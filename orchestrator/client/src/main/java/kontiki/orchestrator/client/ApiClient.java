@@ -199,9 +199,7 @@ public final class ApiClient implements AutoCloseable {
     return send(request, this::readAll);
   }
 
-  /**
-   * Sends a GET request and streams the body to the reader, which may be called again on a retry.
-   */
+  /** Streams the body of a GET request to the reader, which may be called again on a retry. */
   <T> T get(String path, Function<InputStream, T> reader) {
     return send(
         request("GET", path, null, null, ApiRequest.DEFAULT_TIMEOUT),

@@ -70,10 +70,7 @@ public final class ApiException extends RuntimeException {
     return code == 404;
   }
 
-  /**
-   * Returns whether the resource version or a precondition did not match. Read the object again
-   * before retrying.
-   */
+  /** Returns whether the resource version or a precondition failed. Reread before retrying. */
   public boolean isConflict() {
     return code == 409 && !isAlreadyExists();
   }
@@ -91,9 +88,7 @@ public final class ApiException extends RuntimeException {
     return code == 403;
   }
 
-  /**
-   * Returns whether a create failed because the namespace is terminating. Retrying does not help.
-   */
+  /** Returns whether a create failed because the namespace is terminating. Do not retry it. */
   public boolean isNamespaceTerminating() {
     return code == 403 && hasCause("NamespaceTerminating");
   }

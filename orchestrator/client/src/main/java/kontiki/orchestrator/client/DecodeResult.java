@@ -7,10 +7,7 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.ObjectReader;
 
-/**
- * The result of decoding a single object, so that one bad object does not fail a whole list or
- * watch.
- */
+/** The result of decoding one object, so that a bad one does not fail a whole list or watch. */
 sealed interface DecodeResult<T> {
   record Readable<T>(T object) implements DecodeResult<T> {}
 

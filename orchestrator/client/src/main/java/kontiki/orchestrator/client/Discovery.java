@@ -7,10 +7,7 @@ import java.util.Set;
 import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Lists the resources that a server serves, using aggregated discovery and falling back to legacy
- * discovery.
- */
+/** Lists a server's resources by aggregated discovery, falling back to legacy discovery. */
 public final class Discovery {
   private static final String AGGREGATED =
       "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,"

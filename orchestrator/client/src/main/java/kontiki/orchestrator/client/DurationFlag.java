@@ -5,10 +5,7 @@ import kontiki.orchestrator.api.value.GoDuration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/**
- * Parses Go-style duration flags, such as {@code 500ms}, {@code 15s}, {@code 5m0s} and {@code
- * 1h30m}.
- */
+/** Parses Go-style duration flags, such as 500ms, 15s, 5m0s and 1h30m. */
 public final class DurationFlag implements ITypeConverter<Duration> {
 
   @Override

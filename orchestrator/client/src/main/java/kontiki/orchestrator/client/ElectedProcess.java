@@ -38,10 +38,7 @@ public final class ElectedProcess {
       Optional<String> identity,
       LeaderElector.Timing timing) {}
 
-  /**
-   * The control loops that run on the leader. Their informers are started and synced before {@link
-   * #start}.
-   */
+  /** The leader's control loops. Their informers are started and synced before {@link #start}. */
   public interface Loops {
     InformerSet views();
 

@@ -101,10 +101,7 @@ public final class EventRecorder implements Events, AutoCloseable {
     }
   }
 
-  /**
-   * Returns a reference to an object, or to a part of it with a field path such as {@code
-   * spec.containers{web}}.
-   */
+  /** Refers to an object, or to a part of it by a path such as {@code spec.containers{web}}. */
   public static ObjectReference reference(HasMetadata involvedObject, @Nullable String fieldPath) {
     return new ObjectReferenceBuilder()
         .withApiVersion(involvedObject.getApiVersion())

@@ -18,9 +18,7 @@ public final class Health {
     Optional<String> problem();
   }
 
-  /**
-   * A health response: status 200 or 500, with one line per check on failure or in verbose mode.
-   */
+  /** A response of 200 or 500, with one line per check on failure or in verbose mode. */
   public record Answer(int status, String text) {}
 
   private final Map<String, Check> live = new ConcurrentSkipListMap<>();

@@ -8,10 +8,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import kontiki.orchestrator.client.volume.Claims;
 
-/**
- * Names and functions of the informer indexes that most controllers need. See {@link
- * Informer#index}.
- */
+/** Names and functions of the indexes that most controllers need. See {@link Informer#index}. */
 public final class Indexes {
   /** Indexes by namespace. Every informer has this index. */
   public static final String NAMESPACE = "namespace";

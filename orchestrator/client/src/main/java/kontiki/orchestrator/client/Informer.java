@@ -48,10 +48,7 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
     this.thread = Thread.ofVirtual().name("informer-" + name).unstarted(this::run);
   }
 
-  /**
-   * Creates an informer for all objects of the resource. Add indexes and handlers before starting
-   * it.
-   */
+  /** Creates an informer for all objects. Add indexes and handlers before starting it. */
   public static <T extends HasMetadata> Informer<T> of(Resource<T> resource) {
     return of(resource, ListOptions.ALL);
   }
@@ -70,19 +67,14 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
     return this;
   }
 
-  /**
-   * Adds a handler. Handlers are called in the order of addition. Must be called before the
-   * informer starts.
-   */
+  /** Adds a handler. Call it before the informer starts. Handlers run in the order added. */
   public Informer<T> handler(ResourceHandler<? super T> handler) {
     requireNotStarted();
     core.addHandler(handler);
     return this;
   }
 
-  /**
-   * Treats objects that exceed the budget as unreadable. Must be called before the informer starts.
-   */
+  /** Treats objects over the budget as unreadable. Must be called before the informer starts. */
   public Informer<T> within(ObjectBudget budget) {
     requireNotStarted();
     ObjectBudget.Account newAccount = budget.new Account();

@@ -142,9 +142,7 @@ public final class KubeConfig {
     return new KubeConfig(changed, directory);
   }
 
-  /**
-   * Returns the API server list of the current context's cluster, which is empty if it has none.
-   */
+  /** Returns the API server list of the current context's cluster, which may be empty. */
   KubeConfigServerList servers() {
     Map<String, Object> contextEntry = body("contexts", currentContext());
     Map<String, Object> cluster =
@@ -174,10 +172,7 @@ public final class KubeConfig {
     return new KubeConfig(changed, directory);
   }
 
-  /**
-   * Returns a copy without this context, and without its cluster and user unless another context
-   * uses them.
-   */
+  /** Returns a copy without the context, and without its cluster and user if now unused. */
   public KubeConfig without(String context) {
     Map<String, Object> contextEntry = body("contexts", context);
     if (contextEntry == null) {

@@ -37,10 +37,7 @@ final class KubeConfigServerList implements Supplier<List<URI>> {
     this.file = file;
   }
 
-  /**
-   * Returns the servers, or an empty list if the kubeconfig has only the standard {@code server}
-   * field.
-   */
+  /** Returns an empty list if the kubeconfig has only the standard {@code server} field. */
   @Override
   public synchronized List<URI> get() {
     if (file == null) {

@@ -47,10 +47,7 @@ public record ListOptions(
         labelSelector, fieldSelector, version, null, null, limit, timeoutSeconds, bookmarks);
   }
 
-  /**
-   * Returns options for a watch with bookmarks that starts after a resource version and has the
-   * given timeout.
-   */
+  /** Returns options for a watch with bookmarks and a timeout, starting after the version. */
   public ListOptions watchFrom(@Nullable String version, int seconds) {
     return new ListOptions(labelSelector, fieldSelector, version, null, null, 0, seconds, true);
   }

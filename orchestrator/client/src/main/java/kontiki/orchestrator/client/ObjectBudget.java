@@ -13,9 +13,7 @@ import java.util.Set;
  * Thread-safe.
  */
 public final class ObjectBudget {
-  /**
-   * The budget for node components: an eighth of the heap per namespace, and a quarter in total.
-   */
+  /** For node components: an eighth of the heap per namespace, and a quarter in total. */
   public static final ObjectBudget OF_PROCESS =
       new ObjectBudget(Runtime.getRuntime().maxMemory() / 8, Runtime.getRuntime().maxMemory() / 4);
 

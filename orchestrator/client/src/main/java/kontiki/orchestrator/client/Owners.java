@@ -19,20 +19,14 @@ public final class Owners {
     return owners.stream().filter(o -> Boolean.TRUE.equals(o.getController())).findFirst();
   }
 
-  /**
-   * Returns whether this owner controls the object. Compares UIDs, so an earlier owner with the
-   * same name does not match.
-   */
+  /** Compares UIDs, so an earlier owner with the same name does not match. */
   public static boolean isControlledBy(HasMetadata object, HasMetadata owner) {
     String uid = owner.getMetadata().getUid();
     return controllerOf(object).filter(o -> o.getUid().equals(uid)).isPresent()
         && canOwn(owner, object);
   }
 
-  /**
-   * A namespaced owner can have dependents only in its own namespace, regardless of owner
-   * references elsewhere.
-   */
+  /** A namespaced owner has dependents only in its namespace, whatever owner references say. */
   static boolean canOwn(HasMetadata owner, HasMetadata object) {
     String namespace = owner.getMetadata().getNamespace();
     return namespace == null || namespace.equals(object.getMetadata().getNamespace());

@@ -70,10 +70,7 @@ public final class Pods {
             .isPresent();
   }
 
-  /**
-   * Returns the time until the next ready pod becomes available, or empty if no pod is waiting for
-   * that.
-   */
+  /** Returns the time until the next ready pod becomes available, or empty if none is waiting. */
   public static Optional<Duration> untilAvailable(
       List<Pod> pods, int minReadySeconds, Instant now) {
     Duration minReady = Duration.ofSeconds(minReadySeconds);

@@ -54,10 +54,7 @@ public final class RateLimiter {
     }
   }
 
-  /**
-   * Reserves a token at time {@code now}, and returns how long to wait for it. Both are in
-   * nanoseconds.
-   */
+  /** Reserves a token and returns how long to wait for it. Times are in nanoseconds. */
   synchronized long reserve(long now) {
     if (!started || now - nextFree > burstNanos) {
       nextFree = now - burstNanos;

@@ -57,9 +57,7 @@ public final class Resource<T extends HasMetadata> {
     return ref;
   }
 
-  /**
-   * Returns a client scoped to a namespace. The namespace is ignored for cluster-scoped resources.
-   */
+  /** Returns a client scoped to a namespace, which cluster-scoped resources ignore. */
   public Resource<T> inNamespace(String name) {
     return new Resource<>(client, ref, type, ref.namespaced() ? name : null, trimPods, timeout);
   }
@@ -72,10 +70,7 @@ public final class Resource<T extends HasMetadata> {
     return new Resource<>(client, ref, type, namespace, true, timeout);
   }
 
-  /**
-   * Returns a client for time-critical callers, which sends each request once and fails it after
-   * the timeout.
-   */
+  /** Returns a client for time-critical callers, which tries each request once with a timeout. */
   Resource<T> withTimeout(Duration time) {
     return new Resource<>(client, ref, type, namespace, trimPods, time);
   }
@@ -172,10 +167,7 @@ public final class Resource<T extends HasMetadata> {
     return patch(name, PatchType.MERGE, Json.write(patch), "status");
   }
 
-  /**
-   * Requests deletion. The object may remain until its finalizers are removed and its grace period
-   * expires.
-   */
+  /** Requests deletion. Finalizers and the grace period may delay the object's removal. */
   public void delete(String name, DeleteOptions options) {
     request("DELETE", ref.path(namespace, name, null), JSON_TYPE, options.json());
   }
@@ -193,9 +185,7 @@ public final class Resource<T extends HasMetadata> {
     }
   }
 
-  /**
-   * Deletes all objects that match the list options, page by page so that each request stays short.
-   */
+  /** Deletes all matching objects, page by page so that each request stays short. */
   public void deleteCollection(DeleteOptions options, ListOptions listOptions) {
     String token = null;
     do {

@@ -28,9 +28,7 @@ public interface ResourceHandler<T> {
     return onChange((_, _) -> true, consumer);
   }
 
-  /**
-   * Like {@link #each}, but skips updates unless {@code differ} holds for the old and new object.
-   */
+  /** Like {@link #each}, but skips updates unless the old and new objects {@code differ}. */
   static <T> ResourceHandler<T> onChange(BiPredicate<T, T> differ, Consumer<T> consumer) {
     return of(
         consumer,

@@ -164,9 +164,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns when the next delayed key is due, or empty if there is none or a key is already ready.
-   */
+  /** Returns when the next delayed key is due, or empty if there is none or a key is ready. */
   public Optional<Instant> nextDue() {
     lock.lock();
     try {

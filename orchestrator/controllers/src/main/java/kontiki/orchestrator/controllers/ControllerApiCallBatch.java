@@ -18,10 +18,7 @@ public interface ControllerApiCallBatch {
   /** Runs the tasks one at a time, in order. */
   ControllerApiCallBatch SEQUENTIAL = tasks -> tasks.forEach(Runnable::run);
 
-  /**
-   * Returns a parallelizer that runs up to {@code maxConcurrency} tasks at a time, across all
-   * callers.
-   */
+  /** Runs up to {@code maxConcurrency} tasks at a time, across all callers. */
   static ControllerApiCallBatch bounded(int maxConcurrency) {
     Semaphore permits = new Semaphore(maxConcurrency);
     return tasks -> {

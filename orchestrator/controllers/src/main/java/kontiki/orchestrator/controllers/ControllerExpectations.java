@@ -34,10 +34,7 @@ public final class ControllerExpectations {
     this.clock = clock;
   }
 
-  /**
-   * Records that the controller is about to create this many objects and delete those with the
-   * given keys.
-   */
+  /** Records that the controller is about to create this many objects and delete these keys. */
   public synchronized void expect(String key, int creations, Collection<String> deletions) {
     Expectation expected = new Expectation(clock.instant());
     expected.creations = creations;

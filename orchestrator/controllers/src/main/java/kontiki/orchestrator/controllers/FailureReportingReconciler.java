@@ -10,9 +10,7 @@ import kontiki.orchestrator.client.UnreadableObject;
 import kontiki.orchestrator.client.WorkLoop;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Wraps a reconciler and records a Warning event on any object that it cannot handle. Thread-safe.
- */
+/** Wraps a reconciler and records a Warning event on objects it cannot handle. Thread-safe. */
 record FailureReportingReconciler<T extends HasMetadata>(
     String name, Store<T> store, Events events, WorkLoop.Reconcile<String> delegate)
     implements WorkLoop.Reconcile<String> {

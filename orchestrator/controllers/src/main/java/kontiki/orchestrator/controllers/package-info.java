@@ -1,6 +1,3 @@
-/**
- * The controllers. Each computes a plan from an immutable snapshot, then applies it through the
- * API.
- */
+/** The controllers. Each plans from an immutable snapshot and applies the plan through the API. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.controllers;

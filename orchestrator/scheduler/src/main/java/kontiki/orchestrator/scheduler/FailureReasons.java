@@ -8,10 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.scheduler.plugin.FilterStatus;
 
-/**
- * Counts the nodes for each rejection reason and formats the message as kube-scheduler does. Not
- * thread-safe.
- */
+/** Counts nodes by rejection reason and formats kube-scheduler's message. Not thread-safe. */
 final class FailureReasons {
   private final Map<String, Integer> counts = new TreeMap<>();
   private final Set<String> podLevelReasons = new TreeSet<>();

@@ -33,9 +33,7 @@ final class PreemptionExecutor {
     this.events = events;
   }
 
-  /**
-   * Nominates the node and clears its lower-priority nominations. Runs on the scheduling thread.
-   */
+  /** Nominates the node and clears lower-priority nominations. Runs on the scheduling thread. */
   void nominate(PodInfo pod, ScheduleResult.Preempting plan) {
     for (ClusterSnapshot.Nomination other : cache.nominations()) {
       if (other.node().equals(plan.node()) && other.pod().priority() < pod.priority()) {

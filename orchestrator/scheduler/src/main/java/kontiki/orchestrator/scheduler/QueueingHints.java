@@ -21,11 +21,7 @@ record QueueingHints(Set<ClusterEvent> changes, List<FilterPlugin.NodeTest> node
     nodeRequirements = List.copyOf(nodeRequirements);
   }
 
-  /**
-   * A node was added or updated. Both versions are given without their pods.
-   *
-   * @param before null if the node is new
-   */
+  /** A node was added ({@code before} is null) or updated. Both versions omit their pods. */
   record NodeChange(Set<ClusterEvent> kinds, @Nullable NodeInfo before, NodeInfo after) {}
 
   /**
@@ -43,9 +39,7 @@ record QueueingHints(Set<ClusterEvent> changes, List<FilterPlugin.NodeTest> node
     return nodeRequirements.stream().allMatch(requirement -> fits(requirement, node));
   }
 
-  /**
-   * A test that throws counts as passed: the pod is retried, and that attempt reports the error.
-   */
+  /** A test that throws passes, so the pod is retried and that attempt reports the error. */
   private static boolean fits(FilterPlugin.NodeTest requirement, NodeInfo node) {
     try {
       return requirement.test(node) instanceof FilterStatus.Fits;

@@ -211,9 +211,7 @@ final class Scheduler {
         algorithms.get(schedulerNameOf(pod)), "no profile matches the pod's schedulerName");
   }
 
-  /**
-   * @param nominatedNode the nominated node, or an empty string
-   */
+  /** {@code nominatedNode} is an empty string if there is none. */
   private void handleUnschedulable(
       PodInfo info, ScheduleResult.Unschedulable unschedulable, String nominatedNode) {
     Pod pod = info.pod();

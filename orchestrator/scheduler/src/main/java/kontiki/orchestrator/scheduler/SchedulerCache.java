@@ -72,11 +72,7 @@ final class SchedulerCache {
     nodeSetChanged = true;
   }
 
-  /**
-   * Adds or updates a bound pod, replacing the assumed pod if there is one.
-   *
-   * @return whether the pod's requests have decreased
-   */
+  /** Adds or updates a bound pod, replacing any assumed one. Returns true if its requests fell. */
   synchronized boolean putPod(Pod pod) {
     PodInfo info = PodInfo.of(pod);
     Assignment before = assignments.get(info.key());
@@ -96,9 +92,7 @@ final class SchedulerCache {
     assign(pod, node);
   }
 
-  /**
-   * Removes an assumed pod after a failed binding. Does nothing if the pod was observed as bound.
-   */
+  /** Removes an assumed pod after a failed binding, unless it was observed as bound. */
   synchronized void forget(PodInfo pod) {
     if (assumed.contains(pod.key())) {
       removePod(pod.key());

@@ -236,9 +236,7 @@ final class SchedulerInformers {
       return !Pods.nodeName(pod).isEmpty() && !Pods.isFinished(pod);
     }
 
-    /**
-     * Returns whether the pod is pending, assigned to this scheduler, and has no scheduling gates.
-     */
+    /** Returns whether the pod is pending, uses this scheduler and has no scheduling gates. */
     private boolean isResponsibleFor(Pod pod) {
       return Pods.nodeName(pod).isEmpty()
           && Pods.isActive(pod)

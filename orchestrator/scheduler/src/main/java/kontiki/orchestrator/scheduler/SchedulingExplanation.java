@@ -31,17 +31,10 @@ public record SchedulingExplanation(
     }
   }
 
-  /**
-   * @param plugin the plugin that rejected the node
-   * @param text the reason, worded as in kube-scheduler
-   */
+  /** The plugin that rejected the node, and its reason, worded as in kube-scheduler. */
   public record Reason(String plugin, String text) {}
 
-  /**
-   * A node with its weighted score from each plugin.
-   *
-   * @param total the sum; the node with the highest total is selected
-   */
+  /** A node's weighted score from each plugin, and their sum. The highest total is selected. */
   public record NodeScore(String node, long total, Map<String, Long> points) {
     public NodeScore {
       points = Map.copyOf(points);

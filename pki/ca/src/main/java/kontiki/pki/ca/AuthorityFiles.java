@@ -96,10 +96,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
         .getFirst();
   }
 
-  /**
-   * Returns whether a new CA is about to start signing. Hosts that do not trust it by then are
-   * locked out.
-   */
+  /** Returns whether a new CA is about to sign, which locks out hosts that do not trust it. */
   public boolean awaitsSuccessor() {
     String next = texts.get(NEXT);
     return next != null && !texts.getOrDefault(BUNDLE, "").startsWith(next);
@@ -116,9 +113,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
     return HexFormat.of().formatHex(digest.digest(), 0, DIGEST_BYTES);
   }
 
-  /**
-   * Returns the digest of the files that were last in sync on all hosts; empty if they never were.
-   */
+  /** Returns the digest of the files last in sync on all hosts; empty if they never were. */
   public static String agreed(PkiDirectory directory, CertificateSet set) {
     Path file = syncedDigestFile(directory, set);
     return PkiDirectoryLock.withLock(

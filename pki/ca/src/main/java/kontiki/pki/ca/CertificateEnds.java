@@ -39,10 +39,7 @@ public record CertificateEnds(List<End> all) {
     all = List.copyOf(all);
   }
 
-  /**
-   * Collects the expiry times of the certificates that this host uses, excluding those issued to
-   * others.
-   */
+  /** Collects the expiry times of this host's own certificates, not those issued to others. */
   public static CertificateEnds of(PkiDirectory directory) throws IOException {
     List<End> ends = new ArrayList<>();
     for (ListedCertificate one : ListedCertificate.of(directory, Instant.EPOCH)) {
@@ -54,9 +51,7 @@ public record CertificateEnds(List<End> all) {
     return new CertificateEnds(ends);
   }
 
-  /**
-   * Parses the output of {@link #text}. Skips unknown entries, which another release may publish.
-   */
+  /** Parses the output of {@link #text}, skipping unknown entries from other releases. */
   public static CertificateEnds parse(String text) {
     List<End> ends = new ArrayList<>();
     for (String one : text.split(",")) {

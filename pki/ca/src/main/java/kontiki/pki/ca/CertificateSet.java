@@ -13,9 +13,7 @@ public enum CertificateSet {
   STORE_CLIENT("store-client"),
   /** API servers, and the control-plane components and users that connect to them. */
   API_SERVER("apiserver"),
-  /**
-   * Kubelet serving certificates, and the client certificate that API servers present to kubelets.
-   */
+  /** Kubelet serving certificates, and the API servers' client certificate for kubelets. */
   API_SERVER_NODE("apiserver-node"),
   /** Traffic between nodes. */
   NODE("node");

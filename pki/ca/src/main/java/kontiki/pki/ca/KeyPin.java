@@ -14,10 +14,7 @@ public final class KeyPin {
 
   private KeyPin() {}
 
-  /**
-   * Returns the pin of a certificate's key. It does not change if the certificate is renewed with
-   * the same key.
-   */
+  /** Returns the pin of a certificate's key, which a renewal with the same key preserves. */
   public static String of(X509Certificate certificate) {
     return PREFIX
         + HexFormat.of().formatHex(sha256().digest(certificate.getPublicKey().getEncoded()));

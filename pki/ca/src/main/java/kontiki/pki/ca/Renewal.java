@@ -91,9 +91,7 @@ public final class Renewal {
     }
   }
 
-  /**
-   * Returns the certificates that are not signed by their set's current CA, as after a CA rotation.
-   */
+  /** Returns the certificates not signed by their set's current CA, as after a CA rotation. */
   public List<Leaf> outdated() {
     List<Leaf> outdated = new ArrayList<>();
     try {

@@ -41,9 +41,7 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
     return new SetCopy(set, texts);
   }
 
-  /**
-   * Reads the files of this host only: its leaf certificates and its copies of issued certificates.
-   */
+  /** Reads only this host's files: its leaf certificates and copies of issued certificates. */
   public static SetCopy ofLeaves(PkiDirectory directory, CertificateSet set) {
     Path setDirectory = directory.root().resolve(set.directory());
     return PkiDirectoryLock.withLock(

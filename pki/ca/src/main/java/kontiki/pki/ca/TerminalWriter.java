@@ -21,10 +21,7 @@ public final class TerminalWriter extends PrintWriter {
     return out instanceof TerminalWriter ? out : new TerminalWriter(out);
   }
 
-  /**
-   * Returns the underlying writer without escaping, for raw data that the user requested and for
-   * progress bars.
-   */
+  /** Returns the underlying, unescaped writer, for requested raw data and for progress bars. */
   public static PrintWriter raw(PrintWriter out) {
     return out instanceof TerminalWriter escaping ? escaping.raw : out;
   }

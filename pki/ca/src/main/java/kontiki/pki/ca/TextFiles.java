@@ -62,9 +62,7 @@ public final class TextFiles {
     return withoutBoms(new String(bytes, charset(bytes)));
   }
 
-  /**
-   * Reads the first line of a passphrase file. UTF-16 needs a BOM here, since nothing is guessed.
-   */
+  /** Reads the first line of the file. UTF-16 needs a BOM here, since nothing is guessed. */
   public static String readPassphrase(Path file) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     boolean hasUtf16Bom = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe;
@@ -81,10 +79,7 @@ public final class TextFiles {
         : Optional.empty();
   }
 
-  /**
-   * Returns the passphrase as release 0.1.0 read it from a file with a BOM, to be tried as a
-   * fallback.
-   */
+  /** Returns the passphrase as release 0.1.0 read it from a file with a BOM, as a fallback. */
   public static char[] withBom(char[] passphrase) {
     return (BOM + new String(passphrase)).toCharArray();
   }

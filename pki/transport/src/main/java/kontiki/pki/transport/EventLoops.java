@@ -51,10 +51,7 @@ public final class EventLoops {
         threads, new DefaultThreadFactory(name, true), Shared.factory());
   }
 
-  /**
-   * Shuts down a group from {@link #newGroup} and its connections, and waits for that with a
-   * timeout.
-   */
+  /** Shuts down a group from {@link #newGroup} and its connections, waiting with a timeout. */
   static void shutdown(EventLoopGroup group) {
     var _ =
         group

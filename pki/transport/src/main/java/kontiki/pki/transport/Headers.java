@@ -6,10 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/**
- * An ordered list of HTTP headers. Names are case-insensitive and stored in lower case, as in
- * HTTP/2. Immutable.
- */
+/** Ordered HTTP headers. Names are case-insensitive and lowercased, as in HTTP/2. Immutable. */
 public final class Headers {
   private static final Headers EMPTY = new Headers(List.of());
 

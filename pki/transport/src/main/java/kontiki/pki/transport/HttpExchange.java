@@ -68,10 +68,7 @@ public final class HttpExchange {
     this.ioTimeout = ioTimeout;
   }
 
-  /**
-   * Returns the {@link System#nanoTime} at which the request headers were read, before a handler
-   * thread started.
-   */
+  /** Returns the {@link System#nanoTime} when the headers were read, before a handler started. */
   public long arrivedNanos() {
     return arrivedNanos;
   }
@@ -230,9 +227,7 @@ public final class HttpExchange {
     return new Duplex(inbound, outbound);
   }
 
-  /**
-   * Aborts a response that cannot be completed, so that the client does not treat it as complete.
-   */
+  /** Aborts an unfinished response, so that the client does not treat it as complete. */
   public void breakOff() {
     transport.abort();
   }

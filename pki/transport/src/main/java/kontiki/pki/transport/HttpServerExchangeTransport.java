@@ -33,9 +33,7 @@ interface HttpServerExchangeTransport {
    */
   boolean upgrade(Headers headers, HttpRequestBodyStream inbound);
 
-  /**
-   * Signals that the handler is reading the body, and sends 100 Continue if the client expects it.
-   */
+  /** Signals that the handler reads the body, and sends 100 Continue if the client expects it. */
   void requestBodyData();
 
   /** Signals that the handler has consumed body bytes, so the peer may send as many more. */

@@ -51,10 +51,7 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     return new HttpsClient(identity, false, null);
   }
 
-  /**
-   * Creates a client for one external server, which is verified by {@code server} instead of the
-   * identity's CAs.
-   */
+  /** Creates a client for one external server, verified by the proof, not the identity's CAs. */
   public static HttpsClient createTowards(TlsIdentity identity, ServerProof server) {
     return new HttpsClient(identity, true, server);
   }

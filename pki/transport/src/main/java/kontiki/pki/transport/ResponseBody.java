@@ -87,11 +87,7 @@ public final class ResponseBody extends OutputStream {
     }
   }
 
-  /**
-   * Requires the lock.
-   *
-   * @param expected the number of bytes known to follow, including these
-   */
+  /** Requires the lock. {@code expected} counts the bytes known to follow, including these. */
   private void append(byte[] source, int offset, int length, long expected) throws IOException {
     int at = offset;
     int end = offset + length;

@@ -139,10 +139,7 @@ public final class TlsIdentity {
     return new TlsIdentity(new Source.FromFiles(chain, key, null, Admission.EVERYBODY));
   }
 
-  /**
-   * Loads an identity that trusts the CAs in the files and has no certificate, as for a client with
-   * a token.
-   */
+  /** Loads an identity that has only trusted CAs and no certificate, as for a token client. */
   public static TlsIdentity trusting(Path... trust) {
     return new TlsIdentity(new Source.FromFiles(null, null, List.of(trust), Admission.EVERYBODY));
   }
@@ -173,9 +170,7 @@ public final class TlsIdentity {
     return keyManager;
   }
 
-  /**
-   * Returns a trust manager that always uses the current generation, for libraries that need one.
-   */
+  /** Returns a trust manager for libraries, which always uses the current generation. */
   public X509ExtendedTrustManager trustManager() {
     return trustManager;
   }
@@ -206,10 +201,7 @@ public final class TlsIdentity {
     }
   }
 
-  /**
-   * Creates a context that presents this identity, but verifies the server by {@code server}
-   * instead of the identity's CAs.
-   */
+  /** Presents this identity, but verifies the server by the proof, not the identity's CAs. */
   SSLContext sslContextFor(ServerProof server) {
     TlsMaterial material = material();
     String name = server.name();

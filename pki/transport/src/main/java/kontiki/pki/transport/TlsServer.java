@@ -199,10 +199,7 @@ public final class TlsServer implements AutoCloseable {
       return this;
     }
 
-    /**
-     * Adds an interceptor for all gRPC methods. The last one added is called first, as in
-     * grpc-java.
-     */
+    /** Adds an interceptor for all gRPC methods. The last added runs first, as in grpc-java. */
     public Builder intercept(ServerInterceptor interceptor) {
       interceptors.add(interceptor);
       return this;

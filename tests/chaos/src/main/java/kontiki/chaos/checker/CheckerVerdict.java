@@ -15,9 +15,6 @@ public sealed interface CheckerVerdict {
   /** The property is violated; {@code evidence} shows where, one entry per output line. */
   record Invalid(String checker, String summary, List<String> evidence) implements CheckerVerdict {}
 
-  /**
-   * No conclusion is possible: the checker ran out of time or memory, or the history has too little
-   * data.
-   */
+  /** The checker ran out of time or memory, or the history has too little data. */
   record Undecided(String checker, String summary) implements CheckerVerdict {}
 }

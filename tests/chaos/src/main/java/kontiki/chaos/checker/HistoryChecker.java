@@ -8,10 +8,7 @@ import kontiki.chaos.history.RunHistory;
  */
 public interface HistoryChecker {
 
-  /**
-   * Returns the short name shown in the output, such as {@code linearizable} or {@code
-   * lost-writes}.
-   */
+  /** Returns the short name for the output, such as {@code linearizable} or {@code lost-writes}. */
   String name();
 
   CheckerVerdict check(RunHistory history);

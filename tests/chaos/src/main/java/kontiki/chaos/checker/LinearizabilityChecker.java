@@ -72,10 +72,7 @@ public final class LinearizabilityChecker<S> implements HistoryChecker {
     return new CheckerVerdict.Valid(name(), calls + " calls on " + byKey.size() + " keys");
   }
 
-  /**
-   * Groups the register calls by key, omitting calls that definitely failed and reads without a
-   * response.
-   */
+  /** Groups the register calls by key, omitting definite failures and unanswered reads. */
   private static Map<String, List<HistoryCall>> relevant(List<HistoryCall> calls) {
     var byKey = new TreeMap<String, List<HistoryCall>>();
     for (var call : calls) {

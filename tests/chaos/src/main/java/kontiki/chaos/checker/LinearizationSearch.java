@@ -38,9 +38,7 @@ final class LinearizationSearch<S> {
 
   private static final int STEPS_BETWEEN_CLOCK_READINGS = 1024;
 
-  /**
-   * An invocation or a return. Entries form a linked list from which linearized calls are removed.
-   */
+  /** An invocation or a return, in a linked list from which linearized calls are removed. */
   private static final class Entry {
     final int call;
     final boolean isReturn;
@@ -189,9 +187,7 @@ final class LinearizationSearch<S> {
     return Objects.requireNonNull(entry.previous);
   }
 
-  /**
-   * Records the longest order found so far, and the calls of which one would have had to come next.
-   */
+  /** Records the longest order so far, and the calls of which one would have had to follow. */
   private void recordLongestOrder() {
     if (path.size() < longestSize || longestSize > 0 && path.size() == longestSize) {
       return;

@@ -21,10 +21,7 @@ import kontiki.chaos.history.TransactionStep;
  */
 final class ListAppendAnalysis {
 
-  /**
-   * An observation that no transaction order explains; {@code evidence} has one entry per output
-   * line.
-   */
+  /** An observation that no transaction order explains, with its evidence as output lines. */
   record Anomaly(String name, List<String> evidence) {}
 
   private record Element(String key, String element) {}
@@ -92,9 +89,7 @@ final class ListAppendAnalysis {
     return anomalies.stream().findFirst();
   }
 
-  /**
-   * Collects the reads of a transaction and checks that each is consistent with its earlier steps.
-   */
+  /** Collects a transaction's reads and checks that each is consistent with its earlier steps. */
   private void collectReads(int transaction, List<KeyObservation> found) {
     var own = new HashMap<String, List<String>>();
     var before = new HashMap<String, List<String>>();

@@ -23,18 +23,13 @@ import kontiki.chaos.history.RunHistory;
  */
 public final class LockChecker implements HistoryChecker {
 
-  /**
-   * The longest that a lease of a few seconds may last without keep-alives, even on a busy host.
-   */
+  /** The longest a lease of a few seconds may last without keep-alives, even on a busy host. */
   public static final Duration MAX_ABANDONED_LEASE_AGE = Duration.ofSeconds(60);
 
   /** Records that the owner with this fencing token held the lock at this revision. */
   private record Ownership(long revision, long fence, HistoryCall by) {}
 
-  /**
-   * The earliest time, in nanoseconds of the run, at which a lease may expire, and the call that
-   * established it.
-   */
+  /** A lease's earliest expiry, in nanoseconds of the run, and the call that established it. */
   private record LeaseDeadline(long nanos, HistoryCall by) {}
 
   @Override

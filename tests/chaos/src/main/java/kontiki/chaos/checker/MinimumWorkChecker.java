@@ -12,9 +12,7 @@ public final class MinimumWorkChecker implements HistoryChecker {
   /** Applies to a run of any length: a healthy store handles this many calls in a second. */
   static final int MIN_ACKNOWLEDGED = 50;
 
-  /**
-   * Share of all calls. Even with every fault enabled, a correct store acknowledges more than half.
-   */
+  /** Share of all calls. Even with every fault, a correct store acknowledges more than half. */
   static final int MIN_PERCENT = 10;
 
   @Override

@@ -88,10 +88,7 @@ final class TransactionDependencyGraph {
     }
   }
 
-  /**
-   * Returns a smallest cycle of the first anomaly kind found, or empty if the transactions can be
-   * ordered.
-   */
+  /** Returns a smallest cycle of the first anomaly kind found, or empty if an order exists. */
   Optional<Cycle> cycle() {
     for (boolean time : new boolean[] {false, true}) {
       var reasons = EnumSet.of(Reason.WRITE_WRITE);
@@ -157,10 +154,7 @@ final class TransactionDependencyGraph {
     return path.isEmpty() || !best.isEmpty() && best.size() <= path.size() ? best : path;
   }
 
-  /**
-   * Returns the nodes that both reach a cycle and are reachable from one; empty if there is no
-   * cycle.
-   */
+  /** Returns the nodes that both reach a cycle and are reachable from one, if there are any. */
   private BitSet cycleCandidates(Set<Reason> reasons) {
     var before = new ArrayList<List<Integer>>();
     after.forEach(_ -> before.add(new ArrayList<>()));

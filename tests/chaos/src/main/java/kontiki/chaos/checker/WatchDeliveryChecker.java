@@ -15,10 +15,7 @@ import kontiki.chaos.history.RunHistory;
  */
 public final class WatchDeliveryChecker implements HistoryChecker {
 
-  /**
-   * The events that one watch received. All changes up to {@code progressRevision} must have
-   * arrived.
-   */
+  /** One watch's events. All changes up to {@code progressRevision} must have arrived. */
   private static final class WatchState {
     final int watch;
     final long from;

@@ -1,6 +1,3 @@
-/**
- * Checkers for recorded histories. They are pure, and report a history as valid only if it contains
- * enough evidence.
- */
+/** Pure checkers that report a recorded history as valid only if it has enough evidence. */
 @org.jspecify.annotations.NullMarked
 package kontiki.chaos.checker;

@@ -31,9 +31,7 @@ public final class ChaosCertificateRotator {
   private final ClusterPlan plan;
   private final Map<CertificateSet, String> newestCas = new EnumMap<>(CertificateSet.class);
 
-  /**
-   * @param directory a directory with the layout of {@link PkiDirectory}
-   */
+  /** The directory has the layout of {@link PkiDirectory}. */
   ChaosCertificateRotator(Path directory, ClusterPlan plan) {
     this.directory = directory;
     this.plan = plan;
@@ -83,10 +81,7 @@ public final class ChaosCertificateRotator {
     }
   }
 
-  /**
-   * Removes all but the newest CAs from the trust bundles, which invalidates certificates signed by
-   * older ones.
-   */
+  /** Keeps only the newest CAs in the trust bundles, invalidating what older ones signed. */
   public void dropOldCas() throws IOException {
     for (var set : SETS) {
       writeAtomically(

@@ -106,9 +106,7 @@ public interface ChaosEtcdCluster extends AutoCloseable {
   /** Restores the network. Traffic that was held back is delivered late. */
   void heal();
 
-  /**
-   * Reverts every fault: heals the network, disks and clocks, and resumes and starts every member.
-   */
+  /** Reverts every fault: heals the network, disks and clocks, and resumes and starts members. */
   void recover() throws IOException;
 
   /** Kills every process of the cluster. */

@@ -14,11 +14,7 @@ import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.StatusRequest;
 
-/**
- * Queries members for leadership and readiness. Thread-safe.
- *
- * @param channel returns the channel to a member
- */
+/** Queries members for leadership and readiness. Thread-safe. */
 record ChaosMemberStatusClient(List<String> members, Function<String, ManagedChannel> channel) {
   private static final int STATUS_MILLIS = 500;
   private static final int READ_MILLIS = 2_000;

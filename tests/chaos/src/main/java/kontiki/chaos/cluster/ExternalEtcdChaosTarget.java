@@ -25,10 +25,7 @@ public final class ExternalEtcdChaosTarget implements ChaosEtcdCluster {
   private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
   private final ChaosMemberStatusClient probe;
 
-  /**
-   * @param members the URL of each member, as {@code https://HOST:PORT}
-   * @throws IllegalArgumentException if a URL is not in that form
-   */
+  /** Throws IllegalArgumentException unless each member's URL is {@code https://HOST:PORT}. */
   public ExternalEtcdChaosTarget(List<URI> members, TlsIdentity identity) {
     this.identity = identity;
     for (URI member : members) {

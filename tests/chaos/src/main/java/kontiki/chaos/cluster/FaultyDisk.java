@@ -73,20 +73,12 @@ public final class FaultyDisk implements AutoCloseable {
     }
   }
 
-  /**
-   * Creates and mounts a disk.
-   *
-   * @throws IOException if this host does not support it, with the reason
-   */
+  /** Creates and mounts a disk, or throws an IOException that says why this host cannot. */
   static FaultyDisk mount(Path mountPoint) throws IOException {
     return mount(mountPoint, mountPoint.resolveSibling(""), MEBIBYTES);
   }
 
-  /**
-   * Creates and mounts a disk of the given size. Only written blocks use space on the host.
-   *
-   * @param imageDirectory the directory for the image file
-   */
+  /** Creates and mounts a disk. Only written blocks use space on the host. */
   public static FaultyDisk mount(Path mountPoint, Path imageDirectory, int mebibytes)
       throws IOException {
     Files.createDirectories(mountPoint);
@@ -135,9 +127,7 @@ public final class FaultyDisk implements AutoCloseable {
     }
   }
 
-  /**
-   * Fills the disk, including the blocks reserved for root, until only {@code freeBytes} remain.
-   */
+  /** Fills the disk, including root's reserved blocks, until only {@code freeBytes} remain. */
   void fill(long freeBytes) throws IOException {
     Path filler = mountPoint.resolve(FILLER);
     Files.createFile(filler);

@@ -12,10 +12,7 @@ import java.nio.file.Path;
 final class Ioctl {
   private Ioctl() {}
 
-  /**
-   * @param argument the memory that the request reads or writes
-   * @throws IOException if the call fails
-   */
+  /** Makes a request that reads or writes the argument, or throws IOException if it fails. */
   static void call(Path file, long request, MemorySegment argument) throws IOException {
     Linker linker = Linker.nativeLinker();
     var open =

@@ -14,11 +14,7 @@ public interface MemberFaultInjector {
   /** Blocks these links, and unblocks all others, until the cluster is healed. */
   void hold(Set<ChaosMemberTrafficDirection> links);
 
-  /**
-   * Slows these links until the cluster is healed.
-   *
-   * @param delay the one-way delay
-   */
+  /** Slows these links until the cluster is healed. The delay is one-way. */
   void slow(Set<ChaosMemberTrafficDirection> links, Duration delay, int bytesPerSecond);
 
   /** Blocks some links and slows others. */
@@ -42,10 +38,7 @@ public interface MemberFaultInjector {
   /** Returns the rotator for the certificates and CAs that the members are using. */
   ChaosCertificateRotator certificates();
 
-  /**
-   * Closes every peer connection, so that members reconnect with their current certificates and
-   * CAs.
-   */
+  /** Closes all peer connections, so members reconnect with their current certificates and CAs. */
   void resetConnections();
 
   /**

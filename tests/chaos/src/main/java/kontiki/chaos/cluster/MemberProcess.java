@@ -11,9 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A member that runs as a local process. Signals are sent only to the process and its descendants.
- */
+/** A member that runs as a local process. Signals go only to it and its descendants. */
 final class MemberProcess implements ChaosEtcdMember {
   private static final int TERMINATE_SECONDS = 20;
 

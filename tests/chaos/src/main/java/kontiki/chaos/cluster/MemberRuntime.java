@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Map;
 import kontiki.chaos.fault.PeerProxyNetwork;
 
-/**
- * Runs the members of one cluster, as processes or containers, and connects them to each other and
- * to clients.
- */
+/** Runs a cluster's members as processes or containers, connected to each other and to clients. */
 public interface MemberRuntime extends AutoCloseable {
 
   /**
@@ -30,9 +27,7 @@ public interface MemberRuntime extends AutoCloseable {
   /** Returns the network that carries all peer traffic. */
   PeerProxyNetwork network();
 
-  /**
-   * Returns a command prefix that enters the network namespace in which {@link #network} listens.
-   */
+  /** Returns a command prefix that enters the network namespace where {@link #network} listens. */
   List<String> namespacePrefix();
 
   /** Sets up the ports and proxies of a member. Called once per member. */

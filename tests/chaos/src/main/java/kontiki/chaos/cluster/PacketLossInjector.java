@@ -86,8 +86,7 @@ public final class PacketLossInjector implements AutoCloseable {
   /**
    * Starts dropping and duplicating packets.
    *
-   * @param lostPercent the percentage of packets to drop
-   * @param duplicatedPercent the percentage of the remaining packets to duplicate
+   * @param duplicatedPercent the percentage of the packets not dropped to duplicate
    * @throws IOException if the kernel rejects the rules, with the reason
    */
   void start(int lostPercent, int duplicatedPercent) throws IOException {

@@ -105,11 +105,7 @@ public final class ProcessCluster implements ChaosEtcdCluster {
     return start(directory, executable, members, prepared, new ProcessMemberRuntime());
   }
 
-  /**
-   * Creates a cluster in a directory and starts every member.
-   *
-   * @param site closed together with the cluster
-   */
+  /** Creates a cluster in a directory and starts every member. Closing it closes the site. */
   public static ProcessCluster start(
       Path directory,
       List<String> executable,

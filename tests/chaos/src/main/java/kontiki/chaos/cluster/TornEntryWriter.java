@@ -40,10 +40,7 @@ enum TornEntryWriter {
     }
   },
 
-  /**
-   * Each record is an eight-byte length, whose highest byte encodes the padding, followed by the
-   * padded data.
-   */
+  /** A record is an eight-byte length, whose top byte encodes the padding, then padded data. */
   ETCD(0) {
     @Override
     int next(ByteBuffer log, int position) {
@@ -75,10 +72,7 @@ enum TornEntryWriter {
     this.header = header;
   }
 
-  /**
-   * Returns the position after the complete entry that starts here, or the same position if there
-   * is none.
-   */
+  /** Returns the end of the complete entry that starts here, or this position if there is none. */
   abstract int next(ByteBuffer log, int position);
 
   abstract void putLength(ByteBuffer entry, int length);
@@ -98,10 +92,7 @@ enum TornEntryWriter {
     }
   }
 
-  /**
-   * Returns the position of the next entry, overwriting any earlier torn entry that has not been
-   * truncated yet.
-   */
+  /** Returns where the next entry goes, overwriting any earlier torn entry not yet truncated. */
   private int end(ByteBuffer log) {
     int position = header;
     int next = next(log, position);

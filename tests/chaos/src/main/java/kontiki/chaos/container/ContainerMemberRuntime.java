@@ -35,10 +35,7 @@ public final class ContainerMemberRuntime implements MemberRuntime {
   private static final int CLIENT_PORT = 2379;
   private static final int PEER_PORT = 2380;
 
-  /**
-   * Counts the networks of this process's clusters. The daemon's network namespace contains no
-   * others.
-   */
+  /** Counts this process's cluster networks. The daemon's network namespace has no others. */
   private static final AtomicInteger NETWORKS = new AtomicInteger();
 
   private static final int MAX_NETWORKS = 250;

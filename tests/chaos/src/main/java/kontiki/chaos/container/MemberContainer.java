@@ -22,9 +22,7 @@ final class MemberContainer implements ChaosEtcdMember {
   private final Supplier<GenericContainer<?>> template;
   private volatile @Nullable GenericContainer<?> container;
 
-  /**
-   * @param template creates containers without starting them
-   */
+  /** The template creates containers without starting them. */
   MemberContainer(String name, Supplier<GenericContainer<?>> template) {
     this.name = name;
     this.template = template;

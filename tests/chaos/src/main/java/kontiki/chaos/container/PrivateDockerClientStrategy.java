@@ -39,10 +39,7 @@ public final class PrivateDockerClientStrategy extends DockerClientProviderStrat
     }
   }
 
-  /**
-   * Overridden because Testcontainers would query the default network, which this daemon does not
-   * have.
-   */
+  /** Testcontainers would query the default network, which this daemon does not have. */
   @Override
   public String getDockerHostIpAddress() {
     return "127.0.0.1";

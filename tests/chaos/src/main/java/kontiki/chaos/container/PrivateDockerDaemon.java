@@ -27,10 +27,7 @@ final class PrivateDockerDaemon {
   /** The sbin directories, which may be missing from a user's PATH. */
   private static final String SBIN_PATH = "/usr/local/sbin:/usr/sbin:/sbin";
 
-  /**
-   * Runs the daemon until stdin closes, which happens when this process exits, then stops it and
-   * cleans up.
-   */
+  /** Runs the daemon until this process exits and closes stdin, then stops it and cleans up. */
   private static final String SUPERVISOR_SCRIPT =
       """
       folder=$1 name=$2
@@ -85,11 +82,7 @@ final class PrivateDockerDaemon {
     return System.getenv().getOrDefault("PATH", "") + File.pathSeparator + SBIN_PATH;
   }
 
-  /**
-   * Returns the daemon of this process, starting it on first use.
-   *
-   * @throws IOException if it cannot be started, with the reason
-   */
+  /** Returns this process's daemon, started on first use, or throws IOException with the reason. */
   static synchronized PrivateDockerDaemon getOrStart() throws IOException {
     PrivateDockerDaemon daemon = running;
     if (daemon == null || !daemon.supervisor.isAlive()) {

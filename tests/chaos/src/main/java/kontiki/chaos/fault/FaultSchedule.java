@@ -19,9 +19,7 @@ public final class FaultSchedule {
    * One scheduled fault.
    *
    * @param quietMillis the delay before the fault
-   * @param kind the fault to inject
    * @param pick selects the target member, modulo the number of members, if the fault needs one
-   * @param durationMillis how long the fault lasts
    */
   public record Step(int quietMillis, FaultKind kind, int pick, int durationMillis) {
 

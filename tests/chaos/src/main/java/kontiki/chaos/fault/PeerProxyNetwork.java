@@ -35,10 +35,7 @@ public final class PeerProxyNetwork implements AutoCloseable {
   private static final int FIRST_PORT = 12_000;
   private static final int PORTS = 18_000;
 
-  /**
-   * Ports are assigned round-robin, because a port that a member has not bound yet still looks
-   * free.
-   */
+  /** Ports are assigned round-robin, because one that a member has not bound yet looks free. */
   private static final AtomicInteger NEXT_PORT =
       new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 
@@ -94,10 +91,7 @@ public final class PeerProxyNetwork implements AutoCloseable {
     }
   }
 
-  /**
-   * Opens a loopback proxy to a member's peer port and returns the port that the other members
-   * connect to.
-   */
+  /** Opens a loopback proxy to a member's peer port and returns the port for other members. */
   public int add(String member, int peerPort) throws IOException {
     var listener = ServerSocketChannel.open();
     listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -106,11 +100,7 @@ public final class PeerProxyNetwork implements AutoCloseable {
     return ((InetSocketAddress) listener.getLocalAddress()).getPort();
   }
 
-  /**
-   * Forwards the connections of a listener to a member.
-   *
-   * @param listener already bound; closed together with the network
-   */
+  /** Forwards a bound listener's connections to a member. Closing the network closes it. */
   public void add(String member, ServerSocketChannel listener, Dialer dialer) {
     listeners.put(member, listener);
     Thread.ofVirtual().name("peer-proxy-" + member).start(() -> accept(member, listener, dialer));

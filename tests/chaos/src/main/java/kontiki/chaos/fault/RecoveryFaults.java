@@ -45,9 +45,7 @@ final class RecoveryFaults {
   private static final String SLOW_SNAPSHOT_FAILPOINT =
       Failpoint.SNAP_DURING_SEND.label() + "=40*sleep(500)";
 
-  /**
-   * A member that fetches one snapshot after another lags further than one that follows the log.
-   */
+  /** A member that keeps fetching snapshots lags further than one that follows the log. */
   private static final long MAX_LAG_ENTRIES = 10;
 
   private static final long LEADER_TRANSFER_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(4);

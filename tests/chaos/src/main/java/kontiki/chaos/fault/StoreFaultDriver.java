@@ -40,10 +40,7 @@ public final class StoreFaultDriver {
   /** Less than the space that a member reserves for its log. */
   private static final long LOW_SPACE_BYTES = 16 << 20;
 
-  /**
-   * The size of a file system block group, so that often only a member's log, or only its data,
-   * fails.
-   */
+  /** A file system block group, so that often only a member's log, or only its data, fails. */
   private static final long DISK_GROUP_BYTES = 128 << 20;
 
   private static final int DISK_GROUPS = 8;

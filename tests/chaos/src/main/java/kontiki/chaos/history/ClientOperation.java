@@ -3,10 +3,7 @@ package kontiki.chaos.history;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * A request from one client. Values are unique within a run, so a read identifies the write that it
- * saw.
- */
+/** A client's request. Values are unique in a run, so a read identifies the write that it saw. */
 public sealed interface ClientOperation {
 
   /** Returns the key, the comma-separated keys of a transaction, or the name of a lock. */

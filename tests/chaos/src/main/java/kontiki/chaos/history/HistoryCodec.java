@@ -1,9 +1,6 @@
 package kontiki.chaos.history;
 
-/**
- * Converts events to and from JSON Lines, one object per line. {@code parse(print(event))} equals
- * the event.
- */
+/** Converts events to and from JSON Lines. {@code parse(print(event))} equals the event. */
 public final class HistoryCodec {
 
   private HistoryCodec() {}

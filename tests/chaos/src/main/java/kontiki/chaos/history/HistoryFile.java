@@ -33,10 +33,7 @@ public final class HistoryFile implements AutoCloseable {
     this.writer = Thread.ofPlatform().name("history-writer").unstarted(this::write);
   }
 
-  /**
-   * @throws java.nio.file.FileAlreadyExistsException if the file exists; a history is never
-   *     overwritten
-   */
+  /** Never overwrites a history: throws FileAlreadyExistsException if the file exists. */
   public static HistoryFile create(Path path) throws IOException {
     Files.writeString(path, "", StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     var file = new HistoryFile(path);
@@ -54,11 +51,7 @@ public final class HistoryFile implements AutoCloseable {
     return processes.incrementAndGet();
   }
 
-  /**
-   * Appends an event.
-   *
-   * @throws IllegalStateException if the file is closed or can no longer be written
-   */
+  /** Appends an event, or throws IllegalStateException if the file is closed or unwritable. */
   public void append(HistoryEvent event) {
     if (closing || broken) {
       throw new IllegalStateException("the history " + path + " can no longer be written");

@@ -15,10 +15,7 @@ public sealed interface LockStep {
 
   record KeepAlive(String lock, long lease) implements LockStep {}
 
-  /**
-   * Joins the queue for the lock if necessary, and reads the current owner's lease and fencing
-   * token.
-   */
+  /** Joins the lock's queue if needed, and reads the current owner's lease and fencing token. */
   record Ask(String lock, long lease) implements LockStep {}
 
   /**

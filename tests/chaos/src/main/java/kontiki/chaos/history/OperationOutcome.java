@@ -2,10 +2,7 @@ package kontiki.chaos.history;
 
 import java.util.List;
 
-/**
- * The result of an operation as known to its client. {@code revision} comes from the response
- * header.
- */
+/** An operation's result as its client knows it. {@code revision} is from the response header. */
 public sealed interface OperationOutcome {
 
   /** An outcome that the store acknowledged, with the store's revision. */
@@ -42,8 +39,6 @@ public sealed interface OperationOutcome {
   /** The operation definitely did not take effect. */
   record Failed(String error) implements OperationOutcome {}
 
-  /**
-   * The outcome is indeterminate: the operation may have taken effect, may do so later, or never.
-   */
+  /** The operation may have taken effect, may do so later, or may never do so. */
   record Unknown(String error) implements OperationOutcome {}
 }

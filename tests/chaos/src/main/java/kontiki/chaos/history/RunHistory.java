@@ -78,10 +78,7 @@ public record RunHistory(List<HistoryEvent> events) {
     return new ChangeLog(List.copyOf(changes), end);
   }
 
-  /**
-   * The changes from revision 2 to {@code end}; {@code end} is 0 if the log was never read
-   * completely.
-   */
+  /** The changes from revision 2 to {@code end}, which is 0 if the log was never fully read. */
   public record ChangeLog(List<Change> changes, long end) {
 
     public boolean isComplete() {

@@ -40,10 +40,7 @@ final class ChaosKubernetesCluster implements AutoCloseable {
 
   /** A supervised process. The PID is 0 while it is not running. */
   record Component(String name, String phase, long pid) {
-    /**
-     * Returns the name without the member or node, such as {@code store}, {@code apiserver} or
-     * {@code kubelet}.
-     */
+    /** Returns the name without the member or node, such as {@code store} or {@code kubelet}. */
     String type() {
       return name.startsWith("store-") ? "store" : name.substring(name.indexOf('/') + 1);
     }
@@ -166,9 +163,7 @@ final class ChaosKubernetesCluster implements AutoCloseable {
         .toList();
   }
 
-  /**
-   * Kills everything on a node at once: its components, their children and its pods' containers.
-   */
+  /** Kills a node's components, their children and its pods' containers, all at once. */
   void killAllOn(String node) throws IOException, InterruptedException {
     var command = new ArrayList<>(List.of("kill", "-KILL"));
     for (var component : components()) {

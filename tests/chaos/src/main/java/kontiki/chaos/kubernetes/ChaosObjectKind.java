@@ -51,10 +51,7 @@ enum ChaosObjectKind {
         "apiVersion", root.substring(root.indexOf('/', 1) + 1), "kind", kind, "metadata", metadata);
   }
 
-  /**
-   * Returns the value that a client wrote to an object, or an empty string if no client of the run
-   * wrote it.
-   */
+  /** Returns the value that a client of the run wrote to an object, or else an empty string. */
   static String value(JsonObject object) {
     String value = object.stringAt("metadata", "annotations", VALUE_ANNOTATION);
     return value == null ? "" : value;

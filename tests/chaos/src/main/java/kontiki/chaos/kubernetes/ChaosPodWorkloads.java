@@ -51,11 +51,7 @@ final class ChaosPodWorkloads {
     return "client-" + node;
   }
 
-  /**
-   * Creates all objects and waits until every pod is ready.
-   *
-   * @return the cluster IP of the Service
-   */
+  /** Creates all objects, waits until every pod is ready and returns the Service's cluster IP. */
   String start(List<String> nodes) throws IOException, InterruptedException {
     send("POST", "/api/v1/namespaces", object("v1", "Namespace", namespace, new JsonObject()));
     String apps = "/apis/apps/v1/namespaces/" + namespace;
@@ -131,10 +127,7 @@ final class ChaosPodWorkloads {
     delete(resource, new JsonObject());
   }
 
-  /**
-   * Deletes a pod with no grace period: it leaves the API at once, while its node is still stopping
-   * it.
-   */
+  /** Deletes a pod with no grace period: it leaves the API while its node is still stopping it. */
   void forceDelete(String pod) {
     delete(pod, JsonObject.of("gracePeriodSeconds", 0));
   }
@@ -230,10 +223,7 @@ final class ChaosPodWorkloads {
         .toString();
   }
 
-  /**
-   * Returns whether a node under disk pressure rejected the pod. Such a pod remains until it is
-   * deleted.
-   */
+  /** Returns whether a node under disk pressure rejected the pod, which remains until deleted. */
   private static boolean wasRejectedByKubelet(JsonObject pod) {
     return "Evicted".equals(pod.stringAt("status", "reason"))
         && pod.at("status", "containerStatuses") == null;

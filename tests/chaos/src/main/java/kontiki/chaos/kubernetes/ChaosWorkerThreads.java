@@ -41,11 +41,7 @@ final class ChaosWorkerThreads {
     }
   }
 
-  /**
-   * Stops the threads and waits for them to exit.
-   *
-   * @throws IllegalStateException if a task failed
-   */
+  /** Stops the threads and waits for them. Throws IllegalStateException if a task failed. */
   void stop() throws InterruptedException {
     stopped.countDown();
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS);

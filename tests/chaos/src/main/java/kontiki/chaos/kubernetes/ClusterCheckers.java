@@ -26,9 +26,7 @@ public final class ClusterCheckers {
             event instanceof HistoryEvent.Invoked(_, _, ClientOperation.Api(ApiStep.Settle _)));
   }
 
-  /**
-   * Returns one checker per guarantee. Service availability is not checked if nodes were killed.
-   */
+  /** Returns one checker per guarantee, except for Service availability if nodes were killed. */
   public static List<HistoryChecker> checkers(RunHistory history) {
     boolean nodesDied =
         history.events().stream()

@@ -31,10 +31,7 @@ final class ComponentFaultDriver {
           FaultKind.UPSTREAM_GONE,
           FaultKind.FULL_DISK);
 
-  /**
-   * The default faults plus one that kills otherwise undisturbed pods and must be requested
-   * explicitly.
-   */
+  /** The default faults, plus an opt-in one that kills otherwise undisturbed pods. */
   static final List<FaultKind> SUPPORTED_KINDS =
       Stream.concat(DEFAULT_KINDS.stream(), Stream.of(FaultKind.KILL_NODE)).toList();
 

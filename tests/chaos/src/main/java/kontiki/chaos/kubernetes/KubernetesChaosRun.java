@@ -65,11 +65,7 @@ public final class KubernetesChaosRun {
     this.out = out;
   }
 
-  /**
-   * Parses the fault names from the command line.
-   *
-   * @throws IllegalArgumentException if a fault does not apply to cluster components
-   */
+  /** Parses fault names. Throws IllegalArgumentException if one does not apply to components. */
   public static List<FaultKind> faults(List<String> flags) {
     if (flags.equals(List.of("none"))) {
       return List.of();

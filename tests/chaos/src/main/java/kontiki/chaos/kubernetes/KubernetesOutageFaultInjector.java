@@ -14,10 +14,7 @@ final class KubernetesOutageFaultInjector {
   private static final Duration MAX_API_OUTAGE = Duration.ofMinutes(5);
   private static final int INTERVAL_MILLIS = 300;
 
-  /**
-   * Enough queries that later ones are made after the resolvers and the DNS server have seen the
-   * outage.
-   */
+  /** Enough queries that later ones come after the resolvers and DNS server see the outage. */
   private static final int MIN_QUERIES = 3;
 
   private final ChaosKubernetesCluster cluster;

@@ -20,12 +20,7 @@ final class PodNetnsBusyboxRunner {
     }
   }
 
-  /**
-   * Runs a program and waits for it to exit.
-   *
-   * @param podProcess any process of the pod
-   * @param seconds the timeout
-   */
+  /** Runs a program and waits up to {@code seconds} for it. Any process of the pod will do. */
   static Result run(ChaosPodProcessTracker.ProcessId podProcess, int seconds, String... program)
       throws InterruptedException {
     var command =

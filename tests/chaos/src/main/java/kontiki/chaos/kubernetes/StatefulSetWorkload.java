@@ -88,9 +88,7 @@ final class StatefulSetWorkload {
     workloads.settle("statefulsets/" + NAME, PODS);
   }
 
-  /**
-   * Reads and verifies the log of every pod. Unreachable pods are retried in the next iteration.
-   */
+  /** Reads and verifies every pod's log. Unreachable pods are retried in the next iteration. */
   int read() {
     for (int pod = 0; pod < PODS; pod++) {
       try {

@@ -1,6 +1,3 @@
-/**
- * Injects faults into a full development cluster while clients exercise its API server, pods and
- * Services.
- */
+/** Injects faults into a full development cluster while clients use its API, pods and Services. */
 @org.jspecify.annotations.NullMarked
 package kontiki.chaos.kubernetes;

@@ -108,10 +108,7 @@ final class AnomalyChart {
     return x;
   }
 
-  /**
-   * Assigns rows. All calls of a client are on one row, which other clients share if they do not
-   * overlap.
-   */
+  /** Assigns each client's calls to one row, which other clients share if they do not overlap. */
   private Map<String, Integer> rows() {
     var spans = new LinkedHashMap<String, double[]>();
     for (var call : calls) {
@@ -174,10 +171,7 @@ final class AnomalyChart {
     html.close();
   }
 
-  /**
-   * Formats the operation and its values, plus the last segment of each key if there are several
-   * keys.
-   */
+  /** Formats the operation and values, plus each key's last segment if there are several keys. */
   private String requestLabel(RecordedCall call) {
     boolean hasKeys = anomaly.keys().size() != 1;
     String values =

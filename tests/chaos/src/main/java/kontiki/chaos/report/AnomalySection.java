@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import kontiki.chaos.checker.CheckerVerdict;
 
-/**
- * The report section for a failed checker: its evidence, the calls around each anomaly, and the
- * member logs.
- */
+/** A failed checker's report section: evidence, the calls around each anomaly, and member logs. */
 final class AnomalySection {
   private static final int MAX_EVIDENCE = 20;
   private static final int MAX_EVIDENCE_LINE = 500;
@@ -48,9 +45,7 @@ final class AnomalySection {
     html.close();
   }
 
-  /**
-   * Writes the end of the member logs, for runs in which no checker failed but one was undecided.
-   */
+  /** Writes the end of the member logs, for runs with an undecided checker but no failed one. */
   void writeFinalLogs() throws IOException {
     html.open("section").element("h2", "Member logs");
     writeLogs(run.endNanos);

@@ -21,9 +21,7 @@ final class FaultTimeline {
   private static final Set<String> KINDS =
       Arrays.stream(FaultKind.values()).map(FaultKind::flag).collect(Collectors.toSet());
 
-  /**
-   * One fault, from injection until it was reverted. Its outage is measured until the next fault.
-   */
+  /** One fault, from injection until reverted. Its outage is measured until the next fault. */
   static final class Window {
     final String name;
     final long beginNanos;

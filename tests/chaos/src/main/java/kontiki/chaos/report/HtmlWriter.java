@@ -96,9 +96,7 @@ final class HtmlWriter {
     return escaped.toString();
   }
 
-  /**
-   * Truncates text to at most {@code maxLength} characters, ending in an ellipsis if it was cut.
-   */
+  /** Truncates text to at most {@code maxLength} characters, ending in an ellipsis if cut. */
   static String shorten(String text, int maxLength) {
     return text.length() <= maxLength ? text : text.substring(0, maxLength - 1) + "…";
   }

@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
 /**
  * One operation of any workload, from invocation to return.
  *
- * @param invocation the invocation line
  * @param completion the return line, or the invocation line if there is none
  */
 record RecordedCall(
@@ -111,10 +110,7 @@ record RecordedCall(
       }
     }
 
-    /**
-     * Emits the calls that never returned, with an unknown outcome and lasting until the run's last
-     * response.
-     */
+    /** Emits the calls that never returned as unknown, lasting until the run's last response. */
     void finish() {
       open.values()
           .forEach(invocation ->

@@ -18,9 +18,7 @@ final class RunStatistics {
 
   private RunStatistics() {}
 
-  /**
-   * @throws IllegalArgumentException if a line is not a JSON object, with its line number
-   */
+  /** Throws IllegalArgumentException with the line number if a line is not a JSON object. */
   static RunStatistics of(Path history) throws IOException {
     var all = new RunStatistics();
     var calls = new RecordedCall.Pairing(all.timeline::add);

@@ -196,9 +196,7 @@ final class TimelineChart {
                 : end - RATE_HEIGHT * bucket.notAcknowledged / bucketLength(index) / scale);
   }
 
-  /**
-   * Rounds up to 1, 2, 4, 6 or 8 times a power of ten, so that the axis divides well into quarters.
-   */
+  /** Rounds up to 1, 2, 4, 6 or 8 times a power of ten, so the axis divides into quarters. */
   private static double roundUp(double value) {
     double power = Math.pow(10, Math.floor(Math.log10(value)));
     for (double step : new double[] {1, 2, 4, 6, 8}) {
@@ -245,10 +243,7 @@ final class TimelineChart {
         seconds - bucket * bucketSeconds, MIN_BUCKET_FRACTION * bucketSeconds, bucketSeconds);
   }
 
-  /**
-   * Returns whether the last bucket is too short to give a meaningful rate, in which case it is not
-   * drawn.
-   */
+  /** Returns whether the last bucket is too short for a meaningful rate, and so is not drawn. */
   private boolean isTooShort(int bucket) {
     long bucketSeconds = run.timeline.bucketSeconds();
     return bucket > 0 && seconds - bucket * bucketSeconds < MIN_BUCKET_FRACTION * bucketSeconds;

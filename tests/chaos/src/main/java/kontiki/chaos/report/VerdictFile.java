@@ -53,9 +53,7 @@ public final class VerdictFile {
     return text.toString();
   }
 
-  /**
-   * @throws IllegalArgumentException if a line is not a valid verdict, with its line number
-   */
+  /** Throws IllegalArgumentException with the line number if a line is not a valid verdict. */
   public static List<CheckerVerdict> read(Path file) throws IOException {
     var verdicts = new ArrayList<CheckerVerdict>();
     for (String line : Files.readAllLines(file)) {

@@ -80,10 +80,7 @@ public final class ApiStepGenerator {
     return name + "." + count++;
   }
 
-  /**
-   * Records the outcome of a step. An object whose state is unknown after an error is not used
-   * again.
-   */
+  /** Records a step's outcome. An object in an unknown state after an error is not used again. */
   public void onOutcome(ApiStep step, OperationOutcome outcome) {
     String key = step.key();
     boolean isOwn = key.startsWith(resource + "/" + name + "-");

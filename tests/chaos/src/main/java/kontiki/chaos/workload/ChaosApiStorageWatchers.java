@@ -53,10 +53,7 @@ final class ChaosApiStorageWatchers {
     }
   }
 
-  /**
-   * Waits for every watch to reach the run's last revision. Changes not delivered in time count as
-   * lost.
-   */
+  /** Waits for every watch to reach the run's last revision. Late changes count as lost. */
   void finish(HistoryFile history, long last) throws InterruptedException {
     long deadline = System.nanoTime() + DELIVERY_TIMEOUT.toNanos();
     synchronized (this) {
@@ -77,9 +74,7 @@ final class ChaosApiStorageWatchers {
     watches.forEach(MemberWatch::close);
   }
 
-  /**
-   * The watch on one member. It writes to the history only under the lock shared by all watches.
-   */
+  /** One member's watch. It writes to the history only under the lock shared by all watches. */
   private final class MemberWatch implements WatchListener, AutoCloseable {
     private final HistoryFile history;
     private final String member;
@@ -177,10 +172,7 @@ final class ChaosApiStorageWatchers {
       }
     }
 
-    /**
-     * Retries the watch. The member was replaced, and its replacement is still a learner, which
-     * does not serve watches.
-     */
+    /** Retries, because the member's replacement is still a learner, which serves no watches. */
     private void retryWatch() {
       try {
         Thread.sleep(LEARNER_RETRY_MILLIS);

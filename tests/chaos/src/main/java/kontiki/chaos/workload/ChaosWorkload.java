@@ -4,9 +4,7 @@ import java.io.IOException;
 import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.history.HistoryFile;
 
-/**
- * The client traffic of a run, from {@link #start} to {@link #finish}. Every operation is recorded.
- */
+/** A run's client traffic, from {@link #start} to {@link #finish}. Every operation is recorded. */
 public interface ChaosWorkload {
 
   /** The outcome counts for the progress line. */

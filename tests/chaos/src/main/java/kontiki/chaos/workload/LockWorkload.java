@@ -48,10 +48,7 @@ public final class LockWorkload implements ChaosWorkload {
     clients.start(cluster, history, seed, LockContender::new);
   }
 
-  /**
-   * One client. A lease of 0 means that it has none; a fence of 0 means that it does not hold the
-   * lock.
-   */
+  /** One client. Its lease is 0 if it has none, and its fence is 0 unless it holds the lock. */
   private final class LockContender implements WorkloadClients.Client {
     private final int number;
     private final RandomGenerator random;

@@ -124,10 +124,7 @@ final class RegisterWatches {
       history.append(new HistoryEvent.WatchClosed(history.nanos(), number, text));
     }
 
-    /**
-     * Retries the watch. The member was replaced, and its replacement is still a learner, which
-     * does not serve watches.
-     */
+    /** Retries, because the member's replacement is still a learner, which serves no watches. */
     private void retryWatch() {
       try {
         Thread.sleep(LEARNER_RETRY_MILLIS);

@@ -51,10 +51,7 @@ public final class RegisterWorkload implements ChaosWorkload {
         (number, random) -> new RegisterClient(number, random, isReadOnly(number, members)));
   }
 
-  /**
-   * Selects one in three clients at each member, and also one in three overall when there are few
-   * clients.
-   */
+  /** Selects one in three clients at each member, and also overall when there are few clients. */
   private static boolean isReadOnly(int number, int members) {
     return (number % members + number / members) % CLIENTS_PER_READER == CLIENTS_PER_READER - 1;
   }

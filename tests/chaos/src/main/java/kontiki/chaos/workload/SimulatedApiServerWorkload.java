@@ -28,10 +28,7 @@ public final class SimulatedApiServerWorkload implements ChaosWorkload {
   private static final Duration COMPACTION_TIMEOUT = Duration.ofMinutes(2);
   private static final int COMPACT_EVERY_SECONDS = 3;
 
-  /**
-   * A revision is compacted this many intervals later, so that members that are briefly down still
-   * have it.
-   */
+  /** A revision is compacted this many intervals later, so members briefly down still have it. */
   private static final int RETAINED_INTERVALS = 6;
 
   /** One in this many clients writes Events. */

@@ -35,10 +35,7 @@ final class TransactionClient {
     this.client = client;
   }
 
-  /**
-   * @throws StatusRuntimeException if the writing Txn fails, in which case it may still have been
-   *     applied
-   */
+  /** Throws StatusRuntimeException if the writing Txn fails; it may still have been applied. */
   OperationOutcome execute(ClientOperation.Transaction transaction) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       Map<String, KeyValue> current;
@@ -56,9 +53,7 @@ final class TransactionClient {
     return new OperationOutcome.Failed("others were quicker, " + MAX_ATTEMPTS + " times");
   }
 
-  /**
-   * Reads the current values of the keys that the transaction writes. A missing key has revision 0.
-   */
+  /** Reads the keys that the transaction writes. A missing key has revision 0. */
   private Map<String, KeyValue> readWriteSet(ClientOperation.Transaction transaction) {
     var current = new LinkedHashMap<String, KeyValue>();
     for (var step : transaction.steps()) {

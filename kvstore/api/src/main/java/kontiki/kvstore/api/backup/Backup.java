@@ -12,10 +12,7 @@ import java.util.stream.Stream;
 import kontiki.kvstore.api.pb.BackupHeader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A backup directory written by {@link BackupWriter}, or a single chain directory inside one. It
- * can be read while it is being written.
- */
+/** A {@link BackupWriter} directory, or one chain in it. It can be read while it is written. */
 public record Backup(Path directory) {
   /** The resolution of point-in-time recovery. */
   public static final Duration PRECISION = Duration.ofSeconds(2);

@@ -2,10 +2,7 @@ package kontiki.kvstore.api.backup;
 
 import java.io.IOException;
 
-/**
- * Thrown when backup files are corrupt or do not contain the requested state. The message says
- * which.
- */
+/** Thrown when backup files are corrupt or lack the requested state. The message says which. */
 public final class BackupException extends IOException {
   private static final long serialVersionUID = 1;
 

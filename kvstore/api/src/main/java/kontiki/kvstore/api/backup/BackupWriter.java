@@ -133,9 +133,7 @@ public final class BackupWriter implements AutoCloseable {
     active = resumed;
   }
 
-  /**
-   * Returns the revision after which changes must continue, or null if a new snapshot is needed.
-   */
+  /** Returns the revision after which changes must continue, or null if a snapshot is needed. */
   public Position.@Nullable Tip tip() {
     return active == null ? null : active.position.tip();
   }
@@ -177,10 +175,7 @@ public final class BackupWriter implements AutoCloseable {
     return active;
   }
 
-  /**
-   * Returns the path to write a new snapshot to before calling {@link #begin}. Deletes any earlier
-   * file there.
-   */
+  /** Returns where to write a snapshot before {@link #begin}. Deletes any earlier file there. */
   public Path newBase() throws IOException {
     delete(unfinished());
     Files.createDirectory(unfinished(), OwnerOnly.DIRECTORY);

@@ -74,10 +74,7 @@ public final class Position {
     }
   }
 
-  /**
-   * Adds a record's changes. Throws an exception that names {@code source} if they are out of
-   * sequence.
-   */
+  /** Adds a record's changes. If they are out of sequence, the exception names {@code source}. */
   void add(BackupRecord record, Object source) throws BackupException {
     for (Event event : record.getEventsList()) {
       if (!add(event)) {

@@ -12,9 +12,7 @@ import java.util.Set;
 import kontiki.kvstore.api.pb.BackupHeader;
 import kontiki.kvstore.api.pb.BackupRecord;
 
-/**
- * Writes a backup segment file. A record is on disk when {@link #append} returns. Not thread-safe.
- */
+/** Writes a backup segment. A record is on disk when {@link #append} returns. Not thread-safe. */
 public final class SegmentWriter implements AutoCloseable {
   private final FileChannel file;
   private int checksum;

@@ -6,9 +6,7 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Parses the duration flags of the etcd server and client, such as {@code 1h30m} or {@code .5s}.
- */
+/** Parses etcd's server and client duration flags, such as {@code 1h30m} or {@code .5s}. */
 public final class GoDuration {
   private static final Pattern PART =
       Pattern.compile("\\G(\\d+(?:\\.\\d*)?|\\.\\d+)(ns|[uµμ]s|ms|s|m|h)");

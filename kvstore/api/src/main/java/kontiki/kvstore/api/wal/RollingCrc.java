@@ -5,10 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
-/**
- * The rolling CRC-32C of all WAL records since the first, which may be in a file that has been
- * purged.
- */
+/** The rolling CRC-32C of all WAL records since the first, which may be in a purged file. */
 final class RollingCrc {
   private static final int POLYNOMIAL = 0x82F63B78;
   private static final int[] CRC_TABLE = new int[256];
@@ -43,9 +40,7 @@ final class RollingCrc {
     checksum.update(preimage(value));
   }
 
-  /**
-   * Returns the four bytes whose checksum is {@code value}, by running four CRC steps backwards.
-   */
+  /** Returns the four bytes that have this checksum, by running four CRC steps backwards. */
   private static ByteBuffer preimage(int value) {
     int register = ~value;
     for (int i = 0; i < Integer.BYTES; i++) {

@@ -10,9 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Lists WAL files, which are named {@code SEQUENCE-FIRSTINDEX.wal} with 16 hexadecimal digits each.
- */
+/** Lists WAL files, named {@code SEQUENCE-FIRSTINDEX.wal} with 16 hexadecimal digits each. */
 public final class WalDirectory {
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-[0-9a-f]{16}\\.wal");
 
@@ -38,10 +36,7 @@ public final class WalDirectory {
     return files;
   }
 
-  /**
-   * Returns the file that etcd appends to, or empty if the directory has no WAL files or does not
-   * exist.
-   */
+  /** Returns the file that etcd appends to, or empty if there is no WAL file or no directory. */
   public static Optional<Path> last(Path directory) throws IOException {
     return all(directory).reversed().stream().findFirst();
   }

@@ -19,9 +19,7 @@ record WalRecord(long type, int checksum, ByteString data) {
   static final int CHECKSUM = 4;
   static final int SNAPSHOT = 5;
 
-  /**
-   * The maximum number of bytes before the data: three tags, the type, the checksum and the length.
-   */
+  /** The maximum bytes before the data: three tags, the type, the checksum and the length. */
   static final int MAX_HEADER = 23;
 
   /**

@@ -24,9 +24,7 @@ import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Records the store's changes into the backup for the lifetime of a connection. Not thread-safe.
- */
+/** Records the store's changes into the backup while one connection lasts. Not thread-safe. */
 final class BackupChangeWriter {
   private static final long POLL_TIMEOUT_MILLIS = 200;
 
@@ -101,10 +99,7 @@ final class BackupChangeWriter {
     }
   }
 
-  /**
-   * Reads the header with a linearizable request, because a lagging member would look like a
-   * restored store.
-   */
+  /** Uses a linearizable request, because a lagging member would look like a restored store. */
   private static ResponseHeader header(Channel channel, long timeoutSeconds) {
     return KVGrpc.newBlockingStub(channel)
         .withDeadlineAfter(timeoutSeconds, TimeUnit.SECONDS)

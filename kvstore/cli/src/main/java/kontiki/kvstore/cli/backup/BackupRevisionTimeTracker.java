@@ -16,9 +16,7 @@ final class BackupRevisionTimeTracker {
   private long requestedMillis;
   private long sinceMillis;
 
-  /**
-   * @param sinceMillis the last time at which the backup was known to be up to date
-   */
+  /** Starts from the last time at which the backup was known to be up to date. */
   BackupRevisionTimeTracker(long sinceMillis) {
     this.sinceMillis = sinceMillis;
   }

@@ -31,11 +31,7 @@ final class BackupWatchStream implements AutoCloseable {
 
   /** An update received from the store. */
   sealed interface Update {
-    /**
-     * A batch of events, in order.
-     *
-     * @param unfinished whether the last revision continues in the next batch
-     */
+    /** A batch of events, in order. If it is unfinished, the next continues its last revision. */
     record Changes(List<Event> events, boolean unfinished) implements Update {}
 
     /** Nothing arrived before the timeout. */

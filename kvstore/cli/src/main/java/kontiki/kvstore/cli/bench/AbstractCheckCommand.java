@@ -40,11 +40,7 @@ abstract class AbstractCheckCommand extends KvSubcommand {
       KvBenchTarget target, EtcdctlCheckLoad model, ProgressReporter progress)
       throws IOException, InterruptedException;
 
-  /**
-   * The result of a check.
-   *
-   * @param lines the text to print
-   */
+  /** The result of a check, with the lines to print. */
   record CheckResult(boolean passed, List<String> lines) {}
 
   @Override
@@ -106,11 +102,7 @@ abstract class AbstractCheckCommand extends KvSubcommand {
     }
   }
 
-  /**
-   * The duration, number and rate of the writes.
-   *
-   * @param perSecond the rate limit, or 0 for none
-   */
+  /** The duration, number and rate limit of the writes. A rate of 0 means no limit. */
   record WriteLoad(Duration time, long total, double perSecond) {}
 
   private void compactAndDefragment(KvBenchTarget target) {

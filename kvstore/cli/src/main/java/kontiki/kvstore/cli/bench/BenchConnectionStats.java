@@ -29,10 +29,7 @@ final class BenchConnectionStats {
   private final LongAdder bytes = new LongAdder();
   private final ConcurrentHashMap<String, LongAdder> errors = new ConcurrentHashMap<>();
 
-  /**
-   * @param intervalNanos the interval between two requests of a paced client, or 0 for no rate
-   *     limit
-   */
+  /** Takes the interval between two requests of a paced client, or 0 for no rate limit. */
   BenchConnectionStats(long intervalNanos) {
     this.intervalNanos = intervalNanos;
   }

@@ -56,10 +56,7 @@ final class BenchKeySpace {
     return ByteString.copyFrom(prefix);
   }
 
-  /**
-   * Returns the first key after all keys with the prefix, or "\0" (no upper bound) if there is
-   * none.
-   */
+  /** Returns the first key after all keys with the prefix, or else "\0" (no upper bound). */
   static ByteString prefixEnd(ByteString prefix) {
     byte[] end = prefix.toByteArray();
     for (int i = end.length - 1; i >= 0; i--) {

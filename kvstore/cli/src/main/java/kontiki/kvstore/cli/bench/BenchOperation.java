@@ -10,9 +10,7 @@ interface BenchOperation extends AutoCloseable {
      */
     void done(long bytes);
 
-    /**
-     * @param code the name of a gRPC status code, or an error code for an incorrect response
-     */
+    /** Takes the name of a gRPC status code, or an error code for an incorrect response. */
     void failed(String code);
   }
 

@@ -21,10 +21,7 @@ enum EtcdctlCheckLoad {
     this.pairs = pairs;
   }
 
-  /**
-   * Returns the model with this abbreviation or name, such as {@code xl} or {@code xLarge}, or null
-   * if there is none.
-   */
+  /** Returns the model with this abbreviation or name ({@code xl} or {@code xLarge}), or null. */
   static @Nullable EtcdctlCheckLoad parse(String name) {
     for (EtcdctlCheckLoad model : values()) {
       if (name.equals(model.abbreviation) || name.equalsIgnoreCase(model.name())) {

@@ -6,10 +6,7 @@ import java.util.Map;
 import kontiki.kvstore.cli.output.GoJsonWriter;
 import kontiki.pki.transport.internal.bench.MedianRange;
 
-/**
- * Formats a benchmark report as one line of JSON that includes every round. No value is null or
- * NaN.
- */
+/** Formats a benchmark report, with every round, as one line of JSON. No value is null or NaN. */
 final class JsonReportFormatter {
   private static final int DIGITS = 3;
 

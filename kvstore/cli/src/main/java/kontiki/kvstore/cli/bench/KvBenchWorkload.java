@@ -14,10 +14,7 @@ interface KvBenchWorkload {
     return "ops";
   }
 
-  /**
-   * Returns the keys that the workload writes, which are deleted afterwards, or empty if it writes
-   * none.
-   */
+  /** Returns the keys that the workload writes, if any. They are deleted afterwards. */
   Optional<BenchKeySpace> keys();
 
   /** Returns the number of connections needed in addition to {@code --conns}. */

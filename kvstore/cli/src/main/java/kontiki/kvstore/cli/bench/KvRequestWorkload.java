@@ -20,11 +20,7 @@ record KvRequestWorkload(
   /** The number of clients that preload the keys, enough for servers to batch their writes. */
   private static final int PRELOAD_CLIENTS = 64;
 
-  /**
-   * The load to generate.
-   *
-   * @param rate the total requests per second of all clients, or 0 for no limit
-   */
+  /** The load to generate. The rate is in requests per second over all clients; 0 is unlimited. */
   record Load(int clients, double rate) {}
 
   /** Creates the operation for one client. */

@@ -7,10 +7,7 @@ import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
 
-/**
- * Runs one round of a {@link KvWatchWorkload} on the command's thread. Events arrive on the event
- * loops.
- */
+/** Runs a {@link KvWatchWorkload} round on the command's thread. Events arrive on event loops. */
 final class KvWatchRound implements AutoCloseable {
   private static final long POLL_INTERVAL_MILLIS = 1;
 

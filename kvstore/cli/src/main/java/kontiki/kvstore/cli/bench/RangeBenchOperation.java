@@ -29,9 +29,7 @@ final class RangeBenchOperation
   private final Optional<BenchKeySpace.KeyGenerator> keys;
   private final ByteString end;
 
-  /**
-   * @param template the request to send; its key is replaced if {@code keys} is present
-   */
+  /** Sends {@code template}, with its key replaced if {@code keys} is present. */
   RangeBenchOperation(
       KvBenchTarget target, int client, RangeRequest template, Optional<BenchKeySpace> keys) {
     super(target.channel(client), RANGE_WITHOUT_DECODING);

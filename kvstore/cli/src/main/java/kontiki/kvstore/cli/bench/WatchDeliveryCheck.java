@@ -19,16 +19,12 @@ final class WatchDeliveryCheck {
     EVENT_OUT_OF_ORDER
   }
 
-  /**
-   * Receives fault counts. The count is negative when an event that was reported lost arrives late.
-   */
+  /** Receives fault counts, which are negative when an event reported as lost arrives late. */
   interface FaultSink {
     void add(Fault fault, long count);
   }
 
-  /**
-   * The maximum number of skipped writes to remember, for telling a late event from a duplicate.
-   */
+  /** How many skipped writes to remember, for telling a late event from a duplicate. */
   static final int MAX_SKIPPED = 10_000;
 
   private final long step;
@@ -76,9 +72,7 @@ final class WatchDeliveryCheck {
     next = number + step;
   }
 
-  /**
-   * Marks the end of delivery. Required writes below {@code end} that were not seen count as lost.
-   */
+  /** Ends delivery. Required writes below {@code end} that were not seen count as lost. */
   void finish(long end) {
     skip(next, end);
     next = Math.max(next, end);

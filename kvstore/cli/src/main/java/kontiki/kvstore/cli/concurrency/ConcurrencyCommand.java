@@ -22,10 +22,7 @@ import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import kontiki.pki.ca.TerminalWriter;
 
-/**
- * Base class for {@code lock} and {@code elect}, which acquire a key, hold it, and release it on a
- * signal.
- */
+/** Base class for {@code lock} and {@code elect}, which hold a key until a signal releases it. */
 abstract class ConcurrencyCommand extends AbstractKvCommand {
   private static final long RETRY_MILLIS = 200;
 
@@ -79,10 +76,7 @@ abstract class ConcurrencyCommand extends AbstractKvCommand {
     out().flush();
   }
 
-  /**
-   * Waits for a call to complete. Retries while the member is unavailable, and cancels the call on
-   * a signal.
-   */
+  /** Waits for a call, retrying while the member is unavailable. A signal cancels the call. */
   static <T> T await(
       Supplier<ListenableFuture<T>> startCall, LeaseSession session, CliInterruptSignal signal)
       throws InterruptedException {

@@ -85,10 +85,7 @@ public final class LockCommand extends ConcurrencyCommand {
     }
   }
 
-  /**
-   * Runs the command. A signal terminates it too, because it must not keep running without the
-   * lock.
-   */
+  /** A signal also terminates the command, because it must not keep running without the lock. */
   private void run(LockResponse held, CliInterruptSignal signal) throws InterruptedException {
     var builder =
         new ProcessBuilder(arguments.subList(1, arguments.size()))

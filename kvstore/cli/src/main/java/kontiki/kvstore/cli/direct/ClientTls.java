@@ -44,9 +44,7 @@ final class ClientTls {
 
   private ClientTls() {}
 
-  /**
-   * The JDK providers that a handshake needs. Keeping only these avoids searching all the others.
-   */
+  /** The JDK providers that a handshake needs. Keeping only these avoids searching the others. */
   private static final Set<String> PROVIDERS =
       Set.of("SUN", "SunRsaSign", "SunEC", "SunJSSE", "SunJCE");
 
@@ -99,11 +97,7 @@ final class ClientTls {
     }
   }
 
-  /**
-   * Creates an SSL context from the files.
-   *
-   * @throws kontiki.pki.ca.PkiException if a file contains no certificate or key
-   */
+  /** Throws PkiException if a file contains no certificate or key. */
   static SSLContext context(ClientTlsConfig files) throws IOException {
     Path cert = files.cert();
     Path key = files.key();
@@ -152,10 +146,7 @@ final class ClientTls {
     throw new KeyStoreException("the JDK provides no X.509 trust manager");
   }
 
-  /**
-   * Returns parameters that allow only HTTP/2 and require the server's name or address to match its
-   * certificate.
-   */
+  /** Allows only HTTP/2, and requires the server's name or address to match its certificate. */
   static SSLParameters parameters(SSLContext context, List<String> groups) {
     var parameters = context.getDefaultSSLParameters();
     parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});

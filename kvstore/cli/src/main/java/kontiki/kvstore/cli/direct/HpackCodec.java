@@ -47,11 +47,7 @@ final class HpackCodec {
     out.writeBytes(bytes);
   }
 
-  /**
-   * Decodes a header block.
-   *
-   * @throws IllegalArgumentException if the block is malformed
-   */
+  /** Decodes a header block, or throws IllegalArgumentException if it is malformed. */
   static Map<String, String> read(byte[] block) {
     try {
       return new HpackCodec(block).read();

@@ -11,10 +11,7 @@ final class HpackHuffmanDecoder {
   private static final int MAX_CODE_LENGTH = 30;
   private static final int END_OF_STRING = 256;
 
-  /**
-   * The code length of each symbol from 0 to 256, encoded as a letter: 'a' is 5 bits, 'b' is 6, and
-   * so on.
-   */
+  /** The code lengths of symbols 0 to 256, as letters: 'a' is 5 bits, 'b' is 6, and so on. */
   private static final String LENGTHS =
       "isxxxxxxxtzxxzxxxxxxxxzxxxxxxxxxbffhibdgffdgdbbbaaabbbbbbbcdkbhf"
           + "ibccccccccccccccccccccccdcdioijbkabababbbaccbbbabcbaabccccckgjix"
@@ -22,9 +19,7 @@ final class HpackHuffmanDecoder {
           + "vvporsruvvvwwvtuoqvwwvwtqqvvxwwwptpqrqqsrruuttvsvwvvwwwwwxwwwwwv"
           + "z";
 
-  /**
-   * Indexed by code length: the first code, the number of codes, and the offset of their symbols.
-   */
+  /** By code length: the first code, the number of codes, and the offset of their symbols. */
   private static final int[] FIRST_CODE = new int[MAX_CODE_LENGTH + 1];
 
   private static final int[] COUNT = new int[MAX_CODE_LENGTH + 1];
@@ -50,12 +45,7 @@ final class HpackHuffmanDecoder {
 
   private HpackHuffmanDecoder() {}
 
-  /**
-   * Decodes a string.
-   *
-   * @throws IllegalArgumentException if the input contains the end-of-string symbol or invalid
-   *     padding
-   */
+  /** Throws IllegalArgumentException on the end-of-string symbol or invalid padding. */
   static byte[] decode(byte[] bytes, int from, int to) {
     var out = new ByteArrayOutputStream(2 * (to - from));
     int code = 0;

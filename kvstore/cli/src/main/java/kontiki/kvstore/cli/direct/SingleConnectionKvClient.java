@@ -34,11 +34,7 @@ public final class SingleConnectionKvClient implements AutoCloseable {
     this.timeout = timeout;
   }
 
-  /**
-   * Creates a plaintext client.
-   *
-   * @param endpoints at least one {@code http://HOST:PORT}
-   */
+  /** Creates a plaintext client for at least one {@code http://HOST:PORT} endpoint. */
   public SingleConnectionKvClient(List<URI> endpoints, Duration dialTimeout, Duration timeout) {
     this.endpoints = endpoints;
     this.context = null;

@@ -10,9 +10,7 @@ import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.cli.snapshot.KvHistoryHash;
 import kontiki.kvstore.cli.snapshot.SnapshotStatus;
 
-/**
- * Prints {@code -w table} output. Supports only tabular responses, such as members and endpoints.
- */
+/** Prints {@code -w table} output, only for tabular responses such as members and endpoints. */
 final class EtcdctlTablePrinter extends UnsupportedPrinter {
   /** Cells that contain spaces wrap at this width, as in etcdctl. */
   private static final int WRAP_WIDTH = 30;

@@ -11,10 +11,7 @@ public final class GoFormat {
 
   private GoFormat() {}
 
-  /**
-   * Implements {@code strconv.Quote}: printable Unicode is kept, and invalid UTF-8 bytes become
-   * \xNN.
-   */
+  /** Implements {@code strconv.Quote}: keeps printable Unicode, writes invalid UTF-8 as \xNN. */
   public static String quote(ByteString bytes) {
     var text = new StringBuilder("\"");
     int offset = 0;
@@ -60,10 +57,7 @@ public final class GoFormat {
     }
   }
 
-  /**
-   * Implements {@code unicode.IsPrint}: letters, marks, numbers, punctuation, symbols and the ASCII
-   * space.
-   */
+  /** Go's {@code unicode.IsPrint}: letters, marks, numbers, punctuation, symbols and U+0020. */
   private static boolean isPrintable(int c) {
     if (c == ' ') {
       return true;
@@ -82,9 +76,7 @@ public final class GoFormat {
     };
   }
 
-  /**
-   * Returns the length of the UTF-8 character at the offset, or 0 if the bytes are not valid UTF-8.
-   */
+  /** Returns the length of the character at the offset, or 0 if it is not valid UTF-8. */
   static int utf8Length(ByteString bytes, int offset) {
     int first = bytes.byteAt(offset) & 0xff;
     int length = first < 0x80 ? 1 : first < 0xc2 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;

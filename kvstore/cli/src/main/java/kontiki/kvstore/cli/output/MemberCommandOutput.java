@@ -4,10 +4,5 @@ import com.google.protobuf.Message;
 import java.util.List;
 import kontiki.kvstore.api.pb.ResponseHeader;
 
-/**
- * The result of a membership change.
- *
- * @param lines the text for {@code -w simple}
- * @param response the store's response
- */
+/** The result of a membership change. {@code lines} is the text for {@code -w simple}. */
 public record MemberCommandOutput(List<String> lines, ResponseHeader header, Message response) {}

@@ -23,9 +23,7 @@ import kontiki.kvstore.cli.snapshot.SnapshotStatus;
 /** Prints responses in one of etcdctl's output formats. Not thread-safe. */
 public interface ResponsePrinter {
 
-  /**
-   * The result of an endpoint's health check. {@code error} is empty if the endpoint is healthy.
-   */
+  /** The result of a health check. {@code error} is empty if the endpoint is healthy. */
   record EndpointHealth(String endpoint, boolean healthy, Duration took, String error) {}
 
   record EndpointStatus(String endpoint, StatusResponse status) {}

@@ -8,10 +8,7 @@ import java.nio.file.Path;
 public final class TerminalDetector {
   private TerminalDetector() {}
 
-  /**
-   * Returns whether standard error is a terminal. Java's console covers only standard input and
-   * output.
-   */
+  /** Java's console covers only standard input and output, not standard error. */
   public static boolean isStderrTerminal() {
     try {
       String device = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();

@@ -18,10 +18,7 @@ import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.snapshot.KvHistoryHash;
 import kontiki.kvstore.cli.snapshot.SnapshotStatus;
 
-/**
- * Base class for formats that support only some responses. Every method throws unless a subclass
- * overrides it.
- */
+/** Base class for formats that support only some responses. Methods throw unless overridden. */
 abstract class UnsupportedPrinter implements ResponsePrinter {
   private final String format;
 

@@ -8,11 +8,7 @@ public interface OfflineStore {
   /** Returns whether the directory is the data directory of a Kontiki member. */
   boolean isDataDirectory(Path directory);
 
-  /**
-   * Computes the hash of the key-value history.
-   *
-   * @param revision the highest revision to hash, or 0 for the latest
-   */
+  /** Hashes the key-value history up to and including {@code revision}; 0 means the latest. */
   KvHistoryHash hash(Path dataDirectory, long revision) throws IOException;
 
   /** Releases the disk space used by overwritten, deleted or compacted data. */

@@ -6,10 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import kontiki.kvstore.cli.KvSubcommand;
 
-/**
- * Formats the output of {@code top} as a table with one row per member, followed by alarms and
- * errors.
- */
+/** Formats {@code top} output as a table with one row per member, then alarms and errors. */
 final class KvTopTableFormatter {
   private static final List<String> HEADER =
       List.of(

@@ -198,10 +198,7 @@ public final class RocksEngine implements Engine {
     return property("rocksdb.estimate-live-data-size") + unflushedBytes();
   }
 
-  /**
-   * Returns the size of the data in the memtables, not their capacity: an empty memtable allocates
-   * a megabyte.
-   */
+  /** Counts the data in the memtables, not their capacity: an empty one allocates a megabyte. */
   private long unflushedBytes() {
     retain();
     try (Slice first = new Slice(new byte[0]);
@@ -235,10 +232,7 @@ public final class RocksEngine implements Engine {
     }
   }
 
-  /**
-   * Returns a future that completes when the engine and all its views are closed, so that its files
-   * are no longer in use.
-   */
+  /** Completes when the engine and all its views are closed, so its files are no longer in use. */
   public CompletableFuture<Void> freed() {
     return freed;
   }

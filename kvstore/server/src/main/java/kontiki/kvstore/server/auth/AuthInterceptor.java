@@ -38,11 +38,7 @@ public final class AuthInterceptor implements ServerInterceptor {
       Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
   private static final Context.Key<Credentials> CREDENTIALS = Context.key("credentials");
 
-  /**
-   * The credentials sent with a call.
-   *
-   * @param commonName from the client certificate; null if no certificate applies
-   */
+  /** A call's credentials. The common name is the client certificate's, or null if none applies. */
   private record Credentials(@Nullable String token, @Nullable String commonName) {}
 
   private final RaftNode node;
@@ -117,9 +113,7 @@ public final class AuthInterceptor implements ServerInterceptor {
     return view.access(identity);
   }
 
-  /**
-   * Proposes the command on behalf of the caller. Errors are returned as {@link Outcome.Refused}.
-   */
+  /** Proposes the command for the caller. Errors are returned as {@link Outcome.Refused}. */
   public CompletableFuture<Outcome> propose(Command command) {
     return propose(command, node.proposer()::propose);
   }
@@ -138,11 +132,7 @@ public final class AuthInterceptor implements ServerInterceptor {
     }
   }
 
-  /**
-   * Returns the caller's permissions in this view.
-   *
-   * @throws RefusedException if the caller's token is invalid
-   */
+  /** Returns the caller's permissions, or throws RefusedException if the token is invalid. */
   public Access access(StoreView view) {
     return view.access(caller(view.auth()));
   }

@@ -47,11 +47,7 @@ import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The algorithm and keys that sign and verify JWTs.
- *
- * @param signer null if this member only verifies tokens
- */
+/** The algorithm and keys for JWTs. The signer is null if this member only verifies tokens. */
 record JwtSettings(
     JWSAlgorithm method, @Nullable JWSSigner signer, JWSVerifier verifier, Duration ttl) {
   private static final List<String> METHODS =

@@ -40,9 +40,7 @@ enum RequiredAccess {
           "v3electionpb.Election/Campaign",
           "v3electionpb.Election/Proclaim");
 
-  /**
-   * @param method the full method name, such as {@code etcdserverpb.KV/Range}
-   */
+  /** Takes the full method name, such as {@code etcdserverpb.KV/Range}. */
   static RequiredAccess of(String method) {
     if (USER_METHODS.contains(method)) {
       return USER;

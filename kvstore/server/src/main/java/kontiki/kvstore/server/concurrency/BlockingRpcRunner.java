@@ -45,9 +45,7 @@ final class BlockingRpcRunner {
     var _ = Thread.ofVirtual().name("waiting-call").start(Context.current().wrap(run));
   }
 
-  /**
-   * Responds on the calling thread. Not subject to the limit, because these calls unblock waiters.
-   */
+  /** Responds on the calling thread, exempt from the limit because these calls unblock waiters. */
   static <T> void respond(StreamObserver<T> client, Supplier<T> response) {
     try {
       client.onNext(response.get());

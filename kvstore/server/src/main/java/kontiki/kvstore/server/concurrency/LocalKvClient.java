@@ -94,9 +94,7 @@ final class LocalKvClient {
     return byCreation(prefix, SortOrder.ASCEND);
   }
 
-  /**
-   * Builds a request for the newest key under the prefix that was created before {@code revision}.
-   */
+  /** Builds a request for the newest key under the prefix created before {@code revision}. */
   static RangeRequest.Builder lastBefore(ByteString prefix, long revision) {
     return byCreation(prefix, SortOrder.DESCEND).setMaxCreateRevision(revision - 1);
   }

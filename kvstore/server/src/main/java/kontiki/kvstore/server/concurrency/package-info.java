@@ -1,7 +1,4 @@
-/**
- * Server-side locks and elections (etcd's v3lock and v3election) for clients that do not implement
- * them.
- */
+/** Server-side locks and elections (etcd's v3lock and v3election) for clients that lack them. */
 @NullMarked
 package kontiki.kvstore.server.concurrency;
 

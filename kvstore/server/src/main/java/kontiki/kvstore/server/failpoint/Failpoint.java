@@ -52,9 +52,7 @@ public enum Failpoint {
     return description;
   }
 
-  /**
-   * @throws IllegalArgumentException if the label is unknown; the message lists all failpoints
-   */
+  /** Throws an IllegalArgumentException that lists all failpoints if the label is unknown. */
   static Failpoint of(String label) {
     return Arrays.stream(values())
         .filter(point -> point.label.equals(label))

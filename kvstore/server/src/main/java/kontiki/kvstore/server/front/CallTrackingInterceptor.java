@@ -32,10 +32,7 @@ public final class CallTrackingInterceptor implements ServerInterceptor {
   private final long maxOpenCalls;
   private final AtomicLong openCalls = new AtomicLong();
 
-  /**
-   * @param nanoTime a clock like {@link System#nanoTime}
-   * @param maxOpenCalls the maximum number of concurrent calls
-   */
+  /** Limits concurrent calls to {@code maxOpenCalls}. The clock is like {@link System#nanoTime}. */
   public CallTrackingInterceptor(
       GrpcServerMetrics meters, EtcdRequestLogger log, LongSupplier nanoTime, long maxOpenCalls) {
     this.maxOpenCalls = maxOpenCalls;

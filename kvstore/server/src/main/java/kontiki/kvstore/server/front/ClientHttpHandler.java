@@ -25,9 +25,6 @@ public final class ClientHttpHandler implements HttpHandler {
   private final MemberMetricsExporter metrics;
   private final JsonGateway gateway;
 
-  /**
-   * @param learner whether this member is a learner
-   */
   public ClientHttpHandler(
       RaftNode node, BooleanSupplier learner, MemberMetricsExporter metrics, JsonGateway gateway) {
     this.checks = new EtcdHealthChecks(node, learner);

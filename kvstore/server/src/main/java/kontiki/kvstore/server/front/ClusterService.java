@@ -28,10 +28,7 @@ import kontiki.kvstore.server.membership.MemberIds;
 import kontiki.kvstore.server.membership.MembershipReconciler;
 import kontiki.kvstore.server.raft.RaftNode;
 
-/**
- * Implements the Cluster API: lists and changes members. As in etcd, response headers have no
- * revision.
- */
+/** The Cluster API, which lists and changes members. As in etcd, headers have no revision. */
 public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   /** Peers that listen on {@code http://} URLs are not authenticated. */
   private static final Set<String> SCHEMES = Set.of("https", "http");

@@ -43,10 +43,7 @@ public final class CompactionWorker implements AutoCloseable {
 
   private record Waiter(long revision, CompletableFuture<Void> future) {}
 
-  /**
-   * @param stepRecords history records scanned per step
-   * @param pause the pause between steps
-   */
+  /** Scans {@code stepRecords} history records per step, and pauses between steps. */
   public CompactionWorker(Supplier<MvccStore> store, int stepRecords, Duration pause) {
     this.store = store;
     this.stepRecords = stepRecords;
@@ -83,9 +80,7 @@ public final class CompactionWorker implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns a future that completes when all data compacted at {@code revision} has been removed.
-   */
+  /** Completes when all data compacted at {@code revision} has been removed. */
   public CompletableFuture<Void> whenFinished(long revision) {
     Waiter waiter = new Waiter(revision, new CompletableFuture<>());
     lock.lock();

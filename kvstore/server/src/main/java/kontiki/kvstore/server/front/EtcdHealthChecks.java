@@ -30,9 +30,6 @@ final class EtcdHealthChecks {
   private final RaftNode node;
   private final Map<String, Map<String, Supplier<String>>> checks = new LinkedHashMap<>();
 
-  /**
-   * @param learner whether this member is a learner
-   */
   EtcdHealthChecks(RaftNode node, BooleanSupplier learner) {
     this.node = node;
     Map<String, Supplier<String>> live = new LinkedHashMap<>();

@@ -53,9 +53,7 @@ public final class EtcdRequestLogger {
     return nanos > slowNanos || LOG.isDebugEnabled();
   }
 
-  /**
-   * @param now the completion time; like {@code started}, from {@link System#nanoTime}
-   */
+  /** Takes the start and completion times, both from {@link System#nanoTime}. */
   void logCompleted(Call call, long started, long now) {
     long nanos = now - started;
     if (nanos > slowNanos && !isLongBlocking(call.method)) {

@@ -42,10 +42,7 @@ import kontiki.kvstore.server.raft.RaftStatus;
 import kontiki.kvstore.server.snapshot.ClientSnapshotFileCreator;
 import kontiki.kvstore.server.snapshot.ClientSnapshotFileCreator.Snapshot;
 
-/**
- * Implements the Maintenance API: status, alarms, defragmentation, hashes, snapshots and leader
- * transfer.
- */
+/** The Maintenance API: status, alarms, defragmentation, hashes, snapshots and leader transfer. */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 

@@ -23,9 +23,7 @@ import kontiki.kvstore.server.watch.WatchSink;
 
 /** Implements the Watch API: authorizes requests and passes them to the {@link WatchHub}. */
 public final class WatchService {
-  /**
-   * Bytes per stream that may be queued in the transport before responses wait in the hub's buffer.
-   */
+  /** Bytes per stream that the transport may queue before responses wait in the hub's buffer. */
   private static final int UNSENT_BYTES = 128 << 10;
 
   private final WatchHub hub;
@@ -98,9 +96,7 @@ public final class WatchService {
     public void onCompleted() {}
   }
 
-  /**
-   * Formats an error as Go's gRPC does, because clients compare the cancel reason with that text.
-   */
+  /** Matches the text of Go's gRPC, because clients compare the cancel reason with it. */
   private static String formatGoError(Status status) {
     String code =
         switch (status.getCode()) {

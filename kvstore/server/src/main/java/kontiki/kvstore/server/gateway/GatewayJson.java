@@ -50,10 +50,7 @@ final class GatewayJson {
       this.prototype = prototype;
     }
 
-    /**
-     * Returns the next request, or null at the end of the body. Blocks until the client has sent
-     * it.
-     */
+    /** Blocks until the client sends the next request. Returns null at the end of the body. */
     @Nullable Message next() throws BadJsonException {
       try {
         if (!values.hasNext()) {
@@ -81,10 +78,7 @@ final class GatewayJson {
     }
   }
 
-  /**
-   * Returns the error body of a failed call. The text appears twice, for clients of both
-   * grpc-gateway versions.
-   */
+  /** Returns an error body. The text appears twice, for clients of both grpc-gateway versions. */
   static JsonObject error(Status status) {
     String text = status.getDescription() == null ? "" : status.getDescription();
     JsonObject error = new JsonObject();

@@ -41,11 +41,7 @@ final class GrpcGatewayStreamingCall extends ClientCall.Listener<Message> {
     return started;
   }
 
-  /**
-   * Waits for the next message. Returns null if the call completed successfully.
-   *
-   * @throws StatusException if the call failed
-   */
+  /** Waits for a message. Returns null if the call succeeded, and throws if it failed. */
   @Nullable Message read() throws InterruptedException, StatusException {
     lock.lockInterruptibly();
     try {

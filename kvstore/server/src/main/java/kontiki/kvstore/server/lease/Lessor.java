@@ -43,9 +43,7 @@ public final class Lessor implements AutoCloseable {
   private boolean leading;
   private boolean closed;
 
-  /**
-   * @param nanoClock a monotonic clock, such as {@link System#nanoTime}
-   */
+  /** Takes a monotonic clock, such as {@link System#nanoTime}. */
   public Lessor(LongSupplier nanoClock, Revoker revoker) {
     this.nanoClock = nanoClock;
     this.revoker = revoker;
@@ -146,9 +144,7 @@ public final class Lessor implements AutoCloseable {
     return renewed.sum();
   }
 
-  /**
-   * Returns the remaining time of the lease in milliseconds (at least 0), or -1 if it is unknown.
-   */
+  /** Returns the lease's remaining time (at least 0), or -1 if it is unknown. */
   public long remainingMillis(long lease) {
     lock.lock();
     try {

@@ -2,18 +2,13 @@ package kontiki.kvstore.server.membership;
 
 import java.time.Duration;
 
-/**
- * Tracks whether this member has been the leader for long enough. Only one thread calls {@link
- * #update}.
- */
+/** Tracks whether this member has led for long enough. Only one thread calls {@link #update}. */
 final class LeaderTenure {
   private final Duration minimum;
   private volatile long sinceNanos;
   private volatile boolean isLeader;
 
-  /**
-   * @param minimum the required time as leader; zero disables the check
-   */
+  /** Takes the required time as leader. Zero disables the check. */
   LeaderTenure(Duration minimum) {
     this.minimum = minimum;
   }

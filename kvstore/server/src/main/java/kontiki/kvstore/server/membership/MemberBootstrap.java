@@ -34,9 +34,7 @@ public final class MemberBootstrap {
 
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
-  /**
-   * Timeout for peers that accept connections. Peers that are not running yet are not waited for.
-   */
+  /** Timeout for peers that accept connections. Peers not yet running are not waited for. */
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
   /** How long to wait for the responding peer to learn of a member that was just added. */
@@ -201,9 +199,7 @@ public final class MemberBootstrap {
     DurableFiles.write(file, bytes);
   }
 
-  /**
-   * Prefers the stored identity to the flags, unless the flags describe another member or cluster.
-   */
+  /** Prefers the stored identity, unless the flags describe another member or cluster. */
   private MemberIdentity storedIdentity(byte[] bytes, boolean joined)
       throws InvalidProtocolBufferException {
     MemberListResponse cluster = MemberListResponse.parseFrom(bytes);

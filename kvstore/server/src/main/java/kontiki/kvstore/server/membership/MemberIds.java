@@ -14,9 +14,7 @@ import kontiki.kvstore.api.pb.Member;
 public final class MemberIds {
   private MemberIds() {}
 
-  /**
-   * @param salt the cluster token for initial members, or the current time for members added later
-   */
+  /** The salt is the cluster token for initial members, or the current time for later ones. */
   public static long member(List<String> peerUrls, String salt) {
     String all = String.join("", peerUrls.stream().sorted().toList()) + salt;
     return first8(sha1().digest(all.getBytes(StandardCharsets.UTF_8)));

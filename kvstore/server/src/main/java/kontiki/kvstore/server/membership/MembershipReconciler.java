@@ -39,9 +39,7 @@ public final class MembershipReconciler {
   /** A member outside the Raft group counts as down if it has not been seen for this long. */
   private static final long LIVENESS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /**
-   * How long a request waits for the Raft configuration to change. The change continues afterwards.
-   */
+  /** How long a request waits for a Raft configuration change, which continues afterwards. */
   private static final Duration RAFT_SYNC_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);

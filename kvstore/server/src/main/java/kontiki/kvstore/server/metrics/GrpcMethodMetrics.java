@@ -10,9 +10,7 @@ import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The call metrics of one gRPC method. Recording is lock-free and does not allocate. Thread-safe.
- */
+/** One gRPC method's call metrics. Recording is lock-free and does not allocate. Thread-safe. */
 public final class GrpcMethodMetrics {
   private static final Status.Code[] CODES = Status.Code.values();
 

@@ -34,9 +34,6 @@ public final class MemberMetricsExporter {
       GrpcServerMetrics rpcs,
       PeerProber peers) {}
 
-  /**
-   * @param learner whether this member is a learner
-   */
   public MemberMetricsExporter(Sources sources, BooleanSupplier learner, long quotaBytes) {
     this.sources = sources;
     this.learner = learner;

@@ -86,10 +86,7 @@ public final class StoreMetrics {
         "etcd_debugging_lease_ttl_total", "TTLs of granted leases in seconds.", leaseTtls);
   }
 
-  /**
-   * Writes a counter under both its current name and the legacy name that etcd and dashboards still
-   * use.
-   */
+  /** Writes a counter under its current name and the legacy one that etcd and dashboards use. */
   private static void counterWithLegacyName(
       MetricsWriter out, String name, String help, long value) {
     out.counter("etcd_mvcc_" + name, help, value);

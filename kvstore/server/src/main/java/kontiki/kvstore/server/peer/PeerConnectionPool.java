@@ -78,10 +78,7 @@ public final class PeerConnectionPool implements AutoCloseable {
     return connection != null && connection.isWritable();
   }
 
-  /**
-   * Returns whether the connection to a member is open. If so, the member is alive, even if its
-   * address has changed.
-   */
+  /** An open connection means that the member is alive, even if its address has changed. */
   public CompletableFuture<Boolean> isOpen(long member) {
     CompletableFuture<Boolean> response = new CompletableFuture<>();
     client.execute(() -> {
@@ -131,10 +128,7 @@ public final class PeerConnectionPool implements AutoCloseable {
     return response;
   }
 
-  /**
-   * Sends a one-way frame, which is dropped if there is no connection. Must be called on the event
-   * loop.
-   */
+  /** Drops the frame if there is no connection. Must be called on the event loop. */
   void sendOneWay(long member, PeerFrameType call, byte[] body) {
     PeerConnection connection = members.get(member);
     if (connection != null) {

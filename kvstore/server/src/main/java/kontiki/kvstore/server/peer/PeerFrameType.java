@@ -15,15 +15,9 @@ enum PeerFrameType {
   VOTE(2),
   /** Ratis StartLeaderElection. */
   STAND(3),
-  /**
-   * Raft InstallSnapshot. Only notifies the follower that the entries it needs are no longer in the
-   * log.
-   */
+  /** Raft InstallSnapshot. Only tells the follower that the log no longer has entries it needs. */
   SNAPSHOT(4),
-  /**
-   * A non-Raft request: the IDs of the cluster, the recipient and the sender (or 0), then the
-   * message.
-   */
+  /** A non-Raft request: the cluster, recipient and sender (or 0) IDs, then the message. */
   REQUEST(5),
   /** Requests the cluster ID. The response is 8 bytes. */
   CLUSTER(6),

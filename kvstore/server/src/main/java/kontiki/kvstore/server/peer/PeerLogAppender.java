@@ -44,10 +44,7 @@ final class PeerLogAppender extends LogAppenderBase {
   /** The delay of a commit notification to a follower that has no waiting clients. */
   private static final Duration COMMIT_NOTIFY_DELAY = Duration.ofMillis(10);
 
-  /**
-   * The error that a Ratis follower returns if the offered log starts earlier than in the previous
-   * offer.
-   */
+  /** A Ratis follower's error if the offered log starts earlier than in the previous offer. */
   private static final String NOT_ELIGIBLE = "is not eligible, firstAvailableLogIndex";
 
   private static final Duration RECONNECT_INTERVAL = Duration.ofMillis(100);
@@ -331,10 +328,7 @@ final class PeerLogAppender extends LogAppenderBase {
     notifyLogAppender();
   }
 
-  /**
-   * Resends everything from a lost message onward, because the follower rejects entries after a
-   * gap.
-   */
+  /** Resends everything from a lost message on, as the follower rejects entries after a gap. */
   private void resendFrom(long first) {
     responsive = false;
     long from = first;

@@ -20,10 +20,7 @@ public final class PeerTraffic {
     return members.computeIfAbsent(member, _ -> new ByteCounters(new LongAdder(), new LongAdder()));
   }
 
-  /**
-   * Returns the counters for the ID that a sender claims, or those of member 0 if the ID is
-   * unknown.
-   */
+  /** Returns the counters for the ID that a sender claims, or member 0's if it is unknown. */
   ByteCounters forSender(long member) {
     ByteCounters known = members.get(member);
     return known == null ? forMember(0) : known;

@@ -46,10 +46,7 @@ public final class BootstrapPeerClient {
     return firstResponse(members, timeout, PeerConnectionPool::clusterOf);
   }
 
-  /**
-   * Returns the response to {@link PeerMessage.GetMembershipStatus}, or empty if no member
-   * responded in time.
-   */
+  /** Returns the response to {@link PeerMessage.GetMembershipStatus}, or empty on timeout. */
   public Optional<ByteBuffer> fetchMembershipStatus(
       long clusterId, long member, List<URI> members, Duration timeout) {
     byte[] request = new PeerMessage.GetMembershipStatus(member).encode();

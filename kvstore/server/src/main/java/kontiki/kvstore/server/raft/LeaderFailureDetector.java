@@ -34,10 +34,7 @@ final class LeaderFailureDetector implements AutoCloseable {
     /** Returns the other voting members. */
     Collection<Long> others();
 
-    /**
-     * Returns whether a connection to the member's address is refused or closed immediately. Blocks
-     * briefly.
-     */
+    /** Returns whether a connection is refused or closed immediately. Blocks briefly. */
     boolean refusesConnections(long member);
 
     /** Runs the same check on another member. The future fails if there is no response. */
@@ -118,10 +115,7 @@ final class LeaderFailureDetector implements AutoCloseable {
     }
   }
 
-  /**
-   * Polls the other members after this member's connection was refused. The leader always counts as
-   * a no.
-   */
+  /** Polls the others after this member's connection was refused. The leader counts as a no. */
   private boolean isRefusedByMajority(long leader) throws InterruptedException {
     CompletableFuture<Boolean> agreed =
         QuorumPoll.agrees(

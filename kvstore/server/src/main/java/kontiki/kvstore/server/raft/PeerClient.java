@@ -28,10 +28,7 @@ public final class PeerClient {
     return connections.request(cluster, member, message.encode());
   }
 
-  /**
-   * Returns whether a connection to the member is open; it would have closed if the member had
-   * exited. May block briefly.
-   */
+  /** The connection would have closed if the member had exited. May block briefly. */
   boolean isOpen(long member) {
     return connections
         .isOpen(member)

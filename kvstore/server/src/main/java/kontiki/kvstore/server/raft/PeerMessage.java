@@ -16,31 +16,20 @@ public sealed interface PeerMessage {
    */
   record Forward(long term, ByteBuffer entry) implements PeerMessage {}
 
-  /**
-   * Renews a lease. Response (8 bytes): the TTL in seconds, 0 for an unknown lease, or -1 if not
-   * the leader.
-   */
+  /** Response (8 bytes): the TTL in seconds, 0 for an unknown lease, or -1 if not the leader. */
   record LeaseRenew(long id) implements PeerMessage {}
 
-  /**
-   * Requests a lease's remaining time. Response (8 bytes): milliseconds, -1 for an unknown lease,
-   * or -2 if not the leader.
-   */
+  /** Response (8 bytes): milliseconds, -1 for an unknown lease, or -2 if not the leader. */
   record LeaseRemaining(long id) implements PeerMessage {}
 
   /** Creates a checkpoint of the recipient's state. Response: {@link CheckpointManifest}. */
   record CheckpointOpen() implements PeerMessage {}
 
-  /**
-   * Reads a checkpoint file. Response: up to {@code length} bytes, or none at the end of the file.
-   */
+  /** The response has up to {@code length} bytes, or none at the end of the file. */
   record CheckpointRead(long checkpoint, int file, long offset, int length)
       implements PeerMessage {}
 
-  /**
-   * Reports that the sender has the whole checkpoint and is about to install it. The response is
-   * empty.
-   */
+  /** The sender has the whole checkpoint and is about to install it. The response is empty. */
   record CheckpointClose(long checkpoint) implements PeerMessage {}
 
   /** Requests the recipient's current term. Response: 8 bytes. */
@@ -55,25 +44,16 @@ public sealed interface PeerMessage {
   /** Checks whether a member's address refuses connections. Response: one byte, 1 if it does. */
   record ProbeMember(long member) implements PeerMessage {}
 
-  /**
-   * Requests a member's membership status and reports that it is running. The membership package
-   * encodes the response.
-   */
+  /** Also reports that the member is running. The membership package encodes the response. */
   record GetMembershipStatus(long member) implements PeerMessage {}
 
-  /**
-   * Changes the membership if the recipient is the leader. The membership package encodes the
-   * response.
-   */
+  /** Takes effect if the recipient is the leader. The membership package encodes the response. */
   record ChangeMembers(ByteBuffer change) implements PeerMessage {}
 
   /** Requests the recipient's applied index. Response: 8 bytes. */
   record GetAppliedIndex() implements PeerMessage {}
 
-  /**
-   * Requests the checksum of the recipient's data at a revision. The corruption check encodes the
-   * response.
-   */
+  /** Requests the recipient's checksum at a revision. The corruption check encodes the response. */
   record DataChecksum(long revision) implements PeerMessage {}
 
   /** Reports that the sender has clients waiting for every commit. The response is empty. */

@@ -14,10 +14,7 @@ import kontiki.kvstore.server.raft.checkpoint.CheckpointProvider;
 import kontiki.kvstore.server.raft.checkpoint.SnapshotCatchUpTracker;
 import kontiki.kvstore.server.raft.proposal.ProposalDeduplicator;
 
-/**
- * Handles non-Raft requests from other members ({@link PeerMessage}). Never blocks the caller.
- * Thread-safe.
- */
+/** Handles non-Raft requests ({@link PeerMessage}). Never blocks the caller. Thread-safe. */
 final class PeerRequestHandler implements BiFunction<Long, ByteBuffer, CompletableFuture<byte[]>> {
   private final RaftNode node;
   private final CheckpointProvider checkpoints;

@@ -4,9 +4,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/**
- * The Ratis message for a proposed entry. Records whether the entry may have reached the local log.
- */
+/** The Ratis message for a proposed entry. Records whether it may have reached the local log. */
 final class ProposalMessage implements Message {
   private final ByteString content;
   private volatile boolean appending;

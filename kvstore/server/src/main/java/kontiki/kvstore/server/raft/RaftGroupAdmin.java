@@ -58,10 +58,7 @@ public final class RaftGroupAdmin {
         RaftMember.idsOf(now.getCurrentPeers()), RaftMember.idsOf(now.getPreviousPeers()));
   }
 
-  /**
-   * Returns the voters with their current addresses. The Raft configuration has the addresses from
-   * when they joined.
-   */
+  /** Uses current addresses. The Raft configuration has those from when the voters joined. */
   List<RaftMember> votingMembers() {
     return configuration().getCurrentPeers().stream()
         .map(peer -> {

@@ -251,10 +251,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     return writeCounter.bytes(division().getRaftLog());
   }
 
-  /**
-   * Returns whether the log must be retained for a member that is fetching a snapshot. Called
-   * periodically.
-   */
+  /** Returns whether a member that is fetching a snapshot needs the log. Called periodically. */
   public boolean needsLog() {
     long caughtUpIndex =
         appliedIndex() - Math.max(setup.raft().retainedEntries(), MAX_CAUGHT_UP_LAG);

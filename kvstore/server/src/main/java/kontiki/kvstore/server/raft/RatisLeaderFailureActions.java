@@ -20,10 +20,7 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Implements the port probes and elections that {@link LeaderFailureDetector} needs, using sockets
- * and Ratis. Thread-safe.
- */
+/** Probes ports and starts Ratis elections for {@link LeaderFailureDetector}. Thread-safe. */
 final class RatisLeaderFailureActions implements LeaderFailureDetector.Cluster {
   private static final Logger LOG = LoggerFactory.getLogger(RatisLeaderFailureActions.class);
 
@@ -76,9 +73,7 @@ final class RatisLeaderFailureActions implements LeaderFailureDetector.Cluster {
         && !link.isOpen(member);
   }
 
-  /**
-   * A live listener waits for the client to send first, so an immediate close counts as a refusal.
-   */
+  /** A live listener waits for the client to send first, so an immediate close is a refusal. */
   private static boolean refused(String address) {
     URI uri = URI.create("tcp://" + address);
     try (Socket socket = new Socket()) {
@@ -99,10 +94,7 @@ final class RatisLeaderFailureActions implements LeaderFailureDetector.Cluster {
         .thenApply(response -> response.get() == 1);
   }
 
-  /**
-   * Ratis starts an immediate election only at the leader's request, so the request is made in the
-   * name of the failed leader.
-   */
+  /** Acts in the failed leader's name, as only a leader can request an immediate Ratis election. */
   @Override
   public void campaign(long leader, long term) {
     if (members.get().stream().noneMatch(member -> member.id() == self)) {

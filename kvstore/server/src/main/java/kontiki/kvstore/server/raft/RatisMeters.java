@@ -32,11 +32,7 @@ public final class RatisMeters extends MetricRegistries {
   /** Called by {@link java.util.ServiceLoader}. */
   public RatisMeters() {}
 
-  /**
-   * Returns the log sync latency histogram of a member.
-   *
-   * @param member the member's Ratis name, including its group
-   */
+  /** Returns the log sync latency of a member, given its Ratis name including the group. */
   static Histogram logSyncs(String member) {
     return LOG_SYNCS.computeIfAbsent(
         member, _ -> Histogram.seconds(Histogram.exponentialBuckets(0.001, 14)));

@@ -13,10 +13,7 @@ import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/**
- * Builds the Ratis configuration: latency tuning, memory limits, and features that must stay
- * disabled.
- */
+/** Configures Ratis: latency tuning, memory limits, and features that must stay disabled. */
 final class RatisProperties {
   private static final String SEGMENT = "16MB";
   private static final String CACHED_LOG = "24MB";

@@ -154,10 +154,7 @@ final class StoreStateMachine extends BaseStateMachine {
     void run() throws IOException;
   }
 
-  /**
-   * Runs a step and reports any failure as a fault, so that the member exits. Ratis would just stop
-   * silently.
-   */
+  /** Reports any failure as a fault, so that the member exits. Ratis would just stop silently. */
   private void runOrFault(Step step) {
     try {
       step.run();

@@ -1,7 +1,4 @@
-/**
- * Raft replication with Ratis: the node, its state machine, leader failover and non-Raft peer
- * requests.
- */
+/** Raft replication with Ratis: the node, its state machine, failover and non-Raft requests. */
 @NullMarked
 package kontiki.kvstore.server.raft;
 

@@ -66,11 +66,7 @@ public final class ClientSnapshotFileCreator {
     }
   }
 
-  /**
-   * A snapshot file. The caller must close it exactly once.
-   *
-   * @param size the size in bytes
-   */
+  /** A snapshot file and its size in bytes. The caller must close it exactly once. */
   public record Snapshot(FileChannel file, long size, Semaphore permits) implements AutoCloseable {
     @Override
     public void close() throws IOException {

@@ -35,9 +35,7 @@ final class EtcdSnapshotWriter {
     this.out = new BoltWriter(file);
   }
 
-  /**
-   * @param file an empty file
-   */
+  /** The file must be empty. */
   static void write(StoreView view, List<Member> members, FileChannel file) throws IOException {
     EtcdSnapshotWriter database = new EtcdSnapshotWriter(file);
     database.alarms(view.alarms());

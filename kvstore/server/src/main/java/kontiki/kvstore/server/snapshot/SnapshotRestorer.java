@@ -125,10 +125,7 @@ public final class SnapshotRestorer {
     }
   }
 
-  /**
-   * Replays nothing, but recreates leases that were revoked between the target revision and the
-   * snapshot.
-   */
+  /** Replays nothing, but recreates leases revoked between the target revision and the snapshot. */
   private static ReplayResult noChanges(HistoryImport history, BackupAuth users) {
     history.missingLeases(_ -> UNKNOWN_TTL_SECONDS);
     return new ReplayResult(users, 0, List.of());
@@ -192,9 +189,7 @@ public final class SnapshotRestorer {
     return found.length >= Long.BYTES ? ByteBuffer.wrap(found).getLong() : -1;
   }
 
-  /**
-   * Decodes a leasepb.Lease: ID is field 1, TTL is field 2. The lease restarts with its full TTL.
-   */
+  /** Decodes a leasepb.Lease (ID is field 1, TTL is field 2). It restarts with its full TTL. */
   private static LeaseTable.Lease lease(byte[] bytes) throws IOException {
     CodedInputStream fields = CodedInputStream.newInstance(bytes);
     long id = 0;

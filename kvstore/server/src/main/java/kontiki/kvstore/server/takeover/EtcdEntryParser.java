@@ -41,10 +41,7 @@ final class EtcdEntryParser {
   private static final String VERSION_2_KEYS = "/1";
   private static final EtcdLogOperation NOTHING = new EtcdLogOperation.NoOp();
 
-  /**
-   * The first byte of a nested Request, which is the tag of its ID. A top-level Request has its
-   * method in this position.
-   */
+  /** A nested Request starts with this tag of its ID. A top-level Request has its method there. */
   private static final int NESTED = 1 << 3;
 
   private EtcdEntryParser() {}
@@ -163,10 +160,7 @@ final class EtcdEntryParser {
             new Command.SetAlarm(alarm, request.getAction() == AlarmRequest.AlarmAction.ACTIVATE));
   }
 
-  /**
-   * Parses a ClusterMemberAttrSetRequest: the member ID, and attributes with the name and client
-   * URLs.
-   */
+  /** Parses a ClusterMemberAttrSetRequest: the ID, and attributes with the name and client URLs. */
   private static EtcdLogOperation memberAttributes(ByteString request) throws IOException {
     CodedInputStream fields = request.newCodedInput();
     Member.Builder published = Member.newBuilder();
@@ -226,9 +220,7 @@ final class EtcdEntryParser {
         : NOTHING;
   }
 
-  /**
-   * Parses a ConfChange: the type is field 2, the member ID field 3 and the member's JSON field 4.
-   */
+  /** The type is field 2, the member ID is field 3 and the member's JSON is field 4. */
   private static EtcdLogOperation confChange(ByteString change) throws IOException {
     CodedInputStream fields = change.newCodedInput();
     int kind = 0;

@@ -6,10 +6,7 @@ import kontiki.kvstore.mvcc.Command;
 
 /** The operation in an etcd WAL entry, reduced to the parts needed for migration. */
 sealed interface EtcdLogOperation {
-  /**
-   * An entry without effect, such as a new leader's first entry, a login or a cluster version
-   * change.
-   */
+  /** An entry such as a new leader's first entry, a login or a cluster version change. */
   record NoOp() implements EtcdLogOperation {}
 
   /** A change to keys, leases, alarms, users or roles. */
@@ -28,10 +25,6 @@ sealed interface EtcdLogOperation {
   record MemberPublished(long id, String name, List<String> clientUrls)
       implements EtcdLogOperation {}
 
-  /**
-   * A change to an etcd v2 key.
-   *
-   * @param present false if the key or a whole directory is deleted
-   */
+  /** {@code present} is false if the etcd v2 key or a whole directory is deleted. */
   record V2KeyChange(String path, boolean present) implements EtcdLogOperation {}
 }

@@ -15,9 +15,7 @@ final class MigrationErrors {
         "the etcd data directory " + root + " was not migrated: " + reason + ". " + advice);
   }
 
-  /**
-   * @param reason the reason, including the file name
-   */
+  /** The reason must include the file name. */
   static EtcdMemberStartException damaged(Path root, String reason) {
     return of(
         root,
@@ -83,9 +81,6 @@ final class MigrationErrors {
             + " on that one and retry; then add the others back (kontiki kv member add)");
   }
 
-  /**
-   * @param migratedBefore whether the directory was migrated before
-   */
   static EtcdMemberStartException conflictingData(Path root, boolean migratedBefore) {
     return new EtcdMemberStartException(
         "the data directory "

@@ -1,7 +1,4 @@
-/**
- * Migrates the data directory of a stopped etcd member to this store. etcd's files are never
- * modified.
- */
+/** Migrates a stopped etcd member's data directory to this store without modifying its files. */
 @NullMarked
 package kontiki.kvstore.server.takeover;
 

@@ -73,9 +73,7 @@ public final class EtcdRequestTrace {
     ScopedValue.where(CURRENT, this).run(task);
   }
 
-  /**
-   * Records the start of a step. Re-entering a step restarts it, which extends the previous step.
-   */
+  /** Starts a step. Re-entering a step restarts it, which extends the previous step. */
   public void enter(Step step, long now) {
     ENTERED.setRelease(entered, step.ordinal(), Math.max(0, now - startNanos) + 1);
   }

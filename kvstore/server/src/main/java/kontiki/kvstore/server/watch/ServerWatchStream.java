@@ -115,10 +115,7 @@ public final class ServerWatchStream {
     totalBuffered.addAndGet(delta);
   }
 
-  /**
-   * Sends the events of whole revisions, in one response or in fragments if the watcher requested
-   * them.
-   */
+  /** Sends whole revisions, in one response or in fragments if the watcher requested them. */
   void sendEvents(
       Watcher watcher, List<ByteString> events, ResponseHeader header, int fragmentBytes) {
     sentEvents.add(events.size());

@@ -54,9 +54,7 @@ public final class WatchHub implements AutoCloseable {
   private long revision;
   private long nextProgressNanos;
 
-  /**
-   * @param store supplies the current store, which is unavailable while a snapshot replaces it
-   */
+  /** {@code store} supplies the current store, which is unavailable during a snapshot install. */
   public WatchHub(WatchLimits limits, HeaderIds ids, Supplier<MvccStore> store) {
     this.limits = limits;
     this.ids = ids;
@@ -102,10 +100,7 @@ public final class WatchHub implements AutoCloseable {
     });
   }
 
-  /**
-   * Called after a snapshot replaced the store. Watchers read any skipped revisions from its
-   * history.
-   */
+  /** Called after a snapshot replaced the store. Watchers read skipped revisions from history. */
   public void replaced(long newRevision) {
     queue.add(() -> skipTo(newRevision));
     catchUp.wake();

@@ -1,7 +1,4 @@
-/**
- * Watches: matches changes to watchers and delivers them so that a slow client does not delay
- * others.
- */
+/** Matches changes to watchers and delivers them so that a slow client does not delay others. */
 @NullMarked
 package kontiki.kvstore.server.watch;
 

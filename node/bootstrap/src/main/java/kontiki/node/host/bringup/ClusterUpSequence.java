@@ -67,10 +67,7 @@ public final class ClusterUpSequence {
     void handle(IOException failure) throws IOException;
   }
 
-  /**
-   * Starts the cluster for a caller that tolerates it not becoming ready; the supervisor keeps
-   * retrying.
-   */
+  /** Starts the cluster, but tolerates it not becoming ready; the supervisor keeps retrying. */
   public void run(NotReadyHandler notReady) throws IOException, InterruptedException {
     Files.createDirectories(layout.temporary());
     Files.createDirectories(layout.logs());

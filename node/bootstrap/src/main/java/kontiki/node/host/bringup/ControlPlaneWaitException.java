@@ -2,10 +2,7 @@ package kontiki.node.host.bringup;
 
 import java.io.IOException;
 
-/**
- * Thrown when this host has started but is still waiting for an API server or an etcd quorum on
- * other hosts.
- */
+/** Thrown when this host has started but still awaits an API server or etcd quorum elsewhere. */
 public final class ControlPlaneWaitException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -118,9 +118,7 @@ final class ReadinessWaiter {
         : KubeConfig.load(layout.kubeconfig(spec.network().node() + "-kubelet"));
   }
 
-  /**
-   * Returns the reports of the running supervisor. A state file left by an earlier one is ignored.
-   */
+  /** Returns the running supervisor's reports, ignoring a state file left by an earlier one. */
   private List<ComponentReport> reports() throws IOException {
     boolean isFresh =
         SupervisorStateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive).isPresent();

@@ -74,9 +74,7 @@ public final class CsrCertificateRenewer implements CertificateRenewer {
     }
   }
 
-  /**
-   * Returns whether a renewal is in progress. The certificate files may change until it finishes.
-   */
+  /** The certificate files may change until a renewal in progress finishes. */
   public boolean isRenewing() {
     return isRenewing.get();
   }

@@ -24,11 +24,7 @@ import kontiki.pki.ca.Pem;
 public record DiscoveredCluster(String server, String caPem) {
   private static final String SCHEME = "https://";
 
-  /**
-   * Parses the kubeconfig in the ConfigMap {@code cluster-info}.
-   *
-   * @throws IllegalArgumentException if the kubeconfig is invalid
-   */
+  /** Parses the {@code cluster-info} kubeconfig. Throws IllegalArgumentException if invalid. */
   public static DiscoveredCluster of(String kubeconfig) {
     List<JsonObject> clusters =
         Yaml.parseObject(
@@ -87,11 +83,7 @@ public record DiscoveredCluster(String server, String caPem) {
             .collect(Collectors.joining());
   }
 
-  /**
-   * Returns the command that joins an additional control plane.
-   *
-   * @param certificateKey the key that decrypts the uploaded certificates
-   */
+  /** Returns the command that joins a control plane. The key decrypts the uploaded certificates. */
   public String joinCommand(BootstrapToken token, String certificateKey) {
     return joinCommand(token) + " --control-plane --certificate-key " + certificateKey;
   }

@@ -67,11 +67,7 @@ public final class JoinCertificateRequester {
     pki.install(CertificateSet.API_SERVER_NODE, clientCertificateName(node), signed, keyRequest);
   }
 
-  /**
-   * Requests and installs the node's serving certificate.
-   *
-   * @param api a client that authenticates as the node
-   */
+  /** Requests and installs the certificate. The client must authenticate as the node. */
   public void requestServingCertificate(ApiClient api, List<String> addresses)
       throws IOException, InterruptedException {
     KeyRequest keyRequest = KeyRequest.of(USER_PREFIX + node, GROUP, subjectAltNames(addresses));
@@ -79,11 +75,7 @@ public final class JoinCertificateRequester {
     pki.install(CertificateSet.API_SERVER_NODE, node, signed, keyRequest);
   }
 
-  /**
-   * Requests and installs the certificate for node-to-node connections.
-   *
-   * @param api a client that authenticates as the node
-   */
+  /** Requests and installs the certificate. The client must authenticate as the node. */
   public void requestNodeToNodeCertificate(ApiClient api, List<String> addresses)
       throws IOException, InterruptedException {
     KeyRequest keyRequest = KeyRequest.of(node, "", subjectAltNames(addresses));

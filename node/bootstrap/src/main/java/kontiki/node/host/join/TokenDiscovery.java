@@ -105,10 +105,7 @@ public final class TokenDiscovery {
     }
   }
 
-  /**
-   * Returns the cluster that {@code data} describes, after checking the token signature and the CA
-   * pins.
-   */
+  /** Returns the cluster in {@code data}, after checking the token signature and the CA pins. */
   DiscoveredCluster verify(JsonObject data) throws IOException {
     String content = data.string(ClusterInfo.KUBECONFIG, "");
     String signature = data.string(ClusterInfo.SIGNATURE_PREFIX + token.id(), "");

@@ -77,10 +77,7 @@ public final class ControlPlaneCertBundle {
     return files;
   }
 
-  /**
-   * Reads the extra files that a backup needs: imported certificates and those issued to other
-   * clients.
-   */
+  /** Reads the extra certificates for a backup: imported ones and those issued to other clients. */
   public static Map<String, byte[]> readLeaves(PkiDirectory pki) {
     Map<String, byte[]> files = new TreeMap<>();
     for (CertificateSet set : CertificateSet.values()) {
@@ -172,11 +169,7 @@ public final class ControlPlaneCertBundle {
     return encrypted;
   }
 
-  /**
-   * Decrypts the data of a Secret.
-   *
-   * @throws IOException if the key is wrong or the data was modified
-   */
+  /** Decrypts a Secret's data. Throws IOException if the key is wrong or the data was modified. */
   public static Map<String, byte[]> decrypt(Map<String, String> encrypted, String key)
       throws IOException {
     Map<String, byte[]> files = new TreeMap<>();

@@ -23,11 +23,7 @@ public final class ControlPlaneRemover {
 
   private final ClusterSpec spec;
 
-  /**
-   * Creates a remover that runs on a control plane.
-   *
-   * @param spec the spec of this host
-   */
+  /** Creates a remover that runs on a control plane, given the spec of this host. */
   public ControlPlaneRemover(ClusterSpec spec) {
     this.spec = spec;
   }

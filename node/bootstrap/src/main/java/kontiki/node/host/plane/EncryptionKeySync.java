@@ -36,11 +36,7 @@ public final class EncryptionKeySync {
   private final PkiDirectory pki;
   private Optional<Secret> lastSeen = Optional.empty();
 
-  /**
-   * Creates an instance for a control plane.
-   *
-   * @param api a client with administrator rights
-   */
+  /** Creates an instance for a control plane. The client needs administrator rights. */
   public EncryptionKeySync(ApiClient api, PkiDirectory pki) {
     this.secrets = api.resource(Secret.class).inNamespace(NAMESPACE);
     this.pki = pki;
@@ -50,9 +46,7 @@ public final class EncryptionKeySync {
     return SecretEncryptionKeys.path(pki.root());
   }
 
-  /**
-   * Returns the cluster's current keys: the published keys, or the local ones if those are newer.
-   */
+  /** Returns the cluster's published keys, or the local ones if those are newer. */
   public SecretEncryptionKeys current() throws IOException {
     SecretEncryptionKeys local = SecretEncryptionKeys.read(file());
     return fetchPublished()
@@ -122,11 +116,7 @@ public final class EncryptionKeySync {
     keys.write(file());
   }
 
-  /**
-   * Adopts the keys that another control plane has published, if they are newer.
-   *
-   * @return whether the local keys changed
-   */
+  /** Adopts newer keys published by another control plane. Returns whether the keys changed. */
   public boolean adoptIfNewer() throws IOException {
     if (!Files.exists(file())) {
       return false;

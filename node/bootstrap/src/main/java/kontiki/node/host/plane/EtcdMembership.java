@@ -42,10 +42,7 @@ import kontiki.pki.transport.TlsIdentity;
 public final class EtcdMembership implements AutoCloseable {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-  /**
-   * The datastore accepts membership changes one at a time, and only after it has had a leader for
-   * 5 s.
-   */
+  /** The datastore accepts one membership change at a time, and only after 5 s with a leader. */
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
 
   /** How long a new member may take to start and catch up. */
@@ -175,11 +172,7 @@ public final class EtcdMembership implements AutoCloseable {
     }
   }
 
-  /**
-   * Connects to the voting members.
-   *
-   * @param urls the client URLs of any members
-   */
+  /** Connects to the voting members, given the client URLs of any members. */
   public static EtcdMembership connect(List<String> urls, PkiDirectory pki)
       throws IOException, InterruptedException {
     List<String> voting =
@@ -326,10 +319,7 @@ public final class EtcdMembership implements AutoCloseable {
     return !others.isEmpty();
   }
 
-  /**
-   * Updates the peer URL of a member that was first started with an address that other hosts cannot
-   * reach.
-   */
+  /** Updates a member that was first started with an address that other hosts cannot reach. */
   public void updatePeerUrl(String peerUrl, String to) throws IOException, InterruptedException {
     Optional<Member> member = findByPeerUrl(peerUrl);
     if (member.isPresent()) {

@@ -9,7 +9,6 @@ import kontiki.kvstore.api.pb.Member;
 /**
  * Reports the etcd members and how many more failures the cluster tolerates. Does no I/O.
  *
- * @param members all members
  * @param responding the IDs of the members that currently respond
  */
 public record EtcdQuorumStatus(List<Member> members, Set<Long> responding) {
@@ -30,10 +29,7 @@ public record EtcdQuorumStatus(List<Member> members, Set<Long> responding) {
     return Math.toIntExact(present - (voters / 2 + 1));
   }
 
-  /**
-   * Returns whether a member may restart: either quorum survives it, or it is the only voter and is
-   * healthy.
-   */
+  /** A member may restart if quorum survives it, or if it is the only voter and is healthy. */
   public boolean allowsRestart() {
     return members.stream().filter(EtcdMembership::isVoter).count() == 1
         ? failureTolerance() >= 0

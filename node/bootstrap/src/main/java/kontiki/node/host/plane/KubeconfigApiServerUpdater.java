@@ -68,11 +68,7 @@ public final class KubeconfigApiServerUpdater {
   /** The API server that serves this host during a planned restart of the local one. */
   private Optional<String> standbyHost = Optional.empty();
 
-  /**
-   * Creates a monitor for this host.
-   *
-   * @param onSpecChange called when local components need to restart with different flags
-   */
+  /** Calls {@code onSpecChange} when local components need to restart with different flags. */
   public KubeconfigApiServerUpdater(
       ClusterSpec spec, PkiDirectory pki, InstantSource clock, Consumer<ClusterSpec> onSpecChange) {
     this.spec = spec;
@@ -126,10 +122,7 @@ public final class KubeconfigApiServerUpdater {
     }
   }
 
-  /**
-   * Redirects local requests to the server that the client has failed over to, while the local one
-   * is not ready.
-   */
+  /** Redirects local requests to the client's failover server while the local one is not ready. */
   private void updateRedirect(ApiClient api, ApiClient local) throws IOException {
     if (SavedApiServerAddresses.read(spec).size() < 2) {
       redirect.redirectTo(Optional.empty());
@@ -220,10 +213,7 @@ public final class KubeconfigApiServerUpdater {
     }
   }
 
-  /**
-   * Returns the host and port of each live API server, from the endpoints of the {@code kubernetes}
-   * Service.
-   */
+  /** Returns each live API server's host and port from the endpoints of the kubernetes Service. */
   public static List<String> liveServers(ApiClient api) {
     return Json.parseObject(api.get(ENDPOINT_SLICES_PATH)).objects("items").stream()
         .flatMap(slice ->

@@ -45,11 +45,7 @@ public final class ClusterTeardown {
   private final ClusterProcessFinder processes;
   private final Consumer<String> progress;
 
-  /**
-   * Creates a teardown.
-   *
-   * @param progress receives a message after each step
-   */
+  /** {@code progress} receives a message after each step. */
   public ClusterTeardown(ClusterSpec spec, Consumer<String> progress) {
     this.spec = spec;
     this.layout = spec.layout();
@@ -92,10 +88,7 @@ public final class ClusterTeardown {
     }
   }
 
-  /**
-   * Returns whether a mount belongs to pods. Other mounts in the data directory are the user's
-   * disks, which a restart needs.
-   */
+  /** Mounts in the data directory other than pods' are the user's disks, which a restart needs. */
   static boolean isPodMount(Path relative) {
     return relative
         .toString()

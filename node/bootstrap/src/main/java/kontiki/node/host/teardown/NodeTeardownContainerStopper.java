@@ -43,11 +43,7 @@ final class NodeTeardownContainerStopper {
   private final CriRuntime runtime;
   private final long limitSeconds;
 
-  /**
-   * Creates a shutdown for one runtime.
-   *
-   * @param limitSeconds the longest grace period that any pod gets
-   */
+  /** {@code limitSeconds} is the longest grace period that any pod gets. */
   NodeTeardownContainerStopper(CriRuntime runtime, long limitSeconds) {
     this.runtime = runtime;
     this.limitSeconds = limitSeconds;

@@ -18,10 +18,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.DirectoryTrees;
 
-/**
- * Removes the files that killed container runtimes and CNI plugins leave outside the data
- * directory.
- */
+/** Removes the files that killed runtimes and CNI plugins leave outside the data directory. */
 final class RuntimeLeftoverCleanup {
 
   private static final Path SHIM_SOCKETS = Path.of("/run/containerd/s");
@@ -94,10 +91,7 @@ final class RuntimeLeftoverCleanup {
     }
   }
 
-  /**
-   * Removes only the files of these sandboxes, because all runtimes on the host share the
-   * directory.
-   */
+  /** Removes only these sandboxes' files, because all runtimes on the host share the directory. */
   private static void removeCniResults(Collection<String> sandboxes) throws IOException {
     if (!Files.isDirectory(CNI_RESULTS)) {
       return;

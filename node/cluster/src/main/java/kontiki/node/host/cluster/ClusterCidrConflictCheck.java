@@ -6,10 +6,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.controllers.nodeipam.NodeIpamFlags;
 
-/**
- * Checks that the pod and Service CIDRs are compatible with each other and with the host's
- * addresses. Stateless.
- */
+/** Checks the pod and Service CIDRs against each other and the host's addresses. Stateless. */
 final class ClusterCidrConflictCheck {
   /** The minimum number of host bits in a Service CIDR. */
   private static final int MIN_SERVICE_HOST_BITS = 4;

@@ -43,10 +43,7 @@ public record ClusterDataDirLayout(Path root) {
     return root.resolve("nodes").resolve(name);
   }
 
-  /**
-   * Returns the directory of user settings for this host's nodes. It may exist before the cluster
-   * does.
-   */
+  /** Returns the directory of user settings for this host's nodes. It may predate the cluster. */
   public Path nodeSettings() {
     return root.resolve("node-settings");
   }
@@ -60,18 +57,12 @@ public record ClusterDataDirLayout(Path root) {
     return node(node).resolve("containerd");
   }
 
-  /**
-   * Returns the container runtime's socket. Keep it short: Unix socket paths are limited to 107
-   * bytes.
-   */
+  /** Keep this path short: Unix socket paths are limited to 107 bytes. */
   public Path runtimeSocket(String node) {
     return node(node).resolve("containerd.sock");
   }
 
-  /**
-   * Returns the certificate of the runtime's streaming server, bundled with a CA that has signed
-   * nothing else.
-   */
+  /** Returns the streaming server's certificate, bundled with a CA that has signed nothing else. */
   public Path runtimeCertificate(String node) {
     return node(node).resolve("streams.crt");
   }
@@ -101,10 +92,7 @@ public record ClusterDataDirLayout(Path root) {
     return logs().resolve(component.replace('/', '-') + ".log");
   }
 
-  /**
-   * Returns the optional user-written resolv.conf that replaces the host's for the nodes of {@code
-   * up}.
-   */
+  /** Returns the optional file that replaces the host's resolv.conf for the nodes of {@code up}. */
   public Path userResolvConf() {
     return root.resolve("resolv.conf");
   }

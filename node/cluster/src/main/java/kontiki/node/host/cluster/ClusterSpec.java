@@ -131,10 +131,7 @@ public record ClusterSpec(
         Optional.empty());
   }
 
-  /**
-   * Creates a spec without a gateway or load balancer pool, whose etcd, if any, was bootstrapped
-   * here.
-   */
+  /** Creates a spec with no gateway or load balancer pool. Any etcd was bootstrapped here. */
   public ClusterSpec(
       String id,
       String machineId,

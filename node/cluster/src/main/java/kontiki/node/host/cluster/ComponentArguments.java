@@ -33,9 +33,7 @@ public record ComponentArguments(Map<String, List<String>> byComponent) {
     return byComponent.getOrDefault(component, List.of());
   }
 
-  /**
-   * Returns the name in {@code name=value}, {@code --name=value}, {@code name} or {@code name-}.
-   */
+  /** Accepts {@code name=value}, {@code --name=value}, {@code name} and {@code name-}. */
   public static String name(String flag) {
     return flag.split("=", 2)[0].replaceAll("^-+|-$", "");
   }

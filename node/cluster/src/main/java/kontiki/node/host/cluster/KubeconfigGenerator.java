@@ -72,10 +72,7 @@ public final class KubeconfigGenerator {
     }
   }
 
-  /**
-   * Returns the kubeconfig that the host itself uses: the supervisor's on a control plane, or the
-   * kubelet's on a worker.
-   */
+  /** Returns the supervisor's kubeconfig on a control plane, or the kubelet's on a worker. */
   public static Path hostKubeconfig(ClusterSpec spec) {
     return spec.layout()
         .kubeconfig(spec.hasControlPlane() ? SUPERVISOR : spec.network().node() + "-kubelet");
@@ -107,10 +104,7 @@ public final class KubeconfigGenerator {
         Pem.encode(credentials.key()));
   }
 
-  /**
-   * Returns an administrator's kubeconfig that refers to the certificate files, so a long-lived
-   * client picks up renewals.
-   */
+  /** Refers to the certificate files, so that a long-lived client picks up renewals. */
   public KubeConfig reloadingAdmin() {
     return KubeConfig.parse(client("admin"), Path.of("/"));
   }
@@ -138,9 +132,7 @@ public final class KubeconfigGenerator {
     return text(server, CertificateSet.NODE, CertificateSet.NODE, node);
   }
 
-  /**
-   * Returns a kubeconfig for probing a joined worker's kubelet with the node's client certificate.
-   */
+  /** Returns a kubeconfig that probes a joined worker's kubelet with its client certificate. */
   public String selfProbe(String server, String node) {
     return nodeProbe(server, node + "-client");
   }

@@ -39,10 +39,7 @@ public final class KubeletConfigMap {
     configMaps(api).mergePatch(NAME, Map.of("data", Map.of(COMMON_KEY, document)));
   }
 
-  /**
-   * Returns the KubeletConfiguration stored by {@link #publishCommonConfig}, or an empty string if
-   * there is none.
-   */
+  /** Returns the KubeletConfiguration from {@link #publishCommonConfig}, or an empty string. */
   public static String readCommonConfig(ApiClient api) {
     try {
       return configMaps(api)

@@ -36,9 +36,7 @@ public record NetworkSpec(
   /** The default for {@code up}: single-stack IPv4. */
   public static final NetworkSpec DEVELOPMENT = development(List.of(IpFamily.IPV4));
 
-  /**
-   * The {@code kubernetes} Service has the first address of the Service CIDR, and DNS the tenth.
-   */
+  /** The {@code kubernetes} Service has the Service CIDR's first address, and DNS the tenth. */
   private static final int DNS_OFFSET = 10;
 
   public NetworkSpec {

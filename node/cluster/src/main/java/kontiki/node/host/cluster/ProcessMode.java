@@ -10,10 +10,7 @@ public enum ProcessMode {
   SHARED,
   /** One process per component. */
   SEPARATE,
-  /**
-   * The cluster was created before this option existed; its running components are separate
-   * processes.
-   */
+  /** The cluster predates this option; its running components are separate processes. */
   UNSPECIFIED;
 
   /** Returns the value used in flags and files; empty if the mode is unspecified. */
@@ -21,11 +18,7 @@ public enum ProcessMode {
     return this == UNSPECIFIED ? Optional.empty() : Optional.of(name().toLowerCase(Locale.ROOT));
   }
 
-  /**
-   * Parses a flag value; the empty string means unspecified.
-   *
-   * @throws IllegalArgumentException if the value is unknown
-   */
+  /** Parses a flag value (empty means unspecified). Throws IllegalArgumentException if unknown. */
   public static ProcessMode of(String value) {
     return Arrays.stream(values())
         .filter(one -> one.flagValue().orElse("").equals(value))

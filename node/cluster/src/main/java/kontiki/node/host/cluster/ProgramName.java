@@ -1,9 +1,6 @@
 package kontiki.node.host.cluster;
 
-/**
- * The name by which the user invokes this program: {@code kontiki} if installed, {@code ./kontiki}
- * in a source tree.
- */
+/** The command name: {@code kontiki} if installed, or {@code ./kontiki} in a source tree. */
 public final class ProgramName {
 
   /** The name for messages, which users copy and paste. */

@@ -15,9 +15,7 @@ import java.util.TreeSet;
  */
 public final class SavedApiServerAddresses {
 
-  /**
-   * Matches the host part of host:port: a name, an IPv4 address, or an IPv6 address in brackets.
-   */
+  /** Matches the host in host:port: a name, an IPv4 address, or an IPv6 address in brackets. */
   public static final String HOST_PATTERN = "(\\[[0-9a-fA-F:.]+]|[A-Za-z0-9.-]+)";
 
   private SavedApiServerAddresses() {}

@@ -83,10 +83,7 @@ public record SecretEncryptionKeys(List<Key> keys, boolean isUnencrypted) {
     return pki.resolve(FILE);
   }
 
-  /**
-   * Creates the file if it is missing. A new cluster gets a key; a cluster with existing data stays
-   * unencrypted.
-   */
+  /** Creates a missing file. A new cluster gets a key; one with existing data stays unencrypted. */
   public static void ensure(ClusterSpec spec) throws IOException {
     Path file = path(spec.layout().pki());
     if (!Files.exists(file)) {
@@ -97,11 +94,7 @@ public record SecretEncryptionKeys(List<Key> keys, boolean isUnencrypted) {
     }
   }
 
-  /**
-   * Reads the file.
-   *
-   * @throws IOException if it is missing or was replaced by a custom configuration
-   */
+  /** Throws IOException if the file is missing or was replaced by a custom configuration. */
   public static SecretEncryptionKeys read(Path file) throws IOException {
     try {
       return parse(Files.readAllBytes(file));
@@ -180,9 +173,7 @@ public record SecretEncryptionKeys(List<Key> keys, boolean isUnencrypted) {
             JsonArray.of(rule)));
   }
 
-  /**
-   * Writes the file atomically and syncs it, so that a key is durable before it encrypts anything.
-   */
+  /** Writes atomically and syncs, so that a key is durable before it encrypts anything. */
   public void write(Path file) throws IOException {
     DurableFiles.write(file, text().getBytes(StandardCharsets.UTF_8), DurableFiles.OWNER_ONLY);
   }
@@ -196,10 +187,7 @@ public record SecretEncryptionKeys(List<Key> keys, boolean isUnencrypted) {
     return isUnencrypted ? keys.isEmpty() : newest().equals(Optional.of(keys.getFirst()));
   }
 
-  /**
-   * Returns a number that increases with each rotation step, for ordering two configurations of one
-   * cluster.
-   */
+  /** Increases with each rotation step, for ordering two configurations of one cluster. */
   public int generation() {
     return 2 * newest().map(Key::number).orElse(0) + (isNewestInUse() ? 1 : 0);
   }
@@ -209,10 +197,7 @@ public record SecretEncryptionKeys(List<Key> keys, boolean isUnencrypted) {
     return isUnencrypted ? Optional.empty() : Optional.of(keys.getFirst());
   }
 
-  /**
-   * Returns a copy with a new key that only decrypts for now. Of the old keys, only the write key
-   * is kept.
-   */
+  /** Returns a copy with only the old write key and a new key that only decrypts for now. */
   public SecretEncryptionKeys withNewKey() {
     byte[] secret = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(secret);

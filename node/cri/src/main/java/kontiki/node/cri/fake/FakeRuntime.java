@@ -92,9 +92,7 @@ public final class FakeRuntime implements CriRuntime {
     networkReady = ready;
   }
 
-  /**
-   * Makes the next sandbox creation fail after its name is reserved, as a CNI plugin failure does.
-   */
+  /** Fails the next sandbox creation after its name is reserved, as a CNI plugin failure does. */
   public synchronized void failNextSandbox(String message) {
     nextSandboxFailure = new CriException(Reason.FAILED, message);
   }

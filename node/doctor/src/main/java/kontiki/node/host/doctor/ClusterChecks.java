@@ -217,10 +217,7 @@ final class ClusterChecks {
     return Instant.parse(DoctorApiClient.text(stamped, "metadata", "creationTimestamp"));
   }
 
-  /**
-   * Checks that another host's timestamp lies between earliest and now, allowing for the maximum
-   * skew.
-   */
+  /** Checks that another host's timestamp is between earliest and now, within the maximum skew. */
   static Optional<CheckResult> skew(String machine, Instant stamp, Instant earliest, Instant now) {
     if (!stamp.isBefore(earliest) && !stamp.isAfter(now.plus(MAX_SKEW))) {
       return Optional.empty();

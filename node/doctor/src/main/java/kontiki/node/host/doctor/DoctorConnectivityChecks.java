@@ -24,9 +24,7 @@ import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/**
- * Sends traffic from the probe pods on this host, and names the likely firewall rule when it fails.
- */
+/** Sends traffic from this host's probe pods, and names the likely firewall rule when it fails. */
 final class DoctorConnectivityChecks {
 
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);

@@ -47,10 +47,7 @@ final class DoctorNetworkChecks {
     this.spec = host.spec();
   }
 
-  /**
-   * Reports only warnings: rules can only suggest that traffic is dropped, and the probes confirm
-   * it.
-   */
+  /** Only warns, because rules can only suggest that traffic is dropped; the probes confirm it. */
   CheckResult firewall() throws IOException {
     List<CheckResult> problems = new ArrayList<>();
     for (FirewallAdvice advice : FirewallAdvice.internal(spec)) {
@@ -196,10 +193,7 @@ final class DoctorNetworkChecks {
     return CheckResult.of(problems, "IP forwarding and bridge filtering are on");
   }
 
-  /**
-   * Checks that a sysctl is 1 in a node's network namespace, or on the host if the node name is
-   * empty.
-   */
+  /** Checks that a sysctl is 1 in a node's network namespace, or the host's for an empty name. */
   private static Optional<CheckResult> sysctl(String node, String path, String consequence)
       throws IOException {
     String name = path.replace('/', '.');
@@ -233,9 +227,7 @@ final class DoctorNetworkChecks {
     return devices.isSuccess() ? managed(devices.output()) : CheckResult.ok("not running");
   }
 
-  /**
-   * Parses lines of {@code DEVICE:STATE}. NetworkManager does not modify an external connection.
-   */
+  /** Parses {@code DEVICE:STATE} lines. NetworkManager does not modify an external connection. */
   static CheckResult managed(String devices) {
     return CheckResult.of(
         devices

@@ -156,9 +156,7 @@ final class DoctorTestPods {
     }
   }
 
-  /**
-   * Returns whether the run that created a namespace has finished. Other runs may be in progress.
-   */
+  /** Returns whether the run that created a namespace has finished. Others may be in progress. */
   static boolean isLeftover(JsonObject namespace, String machine, Instant now) {
     Matcher owner =
         Pattern.compile("(\\S+) (\\d{1,18}) (\\d{1,18})")
@@ -172,9 +170,7 @@ final class DoctorTestPods {
         || (owner.group(1).equals(machine) && !process.isAlive());
   }
 
-  /**
-   * Also creates a ServiceAccount, so that the pods need not wait for the controller's default one.
-   */
+  /** Also creates a ServiceAccount, so the pods need not wait for the controller's default one. */
   private void createService() {
     api.create(path + "/serviceaccounts", object("ServiceAccount", "probe"));
     JsonObject service =

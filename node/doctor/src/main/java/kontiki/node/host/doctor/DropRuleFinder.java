@@ -38,10 +38,7 @@ final class DropRuleFinder {
     this.before = before;
   }
 
-  /**
-   * Reads the packet counters, so that a rule that drops later probes can be identified by its
-   * increase.
-   */
+  /** Reads the packet counters, whose increase identifies a rule that drops later probes. */
   static DropRuleFinder snapshot(ClusterSpec spec) throws IOException {
     Map<String, String> saved = new LinkedHashMap<>();
     for (IpFamily family : spec.network().families()) {

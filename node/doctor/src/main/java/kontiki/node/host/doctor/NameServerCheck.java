@@ -16,10 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.api.value.IpAddresses;
 
-/**
- * Checks the name servers in a resolv.conf by querying the root zone. Any response passes,
- * including an error.
- */
+/** Queries the root zone at the servers in a resolv.conf. Any response passes, even an error. */
 final class NameServerCheck {
 
   static final int PORT = 53;

@@ -79,10 +79,7 @@ final class RegistryCheck {
         .stream().map(url -> URI.create(url.replaceFirst("/v2(/.*)?$", "") + "/v2/")).toList();
   }
 
-  /**
-   * Returns the first server that containerd connects to: the proxy, the first mirror or Docker
-   * Hub.
-   */
+  /** Returns where containerd connects first: the proxy, the first mirror or Docker Hub. */
   URI firstHop() {
     URI first = endpoints().getFirst();
     return proxies.proxyFor(first).orElse(first);

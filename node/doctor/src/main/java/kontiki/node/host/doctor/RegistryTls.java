@@ -28,10 +28,7 @@ final class RegistryTls {
 
   private RegistryTls() {}
 
-  /**
-   * Returns a context that trusts the system's CAs, those in the PEM text, and those in the
-   * registry's directory.
-   */
+  /** Trusts the system's CAs, those in the PEM text, and those in the registry's directory. */
   static SSLContext trusting(String pem, Path directory)
       throws IOException, GeneralSecurityException {
     List<Path> files = new ArrayList<>(files(directory, ".crt"));
@@ -54,10 +51,7 @@ final class RegistryTls {
     return context(trust.getTrustManagers());
   }
 
-  /**
-   * Returns a context that skips verification, for a registry declared with {@code
-   * --insecure-registry}.
-   */
+  /** Skips verification, for a registry declared with {@code --insecure-registry}. */
   static SSLContext insecure() throws GeneralSecurityException {
     return context(new InsecureTrustManager());
   }

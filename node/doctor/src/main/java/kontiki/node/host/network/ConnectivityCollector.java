@@ -33,10 +33,7 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.transport.Reach;
 import kontiki.pki.transport.TlsIdentity;
 
-/**
- * Queries every node for the peers that it can reach, authenticating with this host's node-to-node
- * certificate.
- */
+/** Asks every node which peers it can reach, using this host's node-to-node certificate. */
 public final class ConnectivityCollector {
   private static final int MAX_CONCURRENT_REQUESTS = 64;
 

@@ -16,23 +16,14 @@ import java.util.function.Predicate;
 import kontiki.orchestrator.client.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The routes that may attach to a listener.
- *
- * @param kinds the allowed kinds that the gateway supports
- */
+/** The routes that may attach to a listener. Lists only the kinds that the gateway supports. */
 record AllowedRoutes(List<String> kinds, Predicate<String> namespaces) {
   static final AllowedRoutes NONE = new AllowedRoutes(List.of(), namespace -> false);
 
   private static final List<String> KINDS = List.of("GRPCRoute", "HTTPRoute");
   private static final Set<String> OPERATORS = Set.of("In", "NotIn", "Exists", "DoesNotExist");
 
-  /**
-   * Reads {@code allowedRoutes}.
-   *
-   * @param gatewayNamespace the namespace of the Gateway
-   * @param namespaces all namespaces by name
-   */
+  /** Reads {@code allowedRoutes}, given all namespaces by name. */
   static AllowedRoutes read(
       GatewayApiFieldReader allowed,
       String gatewayNamespace,

@@ -14,11 +14,7 @@ import kontiki.orchestrator.client.Store;
 
 /** Reads BackendTLSPolicies. A Service whose policy cannot be used gets no requests. */
 final class BackendTlsPolicyReader {
-  /**
-   * The result of reading a policy.
-   *
-   * @param services its targets, as {@code namespace/name}
-   */
+  /** The result of reading a policy, with its target Services as {@code namespace/name}. */
   record Result(
       BackendTLSPolicy policy, List<String> services, List<GatewayApiCondition> findings) {}
 

@@ -30,10 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Watches the Gateway API objects once their CRDs are installed, which may never happen.
- * Thread-safe.
- */
+/** Watches the Gateway API objects if and when their CRDs are installed. Thread-safe. */
 public final class GatewayApiInformers implements AutoCloseable {
   private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(10);
   private static final Duration SYNC_INTERVAL = Duration.ofMillis(50);
@@ -57,11 +54,7 @@ public final class GatewayApiInformers implements AutoCloseable {
       Store<ReferenceGrant> grants,
       Store<Namespace> namespaces) {}
 
-  /**
-   * CRD discovery begins with {@link #start}.
-   *
-   * @param onChange is called whenever an object changes
-   */
+  /** Calls {@code onChange} when an object changes. CRD discovery begins with {@link #start}. */
   public GatewayApiInformers(ApiClient api, InstantSource clock, Events events, Runnable onChange) {
     this.events = events;
     this.api = api;
@@ -74,10 +67,7 @@ public final class GatewayApiInformers implements AutoCloseable {
     loop.start(1);
   }
 
-  /**
-   * Waits until all informers have synced or the CRDs are found to be missing. Returns false on
-   * timeout.
-   */
+  /** Waits until all informers sync or the CRDs are found missing. Returns false on timeout. */
   public boolean awaitSync(Duration timeout) throws InterruptedException {
     return firstSync.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }

@@ -23,9 +23,7 @@ import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes the statuses of Gateway API objects. Each object is retried independently. Thread-safe.
- */
+/** Writes the statuses of Gateway API objects, retrying each independently. Thread-safe. */
 public final class GatewayApiStatusWriter implements AutoCloseable {
   /** A status that was written, and the resulting resourceVersion. */
   private record WrittenStatus(Object status, String version) {}
@@ -44,9 +42,7 @@ public final class GatewayApiStatusWriter implements AutoCloseable {
     loop.start(1);
   }
 
-  /**
-   * Processes one due work item, for use instead of {@link #start}. Returns false if none is due.
-   */
+  /** Processes one due item, for use instead of {@link #start}. Returns false if none is due. */
   boolean step() throws InterruptedException {
     return loop.step();
   }

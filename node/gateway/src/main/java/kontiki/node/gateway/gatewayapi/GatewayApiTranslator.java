@@ -62,9 +62,7 @@ public final class GatewayApiTranslator {
     return cas.needed();
   }
 
-  /**
-   * Returns the BackendTLSPolicy rules, for the {@link BackendResolver} of routes and Ingresses.
-   */
+  /** Returns the BackendTLSPolicy rules for the {@link BackendResolver} of routes and Ingresses. */
   public BackendTlsRules tlsRules() {
     return policies.rules();
   }

@@ -39,9 +39,7 @@ public final class GatewayCaBundlePoller implements AutoCloseable {
   private final WorkLoop<String> loop;
   private final Map<String, Content> contents = new ConcurrentHashMap<>();
 
-  /**
-   * @param onChange is called when a poll finds a change
-   */
+  /** Calls {@code onChange} when a poll finds a change. */
   public GatewayCaBundlePoller(ApiClient api, InstantSource clock, Runnable onChange) {
     this.api = api;
     this.onChange = onChange;
@@ -52,9 +50,7 @@ public final class GatewayCaBundlePoller implements AutoCloseable {
     loop.start(1);
   }
 
-  /**
-   * Processes one due work item, for use instead of {@link #start}. Returns false if none is due.
-   */
+  /** Processes one due item, for use instead of {@link #start}. Returns false if none is due. */
   boolean step() throws InterruptedException {
     return loop.step();
   }

@@ -43,9 +43,7 @@ public final class GatewayHostnameClaimStore implements AutoCloseable {
     this.loop = new WorkLoop<>("gateway-hosts", new WorkQueue<>(clock), key -> write());
   }
 
-  /**
-   * Loads the stored owners. Returns false if the API server failed and the call should be retried.
-   */
+  /** Loads the stored owners. Returns false if the API server failed and a retry is needed. */
   public boolean load() {
     try {
       text =
@@ -89,10 +87,7 @@ public final class GatewayHostnameClaimStore implements AutoCloseable {
     return translation;
   }
 
-  /**
-   * Uses server-side apply, which unlike a POST can create the ConfigMap under a Role limited to
-   * its name.
-   */
+  /** Unlike a POST, server-side apply can create the ConfigMap under a Role limited to its name. */
   private @Nullable Duration write() {
     ConfigMap map =
         new ConfigMapBuilder()

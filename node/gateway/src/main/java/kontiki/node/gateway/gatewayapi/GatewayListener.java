@@ -8,10 +8,7 @@ import kontiki.node.gateway.route.GatewayClientCertPolicy;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.TlsHandshakeInfo;
 
-/**
- * A listener of a Gateway. It collects conditions during one translation and does not change
- * afterwards.
- */
+/** A Gateway's listener. It collects conditions during one translation and then never changes. */
 final class GatewayListener {
   /**
    * The TLS settings of a listener.

@@ -35,11 +35,7 @@ final class GatewayReader {
     namespaces.forEach(one -> this.namespaces.put(one.getMetadata().getName(), one));
   }
 
-  /**
-   * Reads one Gateway; never throws.
-   *
-   * @param classConditions the problems of its GatewayClass
-   */
+  /** Reads one Gateway, given the problems of its GatewayClass. Never throws. */
   ParsedGateway read(Gateway gateway, List<GatewayApiCondition> classConditions) {
     List<GatewayApiCondition> findings = new ArrayList<>(classConditions);
     List<GatewayListener> listeners = new ArrayList<>();

@@ -35,10 +35,7 @@ public final class GatewayServices {
 
   private GatewayServices() {}
 
-  /**
-   * Returns the name of a Gateway's Service. The Gateway's own name may not be a valid Service
-   * name.
-   */
+  /** Returns the name of a Gateway's Service. Its own name may not be a valid Service name. */
   public static String name(Gateway gateway) {
     return PREFIX + gateway.getMetadata().getUid();
   }

@@ -55,10 +55,7 @@ public final class HostClaimHistory {
     this.ranks = ranks;
   }
 
-  /**
-   * Parses the output of {@link #text}. Its claims rank before all others; malformed lines are
-   * skipped.
-   */
+  /** Parses {@link #text} output, skipping malformed lines. Its claims rank before all others. */
   static HostClaimHistory parse(String text) {
     Map<Key, String> ranks = new HashMap<>();
     for (String line : text.lines().toList()) {

@@ -36,9 +36,7 @@ final class HostClaimResolver {
   private final HostClaimHistory history;
   private final HostnameNamespaceOwners owners;
 
-  /**
-   * Resolves the claims, reports the result to each listener, and unbinds the listeners that lose.
-   */
+  /** Resolves the claims, reports the result to each listener, and unbinds those that lose. */
   HostClaimResolver(
       List<ParsedGateway> gateways,
       List<ParsedRoute> routes,

@@ -101,10 +101,7 @@ record ListenerRoute(RouteEntry route, GatewayListener listener, List<HostPatter
         : action;
   }
 
-  /**
-   * Returns whether a request for this host, on a connection with this handshake, may use the
-   * entry.
-   */
+  /** Returns whether a request for this host, after this handshake, may use the entry. */
   boolean admits(String host, TlsHandshakeInfo handshake) {
     return listener.admits(handshake) && excluded.stream().noneMatch(other -> other.matches(host));
   }

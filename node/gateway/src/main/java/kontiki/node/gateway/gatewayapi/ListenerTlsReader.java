@@ -8,9 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import kontiki.node.gateway.route.GatewayClientCertPolicy;
 
-/**
- * Reads the TLS settings of one Gateway: its certificates and its client certificate validation.
- */
+/** Reads one Gateway's TLS settings: its certificates and its client certificate validation. */
 final class ListenerTlsReader {
   private static final String REQUIRED = "AllowValidOnly";
   private static final String OPTIONAL = "AllowInsecureFallback";

@@ -79,10 +79,7 @@ final class RouteRuleReader {
     }
   }
 
-  /**
-   * Returns the entries. Rejecting entries come first, so that they win over equally specific valid
-   * rules.
-   */
+  /** Rejecting entries come first, so that they win over equally specific valid rules. */
   List<Entry> entries() {
     return Stream.concat(rejecting.stream(), valid.stream()).toList();
   }

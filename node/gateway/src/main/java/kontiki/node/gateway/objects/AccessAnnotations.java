@@ -18,11 +18,7 @@ import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.UrlTemplate;
 import kontiki.orchestrator.api.value.Names;
 
-/**
- * Reads the source range and authentication annotations of one Ingress.
- *
- * @param hosts the hosts that the Ingress serves
- */
+/** Reads the source range and authentication annotations of an Ingress that serves these hosts. */
 record AccessAnnotations(
     String namespace,
     Set<HostPattern> hosts,

@@ -10,10 +10,7 @@ import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The annotation that shares the hosts of an Ingress or Gateway, or a Service, with other
- * namespaces.
- */
+/** The annotation that shares a Service, or an Ingress's or Gateway's hosts, across namespaces. */
 public final class AllowedNamespacesAnnotation {
   static final String ANNOTATION = "kontiki.io/allowed-namespaces";
   static final int MAX_NAMESPACES = 100;

@@ -48,11 +48,7 @@ public final class BackendResolver {
   private final BackendTlsRules tls;
   private final ClusterInternalDestinations network;
 
-  /**
-   * Creates a resolver that reaches nothing outside the cluster.
-   *
-   * @param tls the TLS rules of Services
-   */
+  /** Creates a resolver that reaches nothing outside the cluster. */
   public BackendResolver(
       Collection<Service> services, Collection<EndpointSlice> slices, BackendTlsRules tls) {
     this(services, slices, tls, ClusterInternalDestinations.CLOSED);
@@ -87,11 +83,7 @@ public final class BackendResolver {
     return services.containsKey(Store.key(namespace, name));
   }
 
-  /**
-   * Returns the backend for a Service port.
-   *
-   * @param port its number or name
-   */
+  /** Returns the backend for a Service port, given its number or name. */
   public RouteBackend resolve(String namespace, String name, String port) {
     String label = Store.key(namespace, name) + ":" + port;
     RouteBackend backend = cache.get(label);
@@ -108,9 +100,7 @@ public final class BackendResolver {
         && !backend.unavailableReason().equals(NO_READY_POD);
   }
 
-  /**
-   * Returns the backend with TLS. Certificates are not verified unless a BackendTLSPolicy applies.
-   */
+  /** Adds TLS. Certificates are not verified unless a BackendTLSPolicy applies. */
   static RouteBackend withTls(RouteBackend backend) {
     if (backend.tls().isPresent()) {
       return backend;
@@ -323,10 +313,7 @@ public final class BackendResolver {
     return List.copyOf(found);
   }
 
-  /**
-   * Returns the first address; the others of an endpoint belong to the same pod
-   * (discovery.k8s.io/v1).
-   */
+  /** Returns the first address; the others belong to the same pod (discovery.k8s.io/v1). */
   private static Optional<InetAddress> address(Endpoint endpoint) {
     return orEmpty(endpoint.getAddresses()).stream()
         .findFirst()

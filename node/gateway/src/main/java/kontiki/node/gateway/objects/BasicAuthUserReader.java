@@ -19,9 +19,7 @@ final class BasicAuthUserReader {
   static final int MAX_SECRETS = 50;
   static final int MAX_BYTES = 128 << 10;
 
-  /**
-   * @param unusable how many entries have a hash that is unknown or too expensive
-   */
+  /** {@code unusable} counts the entries whose hash is unknown or too expensive. */
   record Users(Map<String, HtpasswdHash> hashes, int unusable) {}
 
   private record Key(String name, boolean isMap) {}

@@ -254,9 +254,7 @@ final class IngressAnnotationSettings {
             .map(url -> new RouteAction.TemplateRedirect(302, url, true)));
   }
 
-  /**
-   * @param path as it is written in the rule; empty for a default backend
-   */
+  /** The path is as written in the rule, or empty for a default backend. */
   RouteAction forward(String path, boolean isRegex, RouteBackend backend) {
     RouteBackend secured = protocol.endsWith("S") ? BackendResolver.withTls(backend) : backend;
     String cookiePath = !isRegex && isAttribute(path) ? path : "/";

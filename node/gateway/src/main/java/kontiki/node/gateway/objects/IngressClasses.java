@@ -23,10 +23,7 @@ public final class IngressClasses {
   /** The annotation that marks the default IngressClass. */
   public static final String DEFAULT = "ingressclass.kubernetes.io/is-default-class";
 
-  /**
-   * The annotation that hands an ingress-nginx class to the gateway; the field {@code controller}
-   * is immutable.
-   */
+  /** Hands an ingress-nginx class to the gateway, as its {@code controller} field is immutable. */
   private static final String SERVE = "kontiki.io/serve";
 
   private static final String NGINX_CONTROLLER = "k8s.io/ingress-nginx";

@@ -25,10 +25,7 @@ public final class IngressHostReader {
     return all.stream().filter(classes::serves).sorted(CreationOrder.OLDEST_FIRST).toList();
   }
 
-  /**
-   * Returns the host claims of the served Ingresses. A wildcard under {@code tls} claims no
-   * requests.
-   */
+  /** Returns the Ingresses' host claims. A wildcard under {@code tls} claims no requests. */
   public static List<HostnameNamespaceOwners.Claim> claims(
       Collection<Ingress> served, IngressClasses classes) {
     List<HostnameNamespaceOwners.Claim> claims = new ArrayList<>();
@@ -87,10 +84,7 @@ public final class IngressHostReader {
     return secrets;
   }
 
-  /**
-   * Returns whether a Secret is the default, and no other namespace's wildcard takes precedence
-   * over it.
-   */
+  /** Returns whether a Secret is the default, and no other namespace's wildcard overrides it. */
   private static boolean isDefaultFor(
       HostPattern host, String secret, Map<HostPattern, String> secrets) {
     return secret.equals(secrets.get(HostPattern.EVERY))

@@ -27,9 +27,7 @@ public record IngressPlan(List<RouteEntry> routes, Map<String, List<IngressProbl
       BackendResolver backends,
       AuthSecrets secrets) {}
 
-  /**
-   * @param all the Ingresses of every class
-   */
+  /** Takes the Ingresses of every class. */
   public static IngressPlan of(Collection<Ingress> all, Context context) {
     Map<String, List<IngressProblem>> problems = new LinkedHashMap<>();
     for (Ingress ingress : all) {

@@ -214,9 +214,7 @@ final class IngressTranslator {
     return route(host, path, BLOCKED, RoutePolicy.NONE);
   }
 
-  /**
-   * Returns a rule that covers an untranslated path. All namespaces share the rules without a host.
-   */
+  /** Returns a rule for an untranslated path. All namespaces share the rules without a host. */
   private static PathMatcher unknownPath(Entry entry) {
     if (!entry.host.equals(HostPattern.EVERY)) {
       return PathMatcher.ALL;
@@ -346,10 +344,7 @@ final class IngressTranslator {
     return isPattern ? widened(entry) : path;
   }
 
-  /**
-   * Returns a rule with the rank of an uncompilable pattern, covering all paths that it could
-   * match.
-   */
+  /** Returns a rule with an uncompilable pattern's rank, covering all paths that it could match. */
   private PathMatcher widened(Entry entry) {
     return shared.isOverBudget()
         ? unknownPath(entry)

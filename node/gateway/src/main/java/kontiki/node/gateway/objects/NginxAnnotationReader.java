@@ -65,10 +65,7 @@ final class NginxAnnotationReader {
     }
   }
 
-  /**
-   * Marks annotations as read that, as in ingress-nginx, have no effect given the other
-   * annotations.
-   */
+  /** Marks as read the annotations that, as in ingress-nginx, have no effect given the others. */
   void skip(String namePrefix) {
     unread.keySet().removeIf(key -> key.startsWith(PREFIX + namePrefix));
   }

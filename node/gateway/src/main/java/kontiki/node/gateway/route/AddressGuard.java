@@ -33,10 +33,7 @@ public record AddressGuard(
           .map(CidrBlock::parse)
           .toList();
 
-  /**
-   * Returns whether an EndpointSlice may use an address. Node addresses are allowed, for
-   * hostNetwork pods.
-   */
+  /** Checks an EndpointSlice's address. Node addresses are allowed, for hostNetwork pods. */
   public static boolean allowsEndpoint(InetAddress address) {
     return !address.isLoopbackAddress()
         && !address.isLinkLocalAddress()
@@ -52,9 +49,7 @@ public record AddressGuard(
         && !isClusterAddress.test(address);
   }
 
-  /**
-   * Like {@link #allowsExternal}, for an auth-url, whose server is often published by this gateway.
-   */
+  /** Like {@link #allowsExternal}, for an auth-url, whose server this gateway often publishes. */
   public boolean allowsAuthServer(InetSocketAddress target) {
     InetAddress address = target.getAddress();
     return allowsExternal(target)

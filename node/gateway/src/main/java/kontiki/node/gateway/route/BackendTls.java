@@ -1,18 +1,11 @@
 package kontiki.node.gateway.route;
 
-/**
- * The TLS settings for connections to the pods of a Service.
- *
- * @param host the server name for the handshake
- */
+/** The TLS settings for connections to a Service's pods, with the handshake's server name. */
 public record BackendTls(String host, Trust trust) {
 
   /** How the backend's certificate is verified. */
   public sealed interface Trust {
-    /**
-     * Accepts any certificate for any host: traffic is encrypted, but the backend is not
-     * authenticated.
-     */
+    /** Accepts any certificate for any host: it encrypts but does not authenticate the backend. */
     record SkipVerify() implements Trust {}
 
     /** Requires a certificate for the host from a CA in the system trust store. */

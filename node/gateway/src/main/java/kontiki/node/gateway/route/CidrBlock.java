@@ -12,11 +12,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
  * @param addressBits 32 or 128
  */
 public record CidrBlock(BigInteger network, int prefixBits, int addressBits) {
-  /**
-   * Parses a CIDR or a single address.
-   *
-   * @throws IllegalArgumentException if the text is neither
-   */
+  /** Parses a CIDR or a single address, or throws IllegalArgumentException if it is neither. */
   public static CidrBlock parse(String text) {
     int bits = text.indexOf(':') < 0 ? 32 : 128;
     String cidr = text.indexOf('/') < 0 ? text + "/" + bits : text;

@@ -4,11 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * The modifications that a route applies to requests and responses.
- *
- * @param host replaces the requested host
- */
+/** A route's changes to requests and responses. {@code host} replaces the requested host. */
 public record HttpModifiers(
     List<HeaderChange> request,
     List<HeaderChange> response,

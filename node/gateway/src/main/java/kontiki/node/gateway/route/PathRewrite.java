@@ -35,11 +35,7 @@ public sealed interface PathRewrite {
     }
   }
 
-  /**
-   * Replaces the matched prefix of a path.
-   *
-   * @param prefix without a trailing slash, as in {@link PathMatcher#prefix}
-   */
+  /** Replaces the matched prefix, which has no trailing slash, as in {@link PathMatcher#prefix}. */
   record Prefix(String prefix, String text) implements PathRewrite {
     @Override
     public String apply(String path) {

@@ -4,9 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.function.IntPredicate;
 
-/**
- * Percent-encoding on byte strings, which have one character for each byte, as Netty reads them.
- */
+/** Percent-encoding on byte strings, which have one character per byte, as Netty reads them. */
 public final class PercentEncoding {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 

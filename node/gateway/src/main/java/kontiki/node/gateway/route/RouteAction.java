@@ -7,11 +7,7 @@ import java.util.OptionalInt;
 /** What a route does with its requests. */
 public sealed interface RouteAction {
 
-  /**
-   * A backend and its weight.
-   *
-   * @param changes for this backend only, applied after those of the route
-   */
+  /** A backend and its weight. Its changes apply only to it, after those of the route. */
   record WeightedBackend(int weight, RouteBackend backend, HttpModifiers changes) {
     public WeightedBackend(int weight, RouteBackend backend) {
       this(weight, backend, HttpModifiers.NONE);

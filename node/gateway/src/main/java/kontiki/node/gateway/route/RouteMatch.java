@@ -35,11 +35,7 @@ public record RouteMatch(
     }
   }
 
-  /**
-   * A name and its required value.
-   *
-   * @param expression if present, the value must match it instead
-   */
+  /** A name and its required value. If an expression is present, it must match instead. */
   public record ValueMatch(String name, String value, Optional<RouteRegex> expression) {
     public ValueMatch(String name, String value) {
       this(name, value, Optional.empty());

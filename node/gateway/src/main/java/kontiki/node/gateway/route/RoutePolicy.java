@@ -2,11 +2,7 @@ package kontiki.node.gateway.route;
 
 import java.util.Optional;
 
-/**
- * The checks and limits that a route applies before its action.
- *
- * @param maxBodyBytes zero for no limit
- */
+/** The checks and limits applied before a route's action. A zero maxBodyBytes means no limit. */
 public record RoutePolicy(
     Optional<CorsPolicy> cors,
     RouteAccessRestrictions access,

@@ -16,11 +16,7 @@ public record RouteRegex(Pattern pattern) {
   /** The limit on the compiled size, in instructions. Matching runs on the event loop. */
   public static final int MAX_SIZE = 1_000;
 
-  /**
-   * Compiles an expression.
-   *
-   * @throws IllegalArgumentException if it is invalid; the message says why
-   */
+  /** Compiles an expression, or throws IllegalArgumentException saying why it is invalid. */
   public static RouteRegex compile(String text) {
     try {
       return new RouteRegex(RegularExpressions.compile(text, MAX_SIZE));

@@ -50,11 +50,7 @@ public final class RouteTable implements IngressRequestRouter {
     catchAll.sort(ORDER);
   }
 
-  /**
-   * Builds a table.
-   *
-   * @param routes in tie-breaking order
-   */
+  /** Builds a table from routes in tie-breaking order. */
   public static RouteTable of(Collection<RouteEntry> routes) {
     return of(routes, HostnameNamespaceOwners.NONE);
   }

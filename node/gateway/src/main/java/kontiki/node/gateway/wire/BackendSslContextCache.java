@@ -17,9 +17,7 @@ import kontiki.node.gateway.route.BackendTls.Trust;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 
-/**
- * Caches the TLS contexts for backend connections, one per trust setting and protocol. Thread-safe.
- */
+/** A thread-safe cache of backend TLS contexts, one per trust setting and protocol. */
 final class BackendSslContextCache {
   /** The cache is cleared when it reaches this size. */
   private static final int MAX_CACHED = 1_000;
@@ -28,11 +26,7 @@ final class BackendSslContextCache {
 
   private final Map<Key, SslContext> contexts = new ConcurrentHashMap<>();
 
-  /**
-   * Returns the context for these settings.
-   *
-   * @throws PkiException if the CA certificates cannot be parsed
-   */
+  /** Returns the context, or throws PkiException if the CA certificates cannot be parsed. */
   SslContext get(BackendTls tls, boolean http2) {
     if (contexts.size() >= MAX_CACHED) {
       contexts.clear();

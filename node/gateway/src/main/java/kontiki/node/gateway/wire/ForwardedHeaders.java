@@ -12,9 +12,7 @@ import kontiki.node.gateway.route.HttpSyntax;
 import kontiki.node.gateway.route.OriginalClient;
 import kontiki.orchestrator.api.value.IpAddresses;
 
-/**
- * Handles the headers that describe the client to a backend. Only a trusted proxy may send its own.
- */
+/** Handles headers that describe the client to a backend. Only trusted proxies may send them. */
 final class ForwardedHeaders {
 
   private static final int MAX_HOPS = 5;
@@ -49,9 +47,7 @@ final class ForwardedHeaders {
 
   private ForwardedHeaders() {}
 
-  /**
-   * Returns the original client: the last address in X-Forwarded-For that is not a trusted proxy.
-   */
+  /** Returns the original client: the last X-Forwarded-For address that is not a trusted proxy. */
   static OriginalClient peer(HttpHeaders headers, ClientConnectionInfo client, int localPort) {
     if (!client.isTrustedProxy()) {
       return new OriginalClient(client.address(), client.secure(), localPort);

@@ -82,11 +82,7 @@ public final class GatewayServer implements AutoCloseable {
     return server;
   }
 
-  /**
-   * Binds one more address; port 0 picks a free port.
-   *
-   * @return the address with its actual port
-   */
+  /** Binds one more address and returns it with its actual port; port 0 picks a free one. */
   public InetSocketAddress listen(
       InetSocketAddress address, boolean isSecure, DynamicConfig sources) throws IOException {
     ListenerInitializer initializer =

@@ -25,10 +25,7 @@ final class LocalResponses {
 
   private LocalResponses() {}
 
-  /**
-   * Returns the rejection for an invalid request, which must not be routed. Its connection is then
-   * closed.
-   */
+  /** Returns the rejection for an invalid request. It is not routed, and its connection closes. */
   static Optional<RoutingDecision.Reject> ofInvalid(
       HttpRequest request, ClientConnectionInfo client) {
     if (request.decoderResult().isFailure()) {

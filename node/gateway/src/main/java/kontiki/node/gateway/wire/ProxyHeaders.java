@@ -28,9 +28,7 @@ import kontiki.node.gateway.route.RoutingRequestAttributes;
 final class ProxyHeaders {
   private ProxyHeaders() {}
 
-  /**
-   * Returns the protocol to which an HTTP/1.1 client wants to upgrade. Upgrades to h2c are ignored.
-   */
+  /** Returns the protocol to which an HTTP/1.1 client wants to upgrade, ignoring h2c. */
   static Optional<String> upgrade(HttpRequest request) {
     HttpHeaders headers = request.headers();
     return headers.containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE, true)
@@ -177,9 +175,7 @@ final class ProxyHeaders {
     return headers;
   }
 
-  /**
-   * Removing these headers would make two hops disagree on where a message ends, or on its host.
-   */
+  /** Removing these would make two hops disagree on where a message ends, or on its host. */
   private static boolean isProtectedHeader(String name) {
     return HttpSyntax.isFramingHeader(name) || HttpHeaderNames.HOST.contentEqualsIgnoreCase(name);
   }

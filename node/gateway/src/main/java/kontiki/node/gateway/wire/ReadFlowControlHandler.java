@@ -29,10 +29,7 @@ final class ReadFlowControlHandler extends ChannelDuplexHandler {
     deliver(ctx);
   }
 
-  /**
-   * Uses a loop to avoid recursion: a handler that receives a message immediately requests the
-   * next.
-   */
+  /** Loops to avoid recursion: a handler that receives a message immediately requests the next. */
   private void deliver(ChannelHandlerContext ctx) {
     if (isDelivering) {
       return;

@@ -247,9 +247,7 @@ public final class BackupCommand extends GroupCommand {
       }
     }
 
-    /**
-     * Returns the spec for the restored cluster on this host, which bootstraps a new etcd cluster.
-     */
+    /** Returns the restored cluster's spec for this host, which bootstraps a new etcd cluster. */
     private ClusterSpec relocate(ClusterSpec original, Path directory) throws IOException {
       NetworkSpec network = original.network();
       if (network.isHostNode()) {

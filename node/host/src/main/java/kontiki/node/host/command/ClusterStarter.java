@@ -62,10 +62,7 @@ public final class ClusterStarter {
     return new ClusterStarter(command, printer, yes, runsPreflight, wanted);
   }
 
-  /**
-   * Starts the cluster. On a host set up by {@code init} or {@code join}, it runs under the systemd
-   * unit.
-   */
+  /** Starts the cluster, under the systemd unit if {@code init} or {@code join} set it up. */
   public void run(ClusterSpec cluster) throws IOException, InterruptedException {
     if (enablesService && cluster.network().isHostNode()) {
       enableService(cluster);

@@ -139,10 +139,7 @@ public final class DownCommand implements Callable<Integer> {
     return isContextRemoved ? 0 : Main.FAILED;
   }
 
-  /**
-   * Removes the kubeconfig context. A corrupt kubeconfig is reported but does not stop the
-   * teardown.
-   */
+  /** Removes the context. A corrupt kubeconfig is reported but does not stop the teardown. */
   private boolean removeContext(Path kubeconfig) {
     try {
       new UserKubeconfig(kubeconfig).remove(KubeconfigGenerator.CONTEXT);

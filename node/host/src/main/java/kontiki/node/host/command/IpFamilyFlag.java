@@ -24,11 +24,7 @@ final class IpFamilyFlag {
               + " or ipv6,ipv4 (IPv6 first) (default: ipv4).")
   private @Nullable String value;
 
-  /**
-   * Returns the network spec for a new cluster.
-   *
-   * @throws ParameterException if the value is invalid
-   */
+  /** Returns the spec for a new cluster, or throws ParameterException if the value is invalid. */
   NetworkSpec networkSpec() {
     try {
       return IpFamilyMode.of(value == null ? "" : value).network();

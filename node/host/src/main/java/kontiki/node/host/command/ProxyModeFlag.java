@@ -11,10 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * A picocli mixin for {@code --proxy-mode}, which selects how this host's nodes route Service
- * traffic.
- */
+/** The {@code --proxy-mode} mixin, which selects how this host's nodes route Service traffic. */
 public final class ProxyModeFlag {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();

@@ -277,10 +277,7 @@ public final class UpCommand implements Callable<Integer> {
     return cluster.withOutbound(!isolated);
   }
 
-  /**
-   * Applies {@code --processes} and {@code --gateway}, which can change only while the cluster is
-   * stopped.
-   */
+  /** Applies {@code --processes} and {@code --gateway}. Only a stopped cluster can change them. */
   private ClusterSpec withStartOptions(ClusterSpec existing) {
     if (ClusterStarter.isRunning(existing)) {
       return existing;

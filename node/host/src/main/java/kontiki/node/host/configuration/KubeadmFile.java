@@ -30,10 +30,7 @@ public record KubeadmFile(
     Map<KubeadmKind, JsonObject> documents,
     List<String> otherKinds,
     JsonObject kubelet) {
-  /**
-   * The hidden flag that passes the text of a KubeletConfiguration to {@code init} and {@code
-   * join}.
-   */
+  /** The hidden {@code init} and {@code join} flag that holds a KubeletConfiguration's text. */
   public static final String KUBELET_FLAG = "--kubelet-configuration";
 
   private static final String GROUP = "kubeadm.k8s.io/";
@@ -51,11 +48,7 @@ public record KubeadmFile(
     this(file, documents, otherKinds, new JsonObject());
   }
 
-  /**
-   * Reads a file.
-   *
-   * @throws IOException if it is unreadable or invalid; the message says what to fix
-   */
+  /** Reads a file, or throws an IOException saying what to fix if it is unreadable or invalid. */
   public static KubeadmFile read(Path file) throws IOException {
     try {
       return of(file, Files.readAllBytes(file));
@@ -126,11 +119,7 @@ public record KubeadmFile(
     }
   }
 
-  /**
-   * Translates the documents of the given kinds into flags.
-   *
-   * @throws IOException if the file has none of these kinds
-   */
+  /** Translates documents of these kinds into flags, or throws IOException if there are none. */
   public FlagsFromKubeadmConfig translate(Set<KubeadmKind> kinds) throws IOException {
     FlagsFromKubeadmConfig translation = new FlagsFromKubeadmConfig();
     for (Map.Entry<KubeadmKind, JsonObject> document : documents.entrySet()) {

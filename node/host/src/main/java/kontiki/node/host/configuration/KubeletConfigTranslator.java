@@ -16,10 +16,7 @@ final class KubeletConfigTranslator {
 
   private KubeletConfigTranslator() {}
 
-  /**
-   * Adds the settings to the translation. A document that the kubelet would reject is ignored
-   * entirely.
-   */
+  /** Adds the settings to the translation, or none if the kubelet would reject the document. */
   static void translate(JsonObject document, FlagsFromKubeadmConfig translation) {
     JsonObject settings = new JsonObject();
     document.forEach((name, value) -> {

@@ -185,10 +185,7 @@ final class ControlPlaneJoin {
     }
   }
 
-  /**
-   * Rejects a node name that is in use, because two hosts with one name would run each other's
-   * pods.
-   */
+  /** Rejects a name in use, because two hosts with one name would run each other's pods. */
   private static void checkNodeName(ApiClient api, NetworkSpec network) throws IOException {
     String name = network.node();
     Optional<Node> other = api.resource(Node.class).find(name);

@@ -45,9 +45,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code kontiki init}: sets up this host as the control plane of a cluster that others can join.
- */
+/** {@code kontiki init}: makes this host the control plane of a cluster that others can join. */
 @Command(
     name = "init",
     mixinStandardHelpOptions = true,
@@ -319,10 +317,7 @@ public final class InitCommand implements Callable<Integer> {
     return 0;
   }
 
-  /**
-   * Returns the network spec from the flags. For an existing cluster, the flags must match its
-   * spec.
-   */
+  /** Returns the spec from the flags, which must match that of an existing cluster. */
   private NetworkSpec networkSpec(Optional<ClusterSpec> existing) throws IOException {
     NetworkSpec previous = existing.map(ClusterSpec::network).orElse(null);
     if (existing.isPresent()

@@ -28,9 +28,7 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs the last phases of {@code init}, which prepare a running cluster for other nodes to join.
- */
+/** Runs the last phases of {@code init}, which prepare a running cluster for nodes to join. */
 final class InitFinalizer {
   /**
    * The user's options for these phases.

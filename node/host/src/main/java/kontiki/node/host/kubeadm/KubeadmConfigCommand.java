@@ -26,10 +26,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code kontiki config}: prints and validates kubeadm configuration files for {@code init} and
- * {@code join}.
- */
+/** {@code kontiki config}: prints and validates kubeadm configuration files for init and join. */
 @Command(
     name = "config",
     mixinStandardHelpOptions = true,
@@ -180,9 +177,7 @@ public final class KubeadmConfigCommand extends GroupCommand {
       return true;
     }
 
-    /**
-     * Returns the required arguments that the file lacks, which must be given on the command line.
-     */
+    /** Returns the required arguments that the file lacks and the command line must supply. */
     private static List<String> missingArguments(
         String command, FlagsFromKubeadmConfig translation) {
       List<String> missing =

@@ -28,9 +28,7 @@ final class NodeIpFlag {
     return Stream.concat(Stream.ofNullable(advertised), nodeIps.stream()).toList();
   }
 
-  /**
-   * Returns, for each IP family of an existing node, the specified address or else the current one.
-   */
+  /** Returns an existing node's address in each IP family: the specified or the current one. */
   List<String> addresses(@Nullable String advertised, List<String> current) {
     List<String> specified = addresses(advertised);
     return current.stream()

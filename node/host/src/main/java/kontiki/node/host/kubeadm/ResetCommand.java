@@ -37,9 +37,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code kontiki reset}: reverts the changes that {@code init} or {@code join} made to this host.
- */
+/** {@code kontiki reset}: reverts what {@code init} or {@code join} changed on this host. */
 @Command(
     name = "reset",
     subcommands = PhaseSubcommand.class,

@@ -44,10 +44,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code kontiki token}: manages bootstrap tokens, with the same interface as {@code kubeadm
- * token}.
- */
+/** {@code kontiki token}: manages bootstrap tokens with the interface of {@code kubeadm token}. */
 @Command(
     name = "token",
     mixinStandardHelpOptions = true,
@@ -95,9 +92,7 @@ public final class TokenCommand extends GroupCommand {
     return text.toString();
   }
 
-  /**
-   * Returns the kubeconfig that the user specified, or else this control plane's admin kubeconfig.
-   */
+  /** Returns the user-specified kubeconfig, or else this control plane's admin kubeconfig. */
   private static KubeConfig config(CommandSpec command, KubeconfigOptions options)
       throws IOException {
     String named = System.getenv("KUBECONFIG");

@@ -9,9 +9,7 @@ import java.util.stream.Collectors;
 /** The phases of {@code init} in execution order, named as in kubeadm. */
 public enum InitPhase {
   PREFLIGHT(true),
-  /**
-   * Keeps existing files, so there is no need to skip it. The same holds for the next two phases.
-   */
+  /** This phase and the next two keep existing files, so there is no need to skip them. */
   CERTS(false),
   KUBECONFIG(false),
   CONTROL_PLANE(false),

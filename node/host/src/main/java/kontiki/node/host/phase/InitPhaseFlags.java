@@ -33,11 +33,7 @@ public final class InitPhaseFlags {
     return Optional.ofNullable(only).flatMap(InitPhase::find);
   }
 
-  /**
-   * Returns the phases to run.
-   *
-   * @throws ParameterException if a skipped phase is unknown or required
-   */
+  /** Returns the phases to run. Skipping an unknown or required one throws ParameterException. */
   public Set<InitPhase> selected() {
     if (single().isPresent()) {
       return EnumSet.of(single().get());

@@ -11,10 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
-/**
- * The {@code phase} subcommand: lists the {@link CommandPhase}s of its parent command, or runs one
- * of them.
- */
+/** The {@code phase} subcommand: lists its parent's {@link CommandPhase}s, or runs one. */
 @Command(name = "phase", description = "List the phases, or run a single one with the same flags.")
 public final class PhaseSubcommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();

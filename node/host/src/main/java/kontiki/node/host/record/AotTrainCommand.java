@@ -57,10 +57,7 @@ import picocli.CommandLine.Option;
 public final class AotTrainCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(240);
 
-  /**
-   * Extra time for node components. A first {@code up} may still be installing the packages they
-   * need.
-   */
+  /** Extra time for node components, whose packages a first {@code up} may still be installing. */
   private static final Duration NODE_TIMEOUT = Duration.ofSeconds(60);
 
   /** The header lines of /proc/net/dev. If only one interface follows, it is lo. */

@@ -136,10 +136,7 @@ final class EtcdAotTraining {
     runKv("get", "--prefix", "train", "--endpoints=" + plaintextUrl(1));
   }
 
-  /**
-   * Runs a benchmark over TLS against the recorded member. Errors are printed but do not stop the
-   * training.
-   */
+  /** Benchmarks the recorded member over TLS. Errors are printed but do not stop the training. */
   private void runBenchmark(String kind, int clients, String time) {
     Main.run(
         new PrintWriter(Writer.nullWriter()),

@@ -46,11 +46,7 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
   private final Path directory;
   private final InstantSource clock;
 
-  /**
-   * The locations of the plugin configuration and the plugin binaries.
-   *
-   * @param file a CredentialProviderConfig
-   */
+  /** The locations of the CredentialProviderConfig file and the plugin binaries. */
   public record PluginPaths(Path file, Path directory) {}
 
   private record Entry(RegistryPattern registry, AuthConfig auth) {}
@@ -67,11 +63,7 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
     this.clock = clock;
   }
 
-  /**
-   * Loads the plugin configuration.
-   *
-   * @throws IOException if the configuration is invalid or a plugin binary is missing
-   */
+  /** Loads the configuration, or throws IOException if it is invalid or a binary is missing. */
   public static CredentialProviderPlugins open(PluginPaths paths, InstantSource clock)
       throws IOException {
     List<CredentialProviderSpec> providers;

@@ -37,11 +37,7 @@ record CredentialProviderSpec(
     env = Map.copyOf(env);
   }
 
-  /**
-   * Parses a CredentialProviderConfig.
-   *
-   * @throws IllegalArgumentException if a field is invalid; the message names it
-   */
+  /** Parses a CredentialProviderConfig. An IllegalArgumentException names any invalid field. */
   static List<CredentialProviderSpec> parseAll(JsonObject file) {
     if (!file.string("apiVersion", "").startsWith(FILE_GROUP)
         || !file.string("kind", "").equals(FILE_KIND)) {

@@ -90,10 +90,7 @@ public final class CsiManager implements AutoCloseable {
     this.stats = new CsiVolumeStatsProvider(layout, drivers, deps.clock());
   }
 
-  /**
-   * Makes the kubelet directory a shared mount, because drivers mount into it from their
-   * containers.
-   */
+  /** Makes the kubelet directory a shared mount, because driver containers mount into it. */
   private static void makeShared(Mounter mounts, Path directory) {
     try {
       mounts.makeShared(directory);

@@ -5,11 +5,7 @@ import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 import kontiki.node.csi.CsiNodeService;
 
-/**
- * A CSI driver that is available on this node.
- *
- * @param pathMapper maps a kubelet path to the path that the driver sees
- */
+/** A CSI driver on this node. The mapper maps a kubelet path to the one that the driver sees. */
 record CsiPlugin(
     String name, CsiNodeService service, UnaryOperator<Path> pathMapper, PolicySource rules) {
   /** Supplies the driver's current policy, which may change. */

@@ -77,10 +77,7 @@ final class CsiPluginWatcher implements AutoCloseable {
     }
   }
 
-  /**
-   * Logs failures, so that an unresponsive or killed driver does not block others and is retried
-   * later.
-   */
+  /** Logs failures, so that an unresponsive or killed driver blocks no others and is retried. */
   private void tryRegister(Node self, Path socket, String fileId) {
     try {
       known.put(socket, new KnownSocket(fileId, register(self, socket)));
@@ -93,10 +90,7 @@ final class CsiPluginWatcher implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns an ID that changes when the socket is recreated, or an empty string if the path is not
-   * a socket.
-   */
+  /** Returns an ID that changes when the socket is recreated; empty if it is not a socket. */
   private static String fileId(Path path) throws IOException {
     try {
       return ((int) Files.getAttribute(path, "unix:mode") & 0170000) == 0140000

@@ -24,11 +24,7 @@ final class CsiRequestFields {
 
   private CsiRequestFields() {}
 
-  /**
-   * Returns the volume capability.
-   *
-   * @param group the pod's fsGroup if the driver applies it, otherwise null
-   */
+  /** Returns the capability. The group is the pod's fsGroup if the driver applies it, or null. */
   static VolumeCapability capability(
       CsiVolumeSpec volume, Set<Type> capabilities, @Nullable Long group) {
     VolumeCapability.Builder capability =

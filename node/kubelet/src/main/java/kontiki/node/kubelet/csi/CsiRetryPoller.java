@@ -7,10 +7,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/**
- * Polls briefly for a condition that is expected soon, before the pod worker fails the sync and
- * backs off.
- */
+/** Polls briefly for an imminent condition before the pod worker fails the sync and backs off. */
 record CsiRetryPoller(InstantSource clock, Duration timeout) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 

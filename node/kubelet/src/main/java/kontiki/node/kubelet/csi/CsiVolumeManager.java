@@ -221,10 +221,7 @@ public final class CsiVolumeManager {
                 .build());
   }
 
-  /**
-   * Returns whether the volume has a staging mount shared by the node's pods. Ephemeral volumes
-   * have none.
-   */
+  /** Returns whether the node's pods share a staging mount. Ephemeral volumes have none. */
   private static boolean isStaged(CsiVolumeSpec volume, Set<Type> capabilities) {
     return !volume.isEphemeral() && capabilities.contains(Type.STAGE_UNSTAGE_VOLUME);
   }
@@ -304,9 +301,7 @@ public final class CsiVolumeManager {
     return !deps.layout.podVolumes(uid).isEmpty();
   }
 
-  /**
-   * Unmounts all CSI volumes of a pod whose containers have stopped, including partly mounted ones.
-   */
+  /** Unmounts all CSI volumes, even partly mounted ones, after a pod's containers have stopped. */
   public void release(String uid) throws IOException {
     for (CsiDirectoryLayout.PodVolume podVolume : deps.layout.podVolumes(uid)) {
       CsiVolumePaths paths = deps.layout.of(podVolume);

@@ -16,9 +16,7 @@ public record KubeletRootDir(Path directory) {
     return path.startsWith(DEFAULT_ROOT) ? directory.resolve(DEFAULT_ROOT.relativize(path)) : path;
   }
 
-  /**
-   * Returns the mapping from kubelet paths to the driver's paths, inferred from its socket path.
-   */
+  /** Returns the mapping from kubelet paths to driver paths, inferred from the socket path. */
   UnaryOperator<Path> pathMapperFor(Path endpoint) {
     return endpoint.startsWith(DEFAULT_ROOT)
         ? path -> DEFAULT_ROOT.resolve(directory.relativize(path))

@@ -71,11 +71,7 @@ final class VolumesInUseTracker {
     return list == null ? List.of() : list;
   }
 
-  /**
-   * Waits until a volume is attached to this node.
-   *
-   * @return the publish context to pass to the driver
-   */
+  /** Waits until a volume is attached to this node, and returns the driver's publish context. */
   Map<String, String> await(CsiVolumeSpec volume, String name) throws IOException {
     markChanged();
     reportVolumesInUse();

@@ -111,10 +111,7 @@ public final class ConfinedPath {
     }
   }
 
-  /**
-   * Resolves again from the root, because the kernel's {@code ..} is wrong after a directory is
-   * moved.
-   */
+  /** Resolves again from the root, since the kernel's {@code ..} is wrong for moved directories. */
   private void restartAt(List<RawFileNameBytes> path) throws IOException {
     moveTo(root.duplicate());
     resolved.clear();

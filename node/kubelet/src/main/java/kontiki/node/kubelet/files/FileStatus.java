@@ -21,10 +21,7 @@ public record FileStatus(
   private static final int STRUCT_BYTES = 256;
   private static final int BLOCK_BYTES = 512;
 
-  /**
-   * Calls statx(2). The offsets are those of {@code struct statx}, which is the same on all
-   * architectures.
-   */
+  /** Calls statx(2). The offsets in {@code struct statx} are the same on all architectures. */
   static FileStatus of(int descriptor) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment struct = arena.allocate(STRUCT_BYTES, Long.BYTES);

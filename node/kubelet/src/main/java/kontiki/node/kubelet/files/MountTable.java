@@ -33,9 +33,7 @@ public final class MountTable {
   public record Entry(
       RawFileNameBytes point, boolean readOnly, boolean shared, boolean seLinuxLabels) {}
 
-  /**
-   * Returns the mounts in kernel order. Of two on the same mount point, the later one is visible.
-   */
+  /** Returns the mounts in kernel order. On the same mount point, the later one is visible. */
   public static List<Entry> read(Path table) throws IOException {
     List<Entry> entries = new ArrayList<>();
     List<String> fields = new ArrayList<>();

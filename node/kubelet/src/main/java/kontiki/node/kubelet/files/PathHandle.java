@@ -70,10 +70,7 @@ public final class PathHandle implements AutoCloseable {
     }
   }
 
-  /**
-   * Opens an entry of this directory, which may itself be a link. Returns null if it does not
-   * exist.
-   */
+  /** Opens an entry of this directory, which may be a link. Returns null if it does not exist. */
   public @Nullable PathHandle child(RawFileNameBytes name) throws IOException {
     try {
       return open(descriptor, requireEntry(name), O_PATH | O_NOFOLLOW);
@@ -151,10 +148,7 @@ public final class PathHandle implements AutoCloseable {
     Files.setAttribute(path(), "unix:uid", uid);
   }
 
-  /**
-   * Sets the group. Call this before {@link #setPermissions}, because it can clear the setuid and
-   * setgid bits.
-   */
+  /** Call this before {@link #setPermissions}, because it can clear the setuid and setgid bits. */
   public void setGroup(int gid) throws IOException {
     Files.setAttribute(path(), "unix:gid", gid);
   }
@@ -193,10 +187,7 @@ public final class PathHandle implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns whether this is a regular file with exactly this content. Reads at most that many
-   * bytes.
-   */
+  /** Returns whether this is a regular file with exactly these bytes. Reads at most that many. */
   public boolean hasContent(byte[] content) throws IOException {
     return status.isRegularFile()
         && status.size() == content.length

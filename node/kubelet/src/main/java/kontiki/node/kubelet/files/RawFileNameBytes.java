@@ -8,11 +8,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
-/**
- * A file name or path as the kernel stores it: bytes that need not be valid in any encoding.
- *
- * @param bytes one character for each byte
- */
+/** A file name or path as the kernel's bytes, one per character, possibly in no valid encoding. */
 public record RawFileNameBytes(String bytes) {
   public static final RawFileNameBytes PARENT = new RawFileNameBytes("..");
 

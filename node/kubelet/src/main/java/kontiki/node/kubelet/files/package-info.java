@@ -1,7 +1,4 @@
-/**
- * Safe access to files that containers can change, through handles that never follow symbolic
- * links.
- */
+/** Safe access to files that containers can change, through handles that never follow symlinks. */
 @NullMarked
 package kontiki.node.kubelet.files;
 

@@ -1,8 +1,6 @@
 package kontiki.node.kubelet.image;
 
-/**
- * A CPU architecture that images can be built for. {@link #oci()} is its name in image manifests.
- */
+/** A CPU architecture to build images for. {@link #oci()} is its name in image manifests. */
 public enum Architecture {
   AMD64("amd64"),
   ARM64("arm64");

@@ -25,10 +25,7 @@ public record ImageArchive(String name, byte[] tar) {
   public static final String PAUSE = "docker.io/kontiki/pause:1";
   public static final String KUBIA = "docker.io/kontiki/kubia:latest";
 
-  /**
-   * The name of the pause image for sandboxes. The .invalid domain ensures that no registry can
-   * serve it.
-   */
+  /** The pause image for sandboxes. The .invalid domain ensures that no registry can serve it. */
   public static final String SANDBOX = "kontiki.invalid/pause:1";
 
   /** The busybox applets linked in the sample image. The binary may support more. */
@@ -123,10 +120,7 @@ public record ImageArchive(String name, byte[] tar) {
     return Stream.of(PAUSE, SANDBOX, KUBIA).anyMatch(name -> name.startsWith(repository + ":"));
   }
 
-  /**
-   * Builds the pause image, which holds a pod's namespaces, tagged {@link #PAUSE} and {@link
-   * #SANDBOX}.
-   */
+  /** Builds the image that holds a pod's namespaces, tagged {@link #PAUSE} and {@link #SANDBOX}. */
   public static ImageArchive pause(Architecture architecture) {
     TarBuilder layer = new TarBuilder().file("pause", 0755, PauseBinary.elf(architecture));
     return archive(

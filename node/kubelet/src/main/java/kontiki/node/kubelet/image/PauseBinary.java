@@ -32,9 +32,7 @@ final class PauseBinary {
   private static final int SIGCHLD = 17;
   private static final long SIG_IGN = 1;
 
-  /**
-   * The x86-64 kernel requires this flag, although the handler never returns through the restorer.
-   */
+  /** The x86-64 kernel requires this, although the handler never returns through the restorer. */
   private static final long SA_RESTORER = 0x04000000;
 
   private PauseBinary() {}

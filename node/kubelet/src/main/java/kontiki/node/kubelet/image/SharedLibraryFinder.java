@@ -12,10 +12,7 @@ final class SharedLibraryFinder {
 
   private SharedLibraryFinder() {}
 
-  /**
-   * Returns the program's loader and libraries, sorted, or an empty list if it is statically
-   * linked.
-   */
+  /** Returns the program's loader and libraries, sorted; empty if it is statically linked. */
   static List<Path> of(Path program) throws IOException {
     ProcessBuilder builder = new ProcessBuilder("ldd", program.toString());
     builder.environment().keySet().removeIf(name -> name.startsWith("LD_"));

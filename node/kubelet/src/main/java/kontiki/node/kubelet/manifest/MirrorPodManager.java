@@ -110,9 +110,7 @@ public final class MirrorPodManager implements PodStatusSink, AutoCloseable {
     statuses.finished(pod);
   }
 
-  /**
-   * A static pod never waits for its status to be stored, because it may be the API server itself.
-   */
+  /** A static pod never waits for its status to be stored, since it may be the API server. */
   @Override
   public synchronized boolean settled(String uid) {
     return latestStatuses.containsKey(uid) || statuses.settled(uid);

@@ -29,19 +29,13 @@ public final class StaticPodSource implements AutoCloseable {
    */
   record Changes(List<Pod> starts, List<String> stops) {}
 
-  /**
-   * Creates the source.
-   *
-   * @param path a manifest file or a directory of manifests
-   */
+  /** Creates the source for a manifest file or a directory of manifests. */
   public StaticPodSource(Path path, String node, PodWorkers workers) {
     this.manifests = new StaticPodManifestReader(path, node);
     this.workers = workers;
   }
 
-  /**
-   * Starts polling. The current manifests have been passed to the pod workers when this returns.
-   */
+  /** Starts polling. Passes the current manifests to the pod workers before it returns. */
   public void start() {
     sync();
     loop.start();
@@ -66,8 +60,6 @@ public final class StaticPodSource implements AutoCloseable {
   /**
    * Computes the changes. A changed pod stops before its replacement starts. If several manifests
    * have the same name, the first wins.
-   *
-   * @param activePods the node's active pods
    */
   static Changes decide(List<Pod> desired, List<Pod> activePods) {
     Map<String, Pod> byName = new LinkedHashMap<>();

@@ -34,9 +34,7 @@ public record KubeletResolvConfReader(Path file)
         : new KubeletResolvConfReader(Path.of(resolvConf.get()));
   }
 
-  /**
-   * Uses the host's file, or systemd-resolved's upstream servers if that file lists only the stub.
-   */
+  /** Uses the host's file, or systemd-resolved's upstream servers if it lists only the stub. */
   static SandboxConfigBuilder.NodeDnsConfigSource ofHost(Path host, Path upstream) {
     return () -> {
       DNSConfig config = new KubeletResolvConfReader(host).read();

@@ -34,11 +34,7 @@ public final class NodePredicateAdmitHandler implements PodAdmitHandler, AutoClo
   private final Informer<Node> informer;
   private final PodAdmitHandler delegate;
 
-  /**
-   * Creates the handler.
-   *
-   * @param delegate a handler that is checked before this one
-   */
+  /** Creates a handler that checks the delegate first. */
   public NodePredicateAdmitHandler(String name, ApiClient client, PodAdmitHandler delegate) {
     this.name = name;
     this.nodes = client.resource(Node.class);
@@ -94,9 +90,7 @@ public final class NodePredicateAdmitHandler implements PodAdmitHandler, AutoClo
         .findFirst();
   }
 
-  /**
-   * Returns the latest Node. Static pods use the cache, because one of them may be the API server.
-   */
+  /** Returns the latest Node. Static pods use the cache, because one may be the API server. */
   private Optional<Node> latestNode(Pod pod) {
     try {
       return StaticMirrorCriticalPods.isStatic(pod) ? informer.store().get(name) : nodes.find(name);

@@ -106,11 +106,7 @@ public final class NodeStatusGenerator {
     return new NodeAddressBuilder().withType(type).withAddress(address).build();
   }
 
-  /**
-   * Returns the current status.
-   *
-   * @param previous the last reported conditions, used for transition times
-   */
+  /** Returns the current status. Transition times come from the last reported conditions. */
   static NodeStatus status(
       KubeletConfig config,
       MachineInfo machineInfo,

@@ -64,11 +64,7 @@ public final class NodeStatusReporter implements AutoCloseable {
   /** The conditions that replaced the reported ones when the node was marked unreachable. */
   private final AtomicReference<List<NodeCondition>> overwritten = new AtomicReference<>(List.of());
 
-  /**
-   * Creates the reporter.
-   *
-   * @param pressureState supplies the pressure and shutdown state; called on each sync
-   */
+  /** Creates a reporter that gets the pressure and shutdown state on each sync. */
   public NodeStatusReporter(
       KubeletConfig config,
       MachineInfo machineInfo,
@@ -90,10 +86,7 @@ public final class NodeStatusReporter implements AutoCloseable {
     loop.start();
   }
 
-  /**
-   * Handles a Node update from the API server. If Ready is Unknown, the next sync reports the
-   * status again.
-   */
+  /** Handles an update from the API server. If Ready is Unknown, the next sync reports again. */
   public void nodeUpdated(Node observed) {
     observedStatus = Objects.requireNonNullElseGet(observed.getStatus(), NodeStatus::new);
     List<NodeCondition> observedConditions = observedStatus.getConditions();

@@ -26,10 +26,7 @@ final class ContainerStatusGenerator {
     this.runtime = runtime;
   }
 
-  /**
-   * Returns the status of a regular container. {@code initialized} is true once the init containers
-   * are done.
-   */
+  /** Returns a regular container's status; {@code initialized} means init containers are done. */
   ContainerStatus ofMain(Container container, boolean initialized) {
     ContainerInstance run = inputs.runs().newest(container.getName());
     boolean started = run != null && run.running() && inputs.probeResults().started(run.id());

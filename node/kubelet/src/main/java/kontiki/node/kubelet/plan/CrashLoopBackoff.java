@@ -21,10 +21,7 @@ public record CrashLoopBackoff(Duration delay, Instant restartedAt) {
     return backoff == null || backoff.isExpired(endedAt) ? endedAt : endedAt.plus(backoff.delay);
   }
 
-  /**
-   * Returns the backoff after a restart at {@code now} of a container that exited at {@code
-   * endedAt}.
-   */
+  /** Returns the backoff after restarting a container that exited at {@code endedAt}. */
   static CrashLoopBackoff next(@Nullable CrashLoopBackoff backoff, Instant endedAt, Instant now) {
     if (backoff == null || backoff.isExpired(endedAt)) {
       return new CrashLoopBackoff(INITIAL_DELAY, now);

@@ -43,11 +43,7 @@ public record PodActions(
   public record Kill(
       String containerId, String name, String message, @Nullable Long graceSeconds) {}
 
-  /**
-   * A container to create and start.
-   *
-   * @param target the ID of the container whose PID namespace it joins, or null
-   */
+  /** A container to create and start, in the PID namespace of the target ID unless it is null. */
   public record Start(String name, int attempt, @Nullable String target) {
     public Start(String name, int attempt) {
       this(name, attempt, null);

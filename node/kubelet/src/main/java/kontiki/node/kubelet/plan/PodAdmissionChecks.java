@@ -30,9 +30,7 @@ import org.jspecify.annotations.Nullable;
  * the node cannot provide is rejected, with the same reasons as in the upstream kubelet.
  */
 public final class PodAdmissionChecks {
-  /**
-   * Sysctls that have no effect outside the pod (docs: "Using sysctls in a Kubernetes Cluster").
-   */
+  /** Sysctls with no effect outside the pod (docs: "Using sysctls in a Kubernetes Cluster"). */
   private static final Set<String> SAFE_SYSCTLS =
       Set.of(
           "kernel.shm_rmid_forced",

@@ -27,11 +27,7 @@ public final class PodPhase {
         && isTerminal(pod.getStatus().getPhase());
   }
 
-  /**
-   * Computes the phase.
-   *
-   * @param stopping whether the pod is terminating, so that exited containers will not restart
-   */
+  /** Computes the phase. If the pod is stopping, exited containers will not restart. */
   static String of(
       PodSpec spec, List<ContainerStatus> inits, List<ContainerStatus> mains, boolean stopping) {
     boolean neverRestarts = PodSpecContainers.restartPolicy(spec) == RestartPolicy.NEVER;

@@ -65,10 +65,7 @@ public final class PodResizePlanner {
         .toList();
   }
 
-  /**
-   * Returns how to move a running container to the desired resources, according to its resize
-   * policy.
-   */
+  /** Returns how a running container gets the desired resources under its resize policy. */
   public static ResizeAction actionFor(
       Container container, ResourceRequirements current, ResourceRequirements desired) {
     ResizeAction action = ResizeAction.NONE;

@@ -17,9 +17,7 @@ public final class PodSpecContainers {
     return spec.getInitContainers() == null ? List.of() : spec.getInitContainers();
   }
 
-  /**
-   * Returns the init containers followed by the regular containers, without ephemeral containers.
-   */
+  /** Returns the init containers and then the regular ones, without ephemeral containers. */
   public static List<Container> all(PodSpec spec) {
     return Stream.concat(initContainers(spec).stream(), spec.getContainers().stream()).toList();
   }
@@ -37,10 +35,7 @@ public final class PodSpecContainers {
             .toList();
   }
 
-  /**
-   * Returns the name of an ephemeral container's target, or null if it has none or is not
-   * ephemeral.
-   */
+  /** Returns the name of a container's target, or null if it has none or is not ephemeral. */
   public static @Nullable String target(PodSpec spec, String name) {
     if (spec.getEphemeralContainers() == null) {
       return null;

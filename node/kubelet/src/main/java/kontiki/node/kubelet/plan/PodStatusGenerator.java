@@ -27,9 +27,7 @@ public final class PodStatusGenerator {
           "PodResizePending",
           "PodResizeInProgress");
 
-  /**
-   * The condition that marks a termination as a disruption rather than a pod failure (KEP-3329).
-   */
+  /** The condition that marks a termination as a disruption, not a pod failure (KEP-3329). */
   private static final String DISRUPTION_TARGET = "DisruptionTarget";
 
   /** The reasons for which the kubelet disrupts running pods. */
@@ -56,9 +54,7 @@ public final class PodStatusGenerator {
     return new PodStatusGenerator(inputs).status(new ContainerStatusGenerator(inputs, runtime));
   }
 
-  /**
-   * Returns the status with the conditions that the kubelet does not own taken from the given list.
-   */
+  /** Returns the status with the conditions not owned by the kubelet taken from the list. */
   public static PodStatus withExternalConditions(PodStatus own, List<PodCondition> current) {
     List<PodCondition> conditions = new ArrayList<>();
     boolean disrupted = current.stream().anyMatch(one -> one.getType().equals(DISRUPTION_TARGET));

@@ -37,10 +37,7 @@ public record PodStatusInputs(
    *     disruption
    */
   public record StatusReason(String reason, String message, boolean causedByPod) {
-    /**
-     * Messages quote the pod's spec and output, and a status with very long messages could not be
-     * stored.
-     */
+    /** Messages quote the pod's spec and output, and very long ones could not be stored. */
     private static final int MAX_MESSAGE_LENGTH = 4096;
 
     public StatusReason {

@@ -3,9 +3,7 @@ package kontiki.node.kubelet.plan;
 import java.time.Instant;
 import java.util.List;
 
-/**
- * A pod sandbox as the container runtime reports it. {@code ips} is empty for host-network pods.
- */
+/** A pod sandbox as the runtime reports it. {@code ips} is empty for host-network pods. */
 public record SandboxInstance(
     String id,
     int attempt,

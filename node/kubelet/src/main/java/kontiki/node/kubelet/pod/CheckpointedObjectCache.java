@@ -9,17 +9,11 @@ import java.util.function.Predicate;
 import kontiki.orchestrator.client.Json;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An LRU cache of API server responses of one kind, checkpointed so that it survives kubelet
- * restarts. Thread-safe.
- */
+/** A thread-safe LRU cache of API responses of one kind, checkpointed across kubelet restarts. */
 final class CheckpointedObjectCache<T> {
   static final int MAX_ENTRIES = 1000;
 
-  /**
-   * The maximum total size. The largest entries are evicted first, so that they do not displace
-   * small ones.
-   */
+  /** The maximum total size. The largest entries are evicted first, to protect small ones. */
   static final int MAX_BYTES = 8 << 20;
 
   private final String kind;

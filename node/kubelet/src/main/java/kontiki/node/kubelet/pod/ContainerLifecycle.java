@@ -51,10 +51,7 @@ final class ContainerLifecycle {
     this.clock = clock;
   }
 
-  /**
-   * Returns the pod's grace period in seconds: that of the deletion if set, otherwise that of the
-   * spec.
-   */
+  /** Returns the deletion's grace period in seconds if it is set, otherwise the spec's. */
   static long gracePeriod(Pod pod) {
     Long deletion = pod.getMetadata().getDeletionGracePeriodSeconds();
     if (pod.getMetadata().getDeletionTimestamp() != null && deletion != null) {
@@ -86,17 +83,12 @@ final class ContainerLifecycle {
     }
   }
 
-  /**
-   * Stops one container: runs its preStop hook, sends the stop signal, and sends SIGKILL after the
-   * grace period.
-   */
+  /** Runs the preStop hook, sends the stop signal, and sends SIGKILL after the grace period. */
   void kill(Pod pod, PodActions.Kill kill, String podIp) {
     kill(pod, kill, podIp, NO_WAIT);
   }
 
-  /**
-   * Delays the stop signal until {@code predecessors} have exited, for at most the grace period.
-   */
+  /** Delays the stop signal until the predecessors have exited, for at most the grace period. */
   private void kill(Pod pod, PodActions.Kill kill, String podIp, CountDownLatch predecessors) {
     events.normal(pod, kill.name(), "Killing", kill.message());
     long requested = Objects.requireNonNullElse(kill.graceSeconds(), gracePeriod(pod));

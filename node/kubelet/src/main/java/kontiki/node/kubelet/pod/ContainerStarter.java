@@ -27,11 +27,7 @@ import org.jspecify.annotations.Nullable;
  * by the pod worker thread.
  */
 final class ContainerStarter implements AutoCloseable {
-  /**
-   * The context in which containers are started.
-   *
-   * @param volumes the host paths of the prepared volumes, by name
-   */
+  /** The context for starting containers, with the host paths of prepared volumes by name. */
   record StartContext(
       Pod pod,
       SandboxInstance sandbox,
@@ -65,10 +61,7 @@ final class ContainerStarter implements AutoCloseable {
     this.hooks = new PodTaskRunner<>(wake);
   }
 
-  /**
-   * Returns the IDs of running containers that do not count as started until their postStart hook
-   * succeeds.
-   */
+  /** Returns the IDs of running containers that count as started only once postStart succeeds. */
   Set<String> awaitingHook() {
     return Set.copyOf(awaitingHookIds);
   }
@@ -171,10 +164,7 @@ final class ContainerStarter implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Returns the image if it is present. Otherwise updates the container's waiting reason and
-   * returns null.
-   */
+  /** Returns the image if present, or updates the container's waiting reason and returns null. */
   private @Nullable Image imageIfPresent(PodActions.Start start, ImagePullManager.State state) {
     return switch (state) {
       case ImagePullManager.State.Pulling _ -> {
@@ -190,10 +180,7 @@ final class ContainerStarter implements AutoCloseable {
     };
   }
 
-  /**
-   * Returns the pod's volumes plus the image volumes that the container mounts, or null if an image
-   * is missing.
-   */
+  /** Returns the pod's volumes and the container's image volumes; null if an image is missing. */
   private @Nullable Map<String, Path> withImageVolumes(
       Container container, PodActions.Start start, StartContext context) {
     Map<String, Path> volumes = new LinkedHashMap<>(context.volumes);

@@ -2,9 +2,7 @@ package kontiki.node.kubelet.pod;
 
 import java.util.regex.Pattern;
 
-/**
- * Validates and normalizes image references (OCI distribution specification, "Pulling manifests").
- */
+/** Validates and normalizes image references (OCI distribution spec, "Pulling manifests"). */
 final class ImageNames {
   /** Exceeds the length of any valid reference. Longer names are rejected without matching. */
   private static final int MAX_LENGTH = 1024;
@@ -34,9 +32,7 @@ final class ImageNames {
     return repository(image) + (version.isEmpty() ? ":latest" : version);
   }
 
-  /**
-   * Returns the repository with its registry, by the rules of the distribution/reference library.
-   */
+  /** Returns the repository with its registry, as the distribution/reference library does. */
   static String repository(String image) {
     String name = withoutVersion(image);
     int slash = name.indexOf('/');

@@ -66,9 +66,7 @@ public final class ImagePullManager {
    * @param container null for an image volume
    */
   private record PullKey(String uid, @Nullable String container, String image, int attempt) {
-    /**
-     * Returns whether the other pull is for an image that this container's spec no longer names.
-     */
+    /** Returns whether the other pull is for an image that the container no longer names. */
     boolean replaces(PullKey other) {
       return uid.equals(other.uid)
           && container != null
@@ -182,10 +180,7 @@ public final class ImagePullManager {
         .orElse(Instant.MAX);
   }
 
-  /**
-   * Drops the state of a pod that will start no more containers, and cancels pulls that only it
-   * waits for.
-   */
+  /** Forgets a pod that will start no more containers, and cancels pulls that only it awaits. */
   public void forget(String uid) {
     cancel(pullKey -> pullKey.uid().equals(uid));
     failures.keySet().removeIf(key -> key.uid().equals(uid));
@@ -203,9 +198,7 @@ public final class ImagePullManager {
         "ImagePullBackOff", message + ": ErrImagePull: " + failure.message(), failure.until());
   }
 
-  /**
-   * Runs on the thread in {@link #waiting} until the pull finishes or the thread is interrupted.
-   */
+  /** Runs on the thread in {@link #waiting} until the pull finishes or is interrupted. */
   private void pull(Pod pod, Container container, PullKey pullKey, Runnable wake) {
     String name = container.getImage();
     Instant requestedAt = clock.instant();
@@ -256,10 +249,7 @@ public final class ImagePullManager {
     return true;
   }
 
-  /**
-   * Starts a pull unless the pod is at its limit. In that case the pod retries when another pull
-   * finishes.
-   */
+  /** Starts a pull. A pod at its limit instead retries when another pull finishes. */
   private synchronized void startPull(PullKey pullKey, Runnable pull) {
     if (waiting.keySet().stream().filter(other -> other.uid.equals(pullKey.uid)).count()
         >= MAX_PARALLEL) {
@@ -284,10 +274,7 @@ public final class ImagePullManager {
     return doubled.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : doubled;
   }
 
-  /**
-   * Returns the pull policy, which defaults to Always for the latest tag and IfNotPresent
-   * otherwise.
-   */
+  /** Returns the policy. The default is Always for the latest tag and IfNotPresent otherwise. */
   static String pullPolicy(Container container) {
     if (container.getImagePullPolicy() != null && !container.getImagePullPolicy().isEmpty()) {
       return container.getImagePullPolicy();
@@ -308,9 +295,7 @@ public final class ImagePullManager {
     return image.getRepoDigestsList().stream().noneMatch(digest -> digest.startsWith(prefix));
   }
 
-  /**
-   * Runtimes also find an image by its ID, which must not let a pod bypass the credential check.
-   */
+  /** Runtimes also find an image by ID, which must not let a pod bypass the credential check. */
   private static boolean isImportedTag(String name, Image image) {
     boolean byTag =
         image.getRepoTagsList().stream()

@@ -55,11 +55,7 @@ public final class KubeletApiObjectCache implements KubeletApiObjectLookup {
   private final CheckpointedObjectCache<String> tokens;
   private final CheckpointedObjectCache<ServiceList> lastServices;
 
-  /**
-   * Creates the cache.
-   *
-   * @param checkpoints holds the responses cached before the kubelet restarted
-   */
+  /** Creates the cache. The checkpoints hold the responses from before a kubelet restart. */
   public KubeletApiObjectCache(
       ApiClient client,
       Informer<Service> services,

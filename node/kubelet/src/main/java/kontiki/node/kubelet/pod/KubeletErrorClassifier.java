@@ -12,9 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class KubeletErrorClassifier {
   private KubeletErrorClassifier() {}
 
-  /**
-   * Returns the failure if it is unexpected and its stack trace should be logged, otherwise null.
-   */
+  /** Returns the failure if it is unexpected and its stack trace should be logged, or null. */
   static @Nullable Throwable filter(Throwable failure) {
     return switch (failure) {
       case IOException _,

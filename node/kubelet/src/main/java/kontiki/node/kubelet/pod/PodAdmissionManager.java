@@ -43,11 +43,7 @@ final class PodAdmissionManager {
   private Optional<StatusReason> startupDeferral =
       Optional.of(new StatusReason("Deferred", "The node has not finished syncing its pods"));
 
-  /**
-   * An admission decision.
-   *
-   * @param requests the resources that the pod holds, or null if it holds none
-   */
+  /** An admission decision and the resources that the pod holds, or null if it holds none. */
   private record Decision(Optional<StatusReason> admit, @Nullable PodResourceRequests requests) {}
 
   PodAdmissionManager(
@@ -152,11 +148,7 @@ final class PodAdmissionManager {
     }
   }
 
-  /**
-   * Checks that the network is ready for an admitted pod's sandbox.
-   *
-   * @throws UncheckedIOException if it is not
-   */
+  /** Throws UncheckedIOException unless the network is ready for an admitted pod's sandbox. */
   void requireNetwork(Pod pod) {
     Optional<String> reason = admitHandler.networkError();
     if (reason.isPresent() && !Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {

@@ -5,9 +5,7 @@ import java.util.Optional;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.orchestrator.api.quota.Amounts;
 
-/**
- * Decides whether the node, in its current state, admits new pods. Called by pod worker threads.
- */
+/** Decides whether the node currently admits new pods. Called by pod worker threads. */
 public interface PodAdmitHandler {
   /** Returns why the pod is rejected, or empty if it is admitted. */
   Optional<PodStatusInputs.StatusReason> admissionFailure(Pod pod);

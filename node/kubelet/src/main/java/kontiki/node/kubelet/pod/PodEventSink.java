@@ -11,11 +11,7 @@ public interface PodEventSink {
     WARNING
   }
 
-  /**
-   * Records an event.
-   *
-   * @param container the container that the event is about, or null for the pod as a whole
-   */
+  /** Records an event about a container, or about the whole pod if the container is null. */
   void event(Pod pod, @Nullable String container, Kind kind, String reason, String message);
 
   default void normal(Pod pod, @Nullable String container, String reason, String message) {

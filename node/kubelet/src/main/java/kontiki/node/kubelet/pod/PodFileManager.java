@@ -54,10 +54,7 @@ final class PodFileManager {
     preparedForSandbox = sandbox == null;
   }
 
-  /**
-   * Prepares the files for a container start. Skips the volumes if they were just prepared for the
-   * sandbox.
-   */
+  /** Prepares the files for a container start, except volumes just prepared for the sandbox. */
   void prepareStart(Pod pod, SandboxInstance sandbox) {
     if (!preparedForSandbox) {
       prepare(pod, sandbox);

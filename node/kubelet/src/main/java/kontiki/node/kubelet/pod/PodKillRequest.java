@@ -6,6 +6,5 @@ import kontiki.node.kubelet.plan.PodStatusInputs;
  * A request to terminate a pod because of an eviction or a node shutdown.
  *
  * @param reason the reason and message for the pod's status
- * @param maxGraceSeconds the maximum grace period for its containers
  */
 public record PodKillRequest(PodStatusInputs.StatusReason reason, long maxGraceSeconds) {}

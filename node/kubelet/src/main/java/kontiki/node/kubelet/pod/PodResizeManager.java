@@ -63,10 +63,7 @@ final class PodResizeManager {
     this.file = services.paths().pod(uid).resolve("resources.json");
   }
 
-  /**
-   * Allocates the resources in the spec if they fit, and returns the pod with its allocated
-   * resources.
-   */
+  /** Allocates the spec's resources if they fit, and returns the pod with its allocation. */
   Pod allocated(Pod pod, PodRuntimeState runs) {
     Map<String, ResourceRequirements> desired = PodResizePlanner.resources(pod.getSpec());
     Allocation previous =
@@ -101,10 +98,7 @@ final class PodResizeManager {
     return current == null ? pod : PodResizePlanner.with(pod, current.allocated);
   }
 
-  /**
-   * Resizes containers in place where possible, and adds kills to the actions for those that need a
-   * restart.
-   */
+  /** Resizes containers in place where possible, and adds kills for those that need a restart. */
   PodActions apply(Pod pod, PodRuntimeState runs, PodActions actions) {
     Allocation current = Objects.requireNonNull(allocation);
     Map<String, ResourceRequirements> applied = new LinkedHashMap<>(current.applied);

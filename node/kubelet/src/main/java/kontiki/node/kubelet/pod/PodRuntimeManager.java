@@ -146,11 +146,7 @@ final class PodRuntimeManager {
       DownwardApiResolver fields,
       Map<String, Path> volumes) {}
 
-  /**
-   * Creates and starts a container, and returns its ID.
-   *
-   * @throws StartFailure if the container could not be started
-   */
+  /** Creates and starts a container, and returns its ID or throws StartFailure. */
   String start(Pod pod, StartRequest request) {
     Container container = PodAdmissionChecks.withAppArmorAnnotation(pod, request.container());
     String name = container.getName();
@@ -198,11 +194,7 @@ final class PodRuntimeManager {
     return id;
   }
 
-  /**
-   * Aborts the current operation if the thread was interrupted because the pod is terminating.
-   *
-   * @throws CriException if the calling thread was interrupted
-   */
+  /** Throws CriException if the calling thread was interrupted because the pod is terminating. */
   static void checkInterrupted(String operation) {
     if (Thread.currentThread().isInterrupted()) {
       throw new CriException(CriException.Reason.UNAVAILABLE, "interrupted while " + operation);
@@ -216,9 +208,7 @@ final class PodRuntimeManager {
     return new StartFailure(reason, message);
   }
 
-  /**
-   * Strips IDs, which differ on each attempt and would make a repeated failure look like a new one.
-   */
+  /** Strips IDs, which differ on each attempt and would make a repeated failure look new. */
   static String withoutId(@Nullable String message) {
     return String.valueOf(message).replaceAll("(container|sandbox) \"[0-9a-f]{64}\"", "$1");
   }

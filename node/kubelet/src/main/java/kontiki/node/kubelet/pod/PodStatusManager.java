@@ -63,9 +63,7 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
 
     private @Nullable PodStatus desired;
 
-    /**
-     * The status known to be stored in the API server; null during a write and after a failed one.
-     */
+    /** The status known to be in the API server; null during a write and after a failed one. */
     private @Nullable PodStatus stored;
 
     private boolean deletePending;
@@ -195,10 +193,7 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
     }
   }
 
-  /**
-   * Returns whether work remains. If not, atomically unregisters the calling thread as the pod's
-   * writer.
-   */
+  /** Returns whether work remains. If not, atomically unregisters this thread as the writer. */
   private static boolean hasWork(Entry entry) {
     synchronized (entry) {
       if (entry.isWritten() && !entry.deletePending) {
@@ -208,11 +203,7 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
     }
   }
 
-  /**
-   * A pending write.
-   *
-   * @param status null if the status is already stored
-   */
+  /** A pending write. The status is null if it is already stored. */
   private record Work(Pod pod, @Nullable PodStatus status) {}
 
   private static Work take(Entry entry) {
@@ -226,10 +217,7 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
     }
   }
 
-  /**
-   * Waits before a retry. After a rejection, a new status or the pod's deletion cuts the wait
-   * short.
-   */
+  /** Waits before a retry. After a rejection, a new status or the pod's deletion ends the wait. */
   private static void backOff(Entry entry) throws InterruptedException {
     synchronized (entry) {
       long deadline = System.nanoTime() + (RETRY_DELAY.toNanos() << entry.rejections);
@@ -318,9 +306,7 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
     return version != null && version.matches("\\d{1,18}") ? Long.parseLong(version) : -1;
   }
 
-  /**
-   * Preserves the resource claim statuses, which other components own and a node may not change.
-   */
+  /** Keeps the resource claim statuses, which other components own and a node may not change. */
   private static PodStatus withClaimsOf(Pod pod, PodStatus own) {
     PodStatus known = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
     return new PodStatusBuilder(own)

@@ -12,10 +12,7 @@ import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.probe.PodProbeManager;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Generates and reports the status of one pod, and remembers the last one. Used only by the pod
- * worker thread.
- */
+/** Generates, reports and remembers a pod's latest status. Used only by the pod worker thread. */
 final class PodStatusReporter {
   private final PodWorkerServices services;
   private final PodProbeManager probes;

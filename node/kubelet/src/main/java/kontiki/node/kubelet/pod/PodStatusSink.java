@@ -8,15 +8,10 @@ public interface PodStatusSink {
   /** Sets the pod's status. A status equal to the last one is not sent again. */
   void report(Pod pod, PodStatus status);
 
-  /**
-   * Signals that the pod has stopped and is cleaned up, so it can be deleted from the API server.
-   */
+  /** Signals that the pod is stopped and cleaned up, so it can be deleted from the API server. */
   void finished(Pod pod);
 
-  /**
-   * Returns whether the API server has stored or permanently rejected the latest status, or the pod
-   * is gone.
-   */
+  /** Returns whether the latest status is stored or permanently rejected, or the pod is gone. */
   boolean settled(String uid);
 
   /** Drops all state for a pod. */

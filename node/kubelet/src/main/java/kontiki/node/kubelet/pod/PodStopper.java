@@ -6,9 +6,7 @@ import java.util.Set;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 
-/**
- * Stops one pod, or some of its containers, in the background. Used only by the pod worker thread.
- */
+/** Stops a pod or some of its containers in the background. Used only by the pod worker thread. */
 final class PodStopper implements AutoCloseable {
   private final ContainerLifecycle lifecycle;
 
@@ -48,9 +46,7 @@ final class PodStopper implements AutoCloseable {
             containerStops.start(kill.containerId(), () -> lifecycle.kill(pod, kill, podIp)));
   }
 
-  /**
-   * Starts stopping the pod, unless a stop with the same or a shorter grace period is in progress.
-   */
+  /** Starts stopping the pod, unless a stop with an equal or shorter grace period is running. */
   void stopPod(Pod pod, PodRuntimeState runs, long graceSeconds, String podIp) {
     if (podStop.pending().stream().allMatch(earlier -> earlier > graceSeconds)) {
       containerStops.cancel();

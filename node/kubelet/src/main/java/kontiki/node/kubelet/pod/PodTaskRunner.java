@@ -43,10 +43,7 @@ final class PodTaskRunner<K> implements AutoCloseable {
     return Set.copyOf(tasks.keySet());
   }
 
-  /**
-   * Removes the finished tasks. Call this before reading the runtime state, so that the state
-   * includes their effects.
-   */
+  /** Removes finished tasks. Call it before reading the runtime state, to see their effects. */
   Map<K, Future<?>> removeFinished() {
     Map<K, Future<?>> finished = new LinkedHashMap<>(tasks);
     finished.values().removeIf(task -> !task.isDone());

@@ -255,9 +255,7 @@ final class PodWorker implements AutoCloseable {
     return earliest(retryAt, services.clock().instant().plus(KubeletConfig.RESYNC_PERIOD));
   }
 
-  /**
-   * Updates the probes first, so that a new container is not reported ready before they succeed.
-   */
+  /** Updates probes first, so that a new container is not reported ready before they succeed. */
   private void reportAndCollect(Pod pod, PodActions actions, String podIp) {
     PodRuntimeState runs = services.reader().read(uid);
     reporter.updateProbes(pod, runs, podIp);

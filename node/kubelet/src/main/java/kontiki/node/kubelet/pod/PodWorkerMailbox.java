@@ -9,9 +9,7 @@ import java.util.function.BooleanSupplier;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Passes updates and wake-ups from other threads to a pod worker, which waits on it. Thread-safe.
- */
+/** Passes updates and wake-ups from other threads to a waiting pod worker. Thread-safe. */
 final class PodWorkerMailbox {
   /**
    * The desired state of the pod.

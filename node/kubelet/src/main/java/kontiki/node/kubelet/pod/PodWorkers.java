@@ -302,9 +302,7 @@ public final class PodWorkers implements AutoCloseable {
     }
   }
 
-  /**
-   * Runs on a separate thread, because a CSI driver may be slow. The next sweep retries failures.
-   */
+  /** Runs on its own thread, since a CSI driver may be slow. The next sweep retries failures. */
   private void removeVolumes(String uid) {
     synchronized (orphans) {
       if (!orphans.add(uid)) {

@@ -118,10 +118,7 @@ public final class PullSecretCredentials implements ImagePullManager.Credentials
     events.warning(pod, null, "InvalidImagePullSecret", message);
   }
 
-  /**
-   * Returns empty if the Secret cannot be read. The pull goes ahead, because the image may not need
-   * it.
-   */
+  /** Returns empty if the Secret is unreadable. The pull proceeds, since it may not need it. */
   private Optional<Secret> find(Pod pod, String name) {
     try {
       return objects.secret(pod.getMetadata().getNamespace(), name);

@@ -16,10 +16,7 @@ import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.server.CriLogLine;
 
-/**
- * Reads the termination messages of exited containers (docs: "Customizing the termination
- * message").
- */
+/** Reads exited containers' termination messages (docs: "Customizing the termination message"). */
 final class TerminationMessageReader {
   private static final int MAX_BYTES = 4096;
 

@@ -214,9 +214,7 @@ public final class EvictionManager implements PodAdmitHandler, AutoCloseable {
     return countingSince != null && now.isBefore(countingSince.plus(COUNT_TIMEOUT));
   }
 
-  /**
-   * Evicts the pods that exceed their ephemeral storage limits, and returns whether there were any.
-   */
+  /** Evicts pods over their ephemeral storage limits, and returns whether there were any. */
   private boolean evictPodsOverLimit() {
     List<PodUsage> limited =
         stats.pods(pod ->

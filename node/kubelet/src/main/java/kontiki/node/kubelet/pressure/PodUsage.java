@@ -9,11 +9,7 @@ import java.util.Map;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The resource usage of a running pod.
- *
- * @param volumes the bytes used in each node-local volume, by name
- */
+/** The resource usage of a running pod, with the bytes used in each node-local volume by name. */
 public record PodUsage(
     Pod pod,
     long memoryBytes,

@@ -77,10 +77,7 @@ record PressureState(
     return new PressureState(since, pressures, worst);
   }
 
-  /**
-   * Returns when the next grace period of a crossed threshold expires, or {@code Instant.MAX} if
-   * none is pending.
-   */
+  /** Returns when a crossed threshold's grace period next expires, or else {@code Instant.MAX}. */
   Instant nextDeadline(Instant now) {
     return firstCrossedAt.entrySet().stream()
         .map(one -> one.getValue().plus(one.getKey().gracePeriod()))

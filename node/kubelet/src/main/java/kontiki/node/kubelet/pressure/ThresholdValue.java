@@ -3,19 +3,11 @@ package kontiki.node.kubelet.pressure;
 import java.math.BigDecimal;
 import kontiki.orchestrator.api.value.Quantity;
 
-/**
- * An eviction threshold value: a fixed quantity plus a fraction of the capacity.
- *
- * @param fraction from 0 to 1
- */
+/** An eviction threshold value: a fixed quantity plus a fraction (0 to 1) of the capacity. */
 public record ThresholdValue(long fixed, double fraction) {
   static final ThresholdValue NONE = new ThresholdValue(0, 0);
 
-  /**
-   * Parses a value such as {@code 100Mi} or {@code 10%}.
-   *
-   * @throws IllegalArgumentException if the text is neither a quantity nor a percentage
-   */
+  /** Parses a quantity ({@code 100Mi}) or percentage, or throws IllegalArgumentException. */
   static ThresholdValue parse(String text) {
     if (text.endsWith("%")) {
       BigDecimal percent;

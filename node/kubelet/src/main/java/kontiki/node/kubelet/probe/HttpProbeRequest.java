@@ -101,11 +101,7 @@ record HttpProbeRequest(
     return text.toString();
   }
 
-  /**
-   * Sends the request.
-   *
-   * @param statusToResult maps the status code of the final response to the result
-   */
+  /** Sends the request, and maps the status code of the final response to the result. */
   ProbeOrHookResult run(Duration timeout, IntFunction<ProbeOrHookResult> statusToResult) {
     for (Map.Entry<String, List<String>> header : headers.entrySet()) {
       if (hasControlCharacter(header.getKey())
@@ -182,10 +178,7 @@ record HttpProbeRequest(
     return request;
   }
 
-  /**
-   * Returns the request for the redirect target, or null if the response is not a redirect to
-   * follow.
-   */
+  /** Returns the request for the redirect target, or null if there is no redirect to follow. */
   private @Nullable HttpProbeRequest redirected(ProbeResponse response) {
     if (!REDIRECTS.contains(response.status()) || response.location().isEmpty()) {
       return null;

@@ -1,13 +1,8 @@
 package kontiki.node.kubelet.probe;
 
-/**
- * The result of a probe or lifecycle hook. The message explains any outcome other than a plain
- * success.
- */
+/** The result of a probe or lifecycle hook. The message explains all but a plain success. */
 public record ProbeOrHookResult(Outcome outcome, String message) {
-  /**
-   * Messages are truncated to this many characters, because the container controls their content.
-   */
+  /** Messages are truncated to this many characters, because the container controls them. */
   static final int MAX_MESSAGE = 1024;
 
   public static final ProbeOrHookResult SUCCESS = new ProbeOrHookResult(Outcome.SUCCESS, "");

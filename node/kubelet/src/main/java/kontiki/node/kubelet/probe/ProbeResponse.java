@@ -9,11 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The parts of an HTTP response that a probe needs.
- *
- * @param location the Location header; empty if absent
- */
+/** The parts of an HTTP response that a probe needs. An absent Location header is empty. */
 record ProbeResponse(int status, String location) {
   /** Longer lines are truncated. The socket limits the total number of bytes read. */
   private static final int MAX_LINE = 8 << 10;

@@ -24,10 +24,7 @@ final class ProbeSocket extends Socket {
   private static final int MAX_BYTES = 256 << 10;
   private static final int LOOKUP_THREADS = 4;
 
-  /**
-   * A DNS lookup blocks its carrier thread, so slow lookups would stall all of the kubelet's
-   * virtual threads.
-   */
+  /** A DNS lookup blocks its carrier thread, so slow ones would stall all virtual threads. */
   private static final ThreadPoolExecutor LOOKUPS =
       new ThreadPoolExecutor(
           LOOKUP_THREADS,
@@ -49,11 +46,7 @@ final class ProbeSocket extends Socket {
     }
   }
 
-  /**
-   * Creates an unconnected socket.
-   *
-   * @param deadlineNanos in terms of {@link System#nanoTime}
-   */
+  /** Creates an unconnected socket, with a deadline in terms of {@link System#nanoTime}. */
   ProbeSocket(long deadlineNanos) {
     super(Proxy.NO_PROXY);
     this.deadlineNanos = deadlineNanos;

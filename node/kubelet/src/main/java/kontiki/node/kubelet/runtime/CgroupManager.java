@@ -111,10 +111,7 @@ public final class CgroupManager {
     }
   }
 
-  /**
-   * Removes a pod's cgroup from every hierarchy, except cgroups that still have processes.
-   * Idempotent.
-   */
+  /** Removes a pod's cgroup from every hierarchy, except cgroups with processes. Idempotent. */
   public void remove(String path) throws IOException {
     if (unified) {
       removeTree(mountPoint.resolve(path.substring(1)));

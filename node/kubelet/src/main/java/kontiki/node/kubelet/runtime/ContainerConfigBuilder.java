@@ -180,10 +180,7 @@ public final class ContainerConfigBuilder {
         : Map.of(CriLabels.PRE_STOP, new String(Json.write(json), StandardCharsets.UTF_8));
   }
 
-  /**
-   * Resolves a named port, because the reader of the annotation does not have the container's
-   * ports.
-   */
+  /** Resolves a named port, because the annotation's reader lacks the container's ports. */
   private static LifecycleHandler withPortNumber(LifecycleHandler hook, Container container) {
     String name = hook.getHttpGet().getPort().getStrVal();
     return container.getPorts().stream()

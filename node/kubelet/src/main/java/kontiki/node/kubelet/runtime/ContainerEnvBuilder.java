@@ -23,10 +23,7 @@ import java.util.function.UnaryOperator;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds one container's environment from Services, then envFrom, then env. Later values override
- * earlier ones.
- */
+/** Builds a container's environment from Services, then envFrom, then env. Later values win. */
 final class ContainerEnvBuilder {
   /** With the default stack size, Linux cannot start a program with a larger environment. */
   static final int MAX_BYTES = 2 << 20;
@@ -140,9 +137,7 @@ final class ContainerEnvBuilder {
     return values;
   }
 
-  /**
-   * A static pod starts even if Services are unavailable, because it may be the API server itself.
-   */
+  /** A static pod starts even if Services are unavailable, since it may be the API server. */
   private List<Service> services(Pod pod) {
     try {
       return objects.services(pod.getMetadata().getNamespace());

@@ -27,10 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the mounts for one run of a container, and prepares their sources on the node. */
 final class ContainerMountBuilder {
-  /**
-   * The limit per pod. Each subPath is a mount, and all pods share the kernel's limit of 100,000
-   * mounts.
-   */
+  /** The limit per pod. Each subPath is one of the 100,000 kernel mounts that all pods share. */
   private static final int MAX_SUB_PATHS = 400;
 
   private static final int MAX_PATH_LENGTH = 4096;

@@ -9,10 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Manages the files that each run of a container has on the node: its termination message and its
- * log.
- */
+/** Manages the files of each container run on the node: its termination message and its log. */
 final class ContainerRunFiles {
   /** The new run, and the two previous runs that the container runtime still has. */
   private static final int RETAINED_RUNS = 3;

@@ -1,8 +1,6 @@
 package kontiki.node.kubelet.runtime;
 
-/**
- * The labels and annotations that the kubelet uses to identify its pods in the container runtime.
- */
+/** The labels and annotations that identify the kubelet's pods in the container runtime. */
 public final class CriLabels {
   public static final String POD_NAME = "io.kubernetes.pod.name";
   public static final String POD_NAMESPACE = "io.kubernetes.pod.namespace";

@@ -99,9 +99,7 @@ public final class DownwardApiResolver {
         .toPlainString();
   }
 
-  /**
-   * Returns a quantity's value, clamped because arithmetic on a huge exponent would take gigabytes.
-   */
+  /** Returns the value, clamped because arithmetic on a huge exponent would take gigabytes. */
   public static BigDecimal amount(@Nullable Quantity quantity) {
     BigDecimal value = quantity == null ? BigDecimal.ZERO : quantity.getNumericalAmount();
     return value.signum() <= 0 ? BigDecimal.ZERO : value.max(MIN_AMOUNT).min(MAX_AMOUNT);

@@ -55,10 +55,7 @@ final class EnvFileParser {
     return name;
   }
 
-  /**
-   * Reads a quoted value. The value is empty if whitespace or the end of the line follows the
-   * equals sign.
-   */
+  /** Reads a quoted value; empty if whitespace or the end of the line follows the equals sign. */
   private String value() {
     String value = "";
     if (position < text.length() && text.charAt(position) == '\'') {

@@ -10,11 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class HostsFile {
   private HostsFile() {}
 
-  /**
-   * Returns the file's content.
-   *
-   * @param nodeHosts the node's /etc/hosts, which is the base for hostNetwork pods
-   */
+  /** Returns the file's content. The node's /etc/hosts is the base for hostNetwork pods. */
   public static String of(Pod pod, List<String> podIps, String nodeHosts, String clusterDomain) {
     StringBuilder text = new StringBuilder("# Kubernetes-managed hosts file");
     if (Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {

@@ -45,9 +45,7 @@ public final class PodCgroupResourceCalculator {
       return apiName;
     }
 
-    /**
-     * Returns the part of the cgroup path between {@code kubepods} and the pod, which may be empty.
-     */
+    /** Returns the possibly empty part of the cgroup path between {@code kubepods} and the pod. */
     public String cgroup() {
       return cgroup;
     }
@@ -73,9 +71,7 @@ public final class PodCgroupResourceCalculator {
 
   private PodCgroupResourceCalculator() {}
 
-  /**
-   * Returns the QoS class. Pod-level resources take precedence over those of containers (KEP-2837).
-   */
+  /** Returns the QoS class. Pod-level resources override those of containers (KEP-2837). */
   public static Qos qos(PodSpec spec) {
     boolean hasAny = false;
     boolean guaranteed = true;
@@ -135,10 +131,7 @@ public final class PodCgroupResourceCalculator {
     return resources.build();
   }
 
-  /**
-   * Returns the pod's limits: the pod-level limit if set, otherwise the sum if every container has
-   * a limit.
-   */
+  /** Returns the pod-level limit if set, otherwise the sum if every container has a limit. */
   public static PodLimits ofPod(PodSpec spec) {
     Long cpu = effectivePodLimit(spec, "cpu", PodCgroupResourceCalculator::millis);
     return new PodLimits(
@@ -158,10 +151,7 @@ public final class PodCgroupResourceCalculator {
     return Math.min(MAX_MILLIS, millis + millis(of(spec.getOverhead(), "cpu")));
   }
 
-  /**
-   * Returns the resources (CPU, memory) with a pod-level limit, which only the pod's cgroup
-   * enforces.
-   */
+  /** Returns which of CPU and memory have a pod-level limit, enforced only by the pod's cgroup. */
   public static List<String> limitedByPod(PodSpec spec) {
     return Stream.of("cpu", "memory")
         .filter(resource -> podLevelLimit(spec, resource) != null)
@@ -217,10 +207,7 @@ public final class PodCgroupResourceCalculator {
     return PodSpecContainers.isSidecar(container) ? Math.max(podLevel, smallest) : podLevel;
   }
 
-  /**
-   * Returns each container's equal share of the pod-level memory request that exceeds the
-   * containers' requests.
-   */
+  /** Returns each container's equal share of the pod-level memory request that none requests. */
   private static long unclaimedMemory(PodSpec spec) {
     Quantity podLevel =
         spec.getResources() == null ? null : of(spec.getResources().getRequests(), "memory");
@@ -236,10 +223,7 @@ public final class PodCgroupResourceCalculator {
     return Math.max(0, bytes(podLevel) - claimed) / total;
   }
 
-  /**
-   * App containers and sidecars run concurrently. Other init containers run before them, one at a
-   * time.
-   */
+  /** App containers and sidecars run concurrently, after the other init containers run in turn. */
   private static long sum(PodSpec spec, Function<Container, Long> amount) {
     long total = 0;
     long peak = 0;

@@ -25,11 +25,7 @@ public record PodDnsSettings(DNSConfig config, List<String> warnings) {
   private static final int MAX_SEARCHES = 32;
   private static final int MAX_SEARCH_CHARACTERS = 2048;
 
-  /**
-   * Computes a pod's DNS settings.
-   *
-   * @param node supplies the node's settings, for pods that inherit them
-   */
+  /** Computes a pod's DNS settings, using the node's settings if the pod inherits them. */
   static PodDnsSettings of(Pod pod, KubeletConfig kubelet, Supplier<DNSConfig> node) {
     PodSpec spec = pod.getSpec();
     String policy = Objects.requireNonNullElse(spec.getDnsPolicy(), "ClusterFirst");

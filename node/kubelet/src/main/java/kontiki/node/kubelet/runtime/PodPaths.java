@@ -31,9 +31,7 @@ public record PodPaths(Path rootDir, Path logRoot) {
     return pod(uid).resolve("volumes").resolve(plugin.replace("/", "~")).resolve(element(name));
   }
 
-  /**
-   * Returns the plugin name of a volume whose files the kubelet writes, or empty for other volumes.
-   */
+  /** Returns the plugin name if the kubelet writes the volume's files, otherwise empty. */
   public static Optional<String> objectVolumePlugin(Volume volume) {
     if (volume.getConfigMap() != null) {
       return Optional.of("kubernetes.io/configmap");

@@ -102,10 +102,7 @@ public final class PodSetupHeapLimiter {
     }
   }
 
-  /**
-   * Accounts for memory that the task is about to hold, and aborts the task if it exceeds the
-   * budget.
-   */
+  /** Accounts for memory that the task is about to hold, and aborts it if it is over budget. */
   public void charge(long bytes) {
     used += bytes;
     if (used > limit) {

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/**
- * Expands {@code $(NAME)} in exec probes. As in Kubernetes, only literal values of env are used.
- */
+/** Expands {@code $(NAME)} in exec probes. As in Kubernetes, only literal env values are used. */
 public final class ProbeCommandExpander {
   /** Limited because each of a pod's probes holds its command in memory while it runs. */
   private static final int MAX_LENGTH = 64 << 10;

@@ -32,11 +32,7 @@ public final class RuntimeStateReader {
   private final CriRuntime runtime;
   private final IpFamily family;
 
-  /**
-   * Creates a reader.
-   *
-   * @param family the node's primary IP family, which comes first in a pod's IPs
-   */
+  /** Creates a reader that puts the node's primary IP family first in a pod's IPs. */
   public RuntimeStateReader(CriRuntime runtime, IpFamily family) {
     this.runtime = runtime;
     this.family = family;
@@ -85,10 +81,7 @@ public final class RuntimeStateReader {
     return fingerprints;
   }
 
-  /**
-   * Returns the grace period that a pod's containers were created with, or empty if it has no
-   * containers.
-   */
+  /** Returns the grace period that a pod's containers were created with; empty if it has none. */
   public OptionalLong gracePeriodSeconds(String uid) {
     return runtime
         .listContainers(

@@ -147,9 +147,7 @@ public final class SandboxConfigBuilder {
     return name;
   }
 
-  /**
-   * Returns whether the pod sets hostnameOverride, which is independent of its DNS name (KEP-4762).
-   */
+  /** Returns whether hostnameOverride is set, which is independent of the DNS name (KEP-4762). */
   static boolean hasHostnameOverride(Pod pod) {
     String override = pod.getSpec().getHostnameOverride();
     return override != null && !override.isEmpty();

@@ -65,9 +65,7 @@ public record SeLinuxRelabelPolicy(Path root, KubeletApiObjectLookup objects) {
     return spec.getLocal() != null || spec.getCsi() != null && supportsLabels(path);
   }
 
-  /**
-   * Returns whether the file system that a driver mounted there is writable and supports labels.
-   */
+  /** Returns whether the file system a driver mounted there is writable and supports labels. */
   private boolean supportsLabels(Path mountPoint) {
     try {
       RawFileNameBytes point = RawFileNameBytes.of(mountPoint.toRealPath());

@@ -8,10 +8,7 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import kontiki.orchestrator.api.value.IpAddresses;
 
-/**
- * Generates the environment variables that describe Services to a container (docs: "Discovering
- * services").
- */
+/** Generates the environment variables that describe Services (docs: "Discovering services"). */
 final class ServiceEnvVars {
   private ServiceEnvVars() {}
 

@@ -8,10 +8,7 @@ import org.jspecify.annotations.Nullable;
  * escaped dollar sign (docs: "Define Dependent Environment Variables").
  */
 final class VariableExpander {
-  /**
-   * Linux cannot start a program with a longer argument or variable (MAX_ARG_STRLEN with 64 KiB
-   * pages).
-   */
+  /** Linux's limit on a program's argument or variable (MAX_ARG_STRLEN with 64 KiB pages). */
   static final int MAX_LENGTH = 2 << 20;
 
   private VariableExpander() {}

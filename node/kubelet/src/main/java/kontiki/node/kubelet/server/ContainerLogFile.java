@@ -43,9 +43,7 @@ final class ContainerLogFile implements AutoCloseable {
     return inode == other.inode;
   }
 
-  /**
-   * Seeks to the start of the last {@code lines} lines, and returns how many of them this file has.
-   */
+  /** Seeks to the start of the last {@code lines} lines, and returns how many the file has. */
   long seekToLast(long lines) throws IOException {
     if (compressed) {
       long total = countLines();

@@ -41,11 +41,7 @@ public final class KubeletServer implements AutoCloseable {
       NodeDiskDriver disks,
       NodeVolumeRecycler recycler) {}
 
-  /**
-   * Starts listening on the addresses.
-   *
-   * @throws IOException if an address cannot be bound; the message gives the reason
-   */
+  /** Starts listening, or throws an IOException that says why an address cannot be bound. */
   public KubeletServer(
       List<InetSocketAddress> addresses, TlsIdentity identity, PodWorkers pods, Routes routes)
       throws IOException {
@@ -146,9 +142,7 @@ public final class KubeletServer implements AutoCloseable {
     exchange.respond(200, "ok");
   }
 
-  /**
-   * Handles {@code PUT /disks/recycle}, which the volume controller sends with a PersistentVolume.
-   */
+  /** Handles the volume controller's {@code PUT /disks/recycle} with a PersistentVolume. */
   private void recycle(HttpExchange exchange) throws IOException, InterruptedException {
     PersistentVolume volume =
         Json.read(exchange.body().readNBytes(MAX_VOLUME_BYTES), PersistentVolume.class);

@@ -66,11 +66,7 @@ public final class StreamingHandler implements AutoCloseable {
     }
   }
 
-  /**
-   * Creates the handler.
-   *
-   * @param identity must trust the CA of the container runtime's streaming server
-   */
+  /** Creates the handler. The identity must trust the CA of the runtime's streaming server. */
   public StreamingHandler(PodWorkers pods, CriRuntime runtime, TlsIdentity identity) {
     this.pods = pods;
     this.runtime = runtime;
@@ -128,10 +124,7 @@ public final class StreamingHandler implements AutoCloseable {
     proxy(exchange, pod, () -> runtime.portForward(sandbox.id(), ports));
   }
 
-  /**
-   * {@code /run/NAMESPACE/POD[/UID]/CONTAINER?cmd=...}: responds with the output after the command
-   * exits.
-   */
+  /** {@code /run/NAMESPACE/POD[/UID]/CONTAINER?cmd=...}: responds with the output on exit. */
   void run(HttpExchange exchange, String[] path) throws IOException {
     Pod pod = pod(path, 4);
     String container = runningContainerId(pod, path[path.length - 1]);
@@ -174,9 +167,7 @@ public final class StreamingHandler implements AutoCloseable {
             () -> new KubeletHttpException(500, "container not found (\"" + container + "\")"));
   }
 
-  /**
-   * Only WebSocket clients list their ports up front. SPDY clients send the port with each stream.
-   */
+  /** Only WebSocket clients list their ports up front. SPDY clients send one with each stream. */
   private static List<Integer> ports(HttpExchange exchange) {
     if (!exchange.header("upgrade").map("websocket"::equalsIgnoreCase).orElse(false)) {
       return List.of();
@@ -200,10 +191,7 @@ public final class StreamingHandler implements AutoCloseable {
     String address();
   }
 
-  /**
-   * Proxies the client's connection to the container runtime's streaming URL, until either side
-   * closes.
-   */
+  /** Proxies the client's connection to the runtime's streaming URL until either side closes. */
   private void proxy(HttpExchange exchange, Pod pod, StreamUrlSource urlSource)
       throws IOException, InterruptedException {
     if (exchange.header("upgrade").isEmpty()) {
@@ -256,10 +244,7 @@ public final class StreamingHandler implements AutoCloseable {
     }
   }
 
-  /**
-   * The container runtime would keep the connection of a deleted pod open, and fail every forwarded
-   * port.
-   */
+  /** The runtime would keep a deleted pod's connection open, and fail every forwarded port. */
   private void closeWhenPodRemoved(Pod pod, UpgradedConnection connection) {
     String uid = pod.getMetadata().getUid();
     try {

@@ -29,10 +29,7 @@ final class TokenReviewAuthenticator {
   /** The cache is cleared when it reaches this size. */
   private static final int MAX_CACHE_SIZE = 1_000;
 
-  /**
-   * Anyone can send tokens, and reviews must not starve the API client that the kubelet needs for
-   * its pods.
-   */
+  /** Anyone can send tokens, and reviews must not starve the API client that pods depend on. */
   private static final int MAX_CONCURRENT_REVIEWS = 4;
 
   private static final String REVIEWS = "/apis/authentication.k8s.io/v1/tokenreviews";

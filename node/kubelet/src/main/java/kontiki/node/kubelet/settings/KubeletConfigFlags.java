@@ -11,10 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
-/**
- * The flags that locate the kubelet's configuration files, and the flags that override their
- * fields.
- */
+/** The flags that locate the kubelet's configuration files or override their fields. */
 public final class KubeletConfigFlags {
   private static final Logger LOG = LoggerFactory.getLogger(KubeletConfigFlags.class);
 
@@ -167,11 +164,7 @@ public final class KubeletConfigFlags {
       description = "Directory of the credential provider plugin binaries.")
   private @Nullable Path credentialProviderDirectory;
 
-  /**
-   * Returns the merged fields of the configuration files.
-   *
-   * @throws IOException describing the problem
-   */
+  /** Returns the files' merged fields, or throws an IOException that describes the problem. */
   public JsonObject loadFiles() throws IOException {
     return KubeletConfigLoader.load(Optional.ofNullable(file), Optional.ofNullable(directory));
   }
@@ -179,7 +172,6 @@ public final class KubeletConfigFlags {
   /**
    * Merges the flags into the files' fields and parses the result. Unsupported fields are logged.
    *
-   * @param fields the fields of the configuration files
    * @throws IOException describing the problem
    */
   public KubeletSettings read(JsonObject fields) throws IOException {

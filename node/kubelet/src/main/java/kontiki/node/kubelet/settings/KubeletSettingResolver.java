@@ -15,11 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param fields the fields of the files; each is removed when it is read
  */
 public record KubeletSettingResolver(Predicate<String> isFlagSet, JsonObject fields) {
-  /**
-   * Resolves a single value.
-   *
-   * @param value the flag's value or its default
-   */
+  /** Resolves a single value, given the flag's value or its default. */
   public String text(String flag, String value, String... field) {
     Object fromFile = take(field);
     return isFlagSet.test(flag) || fromFile == null ? value : fromFile.toString();

@@ -49,11 +49,7 @@ public record KubeletSettings(
     this(staticPods, pressure, reserved, shutdown, credentialProviders, PidLogImageLimits.DEFAULT);
   }
 
-  /**
-   * Parses the supported fields and removes them from the object.
-   *
-   * @throws IllegalArgumentException naming the invalid field
-   */
+  /** Parses and removes the supported fields. An IllegalArgumentException names an invalid one. */
   public static KubeletSettings of(JsonObject fields) {
     return new KubeletSettings(
         path(fields, "staticPodPath"),

@@ -56,7 +56,6 @@ public record ReservedResources(Amounts amounts) {
   /**
    * Returns the resources that all pods together may use.
    *
-   * @param capacity the node's capacity
    * @throws IllegalArgumentException if a reservation exceeds the capacity
    */
   public Amounts subtractFrom(Amounts capacity) {
@@ -74,11 +73,7 @@ public record ReservedResources(Amounts amounts) {
     return remaining;
   }
 
-  /**
-   * Returns the node's allocatable: its capacity minus reservations and hard eviction thresholds.
-   *
-   * @return quantities by resource, as in the node's status
-   */
+  /** Returns the node's capacity minus reservations and hard eviction thresholds, by resource. */
   public Map<String, io.fabric8.kubernetes.api.model.Quantity> allocatable(
       Amounts capacity, EvictionSettings pressure) {
     Amounts remaining = subtractFrom(capacity);

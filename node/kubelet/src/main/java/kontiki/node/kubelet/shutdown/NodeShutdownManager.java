@@ -54,10 +54,7 @@ public final class NodeShutdownManager implements PodAdmitHandler {
         : Optional.empty();
   }
 
-  /**
-   * Terminates all pods if the host is shutting down. Returns when they have stopped or their grace
-   * periods have expired.
-   */
+  /** If the host is shutting down, terminates all pods and waits at most their grace periods. */
   public void run(HostShutdownDetector detector) {
     if (settings.groups().isEmpty() || !detector.isShuttingDown()) {
       return;

@@ -20,11 +20,7 @@ import kontiki.orchestrator.api.value.GoDuration;
 public record ShutdownSettings(List<PriorityGroup> groups) {
   private static final int CRITICAL_PRIORITY = 2_000_000_000;
 
-  /**
-   * Pods that are terminated together.
-   *
-   * @param priority the lowest priority in the group
-   */
+  /** Pods that are terminated together. The priority is the lowest in the group. */
   public record PriorityGroup(int priority, Duration gracePeriod) {}
 
   public ShutdownSettings {

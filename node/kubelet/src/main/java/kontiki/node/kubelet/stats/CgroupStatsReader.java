@@ -31,9 +31,7 @@ final class CgroupStatsReader {
   private final Path proc;
   private final boolean unified;
 
-  /**
-   * Uses the file systems at these mount points, normally {@code /sys/fs/cgroup} and {@code /proc}.
-   */
+  /** Uses these mount points, normally {@code /sys/fs/cgroup} and {@code /proc}. */
   CgroupStatsReader(Path mountPoint, Path proc) {
     this.mountPoint = mountPoint;
     this.proc = proc;
@@ -61,10 +59,7 @@ final class CgroupStatsReader {
         });
   }
 
-  /**
-   * Returns the limit metrics that apply to the cgroup. There are no throttling metrics without a
-   * CPU quota.
-   */
+  /** Returns the cgroup's applicable limit metrics. Throttling metrics require a CPU quota. */
   Map<CgroupMetric, Double> limits(String cgroup) {
     Path cpu = directory("cpu", cgroup);
     Path memory = directory("memory", cgroup);

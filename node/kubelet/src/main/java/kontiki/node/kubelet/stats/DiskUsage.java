@@ -33,10 +33,7 @@ record DiskUsage(long bytes, long inodes) {
     return of(path, _ -> true);
   }
 
-  /**
-   * Measures a tree, passing the running total to the predicate after each entry. Stops when the
-   * predicate returns false.
-   */
+  /** Measures a tree while the predicate accepts the running total after each entry. */
   static DiskUsage of(Path path, Predicate<DiskUsage> shouldContinue) {
     Counter counter = new Counter(shouldContinue);
     try (PathHandle root = PathHandle.of(path)) {
@@ -78,9 +75,7 @@ record DiskUsage(long bytes, long inodes) {
       }
     }
 
-    /**
-     * Each hard link counts for its share of the file, so that visited inodes need not be tracked.
-     */
+    /** Each hard link counts for its share of the file, so inodes need not be tracked. */
     void add(FileStatus status) {
       int links = status.isDirectory() ? 1 : Math.max(1, status.links());
       bytes += Math.ceilDiv(status.allocatedBytes(), links);

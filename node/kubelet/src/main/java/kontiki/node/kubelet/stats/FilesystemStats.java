@@ -77,10 +77,7 @@ record FilesystemStats(
     return usageOf(new DiskUsage(capacityBytes - availableBytes, inodes - inodesFree));
   }
 
-  /**
-   * Returns the given usage with this file system's capacity and free space, in the format of the
-   * Summary API.
-   */
+  /** Returns the usage with this file system's capacity and free space, in Summary API format. */
   Map<String, Object> usageOf(DiskUsage usage) {
     Map<String, Object> stats = new LinkedHashMap<>();
     stats.put("time", at.toString());

@@ -29,11 +29,7 @@ record NodeStatsSnapshot(Instant at, Optional<CpuMemoryUsage> node, List<PodStat
     }
   }
 
-  /**
-   * The stats of one container.
-   *
-   * @param writableLayer the disk usage of its writable layer
-   */
+  /** The stats of one container, including the disk usage of its writable layer. */
   record ContainerSnapshot(
       String name,
       String id,

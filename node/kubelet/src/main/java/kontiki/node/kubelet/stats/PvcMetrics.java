@@ -23,11 +23,7 @@ final class PvcMetrics {
 
   private PvcMetrics() {}
 
-  /**
-   * Writes the metrics, once per PVC even if several pods use it.
-   *
-   * @param volumes volume stats in the format of the Summary API
-   */
+  /** Writes the metrics from Summary API volume stats, once per PVC even if pods share it. */
   static void write(MetricsWriter out, List<Map<String, Object>> volumes) {
     Family abnormal =
         out.gauge(

@@ -50,9 +50,7 @@ public final class StatsHandler {
         new StatsSummaryBuilder(config, nodeMemory, new CpuRateTracker(), sources.drivers());
   }
 
-  /**
-   * Returns the metrics for a path in the Prometheus text format, or empty if the path is unknown.
-   */
+  /** Returns a path's metrics in the Prometheus text format, or empty if the path is unknown. */
   public Optional<String> metrics(String path) {
     return switch (path) {
       case "/metrics" ->
@@ -71,11 +69,7 @@ public final class StatsHandler {
     };
   }
 
-  /**
-   * Returns the summary as JSON.
-   *
-   * @param onlyCpuAndMemory whether to include only CPU and memory
-   */
+  /** Returns the summary as JSON. */
   public byte[] summary(boolean onlyCpuAndMemory) {
     NodeStatsSnapshot snapshot = onlyCpuAndMemory ? stats.readCpuAndMemory() : stats.read();
     return Json.write(

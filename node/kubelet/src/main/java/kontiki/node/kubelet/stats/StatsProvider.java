@@ -32,12 +32,7 @@ final class StatsProvider {
   private final CgroupStatsReader cgroups =
       new CgroupStatsReader(Path.of("/sys/fs/cgroup"), Path.of("/proc"));
 
-  /**
-   * Creates a provider.
-   *
-   * @param pods supplies the node's pods
-   * @param cgroupOf returns a pod's cgroup path
-   */
+  /** Creates a provider for the node's pods. {@code cgroupOf} returns a pod's cgroup path. */
   StatsProvider(
       CriRuntime runtime,
       Supplier<List<Pod>> pods,

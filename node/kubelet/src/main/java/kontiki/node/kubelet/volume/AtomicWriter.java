@@ -32,12 +32,7 @@ final class AtomicWriter {
   private static final RawFileNameBytes NEXT_DATA = new RawFileNameBytes("..data_tmp");
   private static final int DIRECTORY_MODE = 0755;
 
-  /**
-   * A file to write.
-   *
-   * @param mode the permission bits
-   * @param owner the UID; null for the kubelet's user
-   */
+  /** A file to write, with its permission bits and its owner's UID (null for the kubelet's). */
   record FileProjection(byte[] bytes, int mode, @Nullable Long owner) {
     FileProjection(byte[] bytes, int mode) {
       this(bytes, mode, null);

@@ -31,10 +31,7 @@ final class DirectoryCopier implements TreeWalker.Visitor {
     this.hardLinks = hardLinks;
   }
 
-  /**
-   * Copies into an empty directory that nothing else can access. All data is synced to disk on
-   * return.
-   */
+  /** Copies into an empty directory that nothing else can access, and syncs all data to disk. */
   static void copyContents(Path source, Path target) throws IOException {
     // Inside the target, because a hard link cannot cross quota projects.
     Path hardLinks = Files.createDirectory(target.resolve(UUID.randomUUID().toString()));

@@ -7,10 +7,7 @@ import kontiki.node.kubelet.files.PathHandle;
 import kontiki.node.kubelet.files.RawFileNameBytes;
 import kontiki.node.kubelet.files.TreeWalker;
 
-/**
- * Reads and sets numeric modes and groups, including the setgid bit, which Java's portable API
- * lacks.
- */
+/** Reads and sets numeric modes and groups, and the setgid bit that Java's portable API lacks. */
 final class FileModeAndGroup {
   private static final int SET_GROUP_ID = 02000;
 
@@ -24,18 +21,12 @@ final class FileModeAndGroup {
     return (int) Files.getAttribute(path, "unix:mode") & 07777;
   }
 
-  /**
-   * Returns whether the root directory has this group and the setgid bit, so that new files inherit
-   * the group.
-   */
+  /** Returns whether the root has this group and the setgid bit, so that new files inherit it. */
   static boolean isOwnedByGroup(Path root, long group) throws IOException {
     return (int) Files.getAttribute(root, "unix:gid") == group && (mode(root) & SET_GROUP_ID) != 0;
   }
 
-  /**
-   * Changes the group of a whole tree and grants it read and write access. New files inherit the
-   * group.
-   */
+  /** Gives the group ownership and read-write access to a tree. New files inherit the group. */
   static void setGroupRecursively(Path root, long group) throws IOException {
     try (PathHandle top = PathHandle.of(root)) {
       if (top.status().isDirectory()) {

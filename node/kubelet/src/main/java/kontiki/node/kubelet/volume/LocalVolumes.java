@@ -18,11 +18,7 @@ import org.jspecify.annotations.Nullable;
 record LocalVolumes(PodPaths paths) {
   private static final String MARKER_DIRECTORY = "local-volumes";
 
-  /**
-   * Returns the directory or device to mount into the pod's containers.
-   *
-   * @param group the fsGroup; null for none
-   */
+  /** Returns the directory or device to mount into containers. The group is the fsGroup or null. */
   Path prepare(Pod pod, String name, PersistentVolume volume, @Nullable Long group)
       throws IOException {
     Path path = Path.of(volume.getSpec().getLocal().getPath());

@@ -22,11 +22,7 @@ record NfsExport(String source, List<String> options) {
   private static final Pattern OPTION =
       Pattern.compile("(\\w[\\w.-]*+(?:=(?:[\\w.:@/+%\\[\\]-]++|\"[\\w.:,-]++\"))?+)(?:,|\\z)");
 
-  /**
-   * Validates the fields of an NFS volume.
-   *
-   * @param mountOptions as in Kubernetes, an item may list several options, separated by commas
-   */
+  /** Validates an NFS volume. As in Kubernetes, each mount option may be a comma-separated list. */
   static NfsExport of(String server, String path, List<String> mountOptions, boolean readOnly)
       throws IOException {
     Matcher ipv6 = IPV6.matcher(server);

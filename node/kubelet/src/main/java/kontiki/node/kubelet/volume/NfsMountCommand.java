@@ -17,9 +17,7 @@ import java.util.stream.Stream;
 final class NfsMountCommand {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /**
-   * The kubelet does its own retries. A retry option in the volume's mountOptions overrides this.
-   */
+  /** The kubelet retries by itself. A retry option in the volume's mountOptions overrides this. */
   private static final String NO_RETRY = "retry=0";
 
   private final Path program;
@@ -28,11 +26,7 @@ final class NfsMountCommand {
     this.program = program;
   }
 
-  /**
-   * Locates mount.nfs.
-   *
-   * @throws IOException if it is missing; the message says how to install it
-   */
+  /** Locates mount.nfs, or throws an IOException that says how to install it. */
   static NfsMountCommand find() throws IOException {
     return Stream.of("/usr/sbin/mount.nfs", "/sbin/mount.nfs")
         .map(Path::of)
@@ -78,10 +72,7 @@ final class NfsMountCommand {
     }
   }
 
-  /**
-   * Returns the last line of the output. Earlier lines are about other protocol versions that were
-   * tried.
-   */
+  /** Returns the last line. Earlier lines are about other protocol versions that were tried. */
   private static String lastLine(Path output) throws IOException {
     return new String(Files.readAllBytes(output), StandardCharsets.UTF_8)
         .lines()

@@ -47,9 +47,7 @@ public final class NodeDiskDriver implements CsiNodeService {
     this.mounts = mounts;
   }
 
-  /**
-   * Opens the volumes under a directory. Deletes leftovers, and logs those that cannot be deleted.
-   */
+  /** Opens the volumes under a directory. Deletes leftovers, and logs any that it cannot. */
   public static NodeDiskDriver open(Path root, Mounter mounts) throws IOException {
     if (Files.isDirectory(root)) {
       try (DirectoryStream<Path> leftovers =
@@ -84,9 +82,7 @@ public final class NodeDiskDriver implements CsiNodeService {
     void create(Path staging) throws IOException;
   }
 
-  /**
-   * Creates a missing volume in a private directory, and renames it into place when it is complete.
-   */
+  /** Creates a missing volume in a private directory, and renames it into place when complete. */
   private Path create(String handle, VolumeInitializer initializer) throws IOException {
     Path directory = root.resolve(requireValidHandle(handle));
     if (Files.notExists(directory)) {
@@ -179,10 +175,7 @@ public final class NodeDiskDriver implements CsiNodeService {
     runOrThrow(() -> mounts.unmountBelow(Path.of(request.getTargetPath())));
   }
 
-  /**
-   * The kernel reports the space within the directory's quota if it has one, otherwise that of the
-   * whole disk.
-   */
+  /** The kernel reports the space in the directory's quota, if any, or else on the whole disk. */
   @Override
   public NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) throws CsiException {
     var response = NodeGetVolumeStatsResponse.newBuilder();

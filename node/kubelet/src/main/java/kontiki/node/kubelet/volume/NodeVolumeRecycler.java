@@ -23,11 +23,7 @@ public final class NodeVolumeRecycler {
     this.mounts = mounts;
   }
 
-  /**
-   * Deletes the volume's content in the background.
-   *
-   * @return whether the volume is empty; if not, the caller retries
-   */
+  /** Empties the volume in the background. Returns whether it is empty; if not, callers retry. */
   public boolean recycle(PersistentVolume volume) throws IOException, InterruptedException {
     PersistentVolumeSpec spec = volume.getSpec();
     if (spec == null

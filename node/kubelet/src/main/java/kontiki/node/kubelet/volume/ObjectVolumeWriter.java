@@ -15,10 +15,7 @@ import kontiki.node.kubelet.runtime.PodSetupHeapLimiter;
 import kontiki.node.kubelet.volume.AtomicWriter.FileProjection;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes a pod's ConfigMap, Secret, downward API and projected volumes. Each instance serves one
- * sync.
- */
+/** Writes a pod's ConfigMap, Secret, downward API and projected volumes for a single sync. */
 final class ObjectVolumeWriter {
   /** The total per pod. These volumes use node memory that no container limit covers. */
   private static final long MAX_POD_BYTES = 64 << 20;
@@ -43,11 +40,7 @@ final class ObjectVolumeWriter {
     this.fields = fields;
   }
 
-  /**
-   * Updates the files of a volume.
-   *
-   * @return its directory; empty if the volume is of another type
-   */
+  /** Updates a volume's files and returns its directory, or empty if it is of another type. */
   Optional<Path> write(Volume volume, @Nullable Long group) throws IOException {
     Optional<Path> directory = directoryOf(volume);
     if (directory.isEmpty()) {

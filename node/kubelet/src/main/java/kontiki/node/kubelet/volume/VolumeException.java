@@ -2,10 +2,7 @@ package kontiki.node.kubelet.volume;
 
 import java.io.IOException;
 
-/**
- * Thrown when a volume cannot be set up, possibly only for now, because its source is missing or
- * the node rejects it.
- */
+/** Thrown when a volume's source is missing or the node rejects it, possibly only for now. */
 public final class VolumeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

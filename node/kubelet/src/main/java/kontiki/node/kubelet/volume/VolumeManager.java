@@ -236,11 +236,7 @@ public final class VolumeManager {
     return claim != null && Boolean.TRUE.equals(claim.getReadOnly());
   }
 
-  /**
-   * Returns an error that names the volume's type by its field, such as {@code iscsi}.
-   *
-   * @param source the object that has that field
-   */
+  /** Returns an error that names the volume's type by its source field, such as {@code iscsi}. */
   private static VolumeException unsupportedType(String name, Object source) {
     String kind =
         Json.map(source).entrySet().stream()

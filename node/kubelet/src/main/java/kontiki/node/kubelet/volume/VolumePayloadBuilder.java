@@ -100,10 +100,7 @@ final class VolumePayloadBuilder {
     return "the projected source " + source + " is not supported: use a ConfigMap or a Secret";
   }
 
-  /**
-   * The token file is not world-readable if the pod has an fsGroup, or all its containers run as
-   * one user.
-   */
+  /** The token is not world-readable if the pod has an fsGroup or all containers share a user. */
   private void token(ServiceAccountTokenProjection projection, int mode) {
     budget.charge(PodSetupHeapLimiter.LOOKUP_BYTES);
     String token =

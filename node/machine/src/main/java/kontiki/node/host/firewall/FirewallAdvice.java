@@ -129,10 +129,7 @@ public record FirewallAdvice(String problem, List<String> commands) {
     return commands;
   }
 
-  /**
-   * Returns advice for rules that block the cluster's other hosts from this one; none for {@code
-   * up}.
-   */
+  /** Returns advice for rules that block the cluster's other hosts; none for {@code up}. */
   public static List<FirewallAdvice> external(ClusterSpec spec) throws IOException {
     if (!spec.network().isHostNode()) {
       return List.of();
@@ -207,9 +204,7 @@ public record FirewallAdvice(String problem, List<String> commands) {
                 commands));
   }
 
-  /**
-   * Lists the tables of other software. Kontiki's own are skipped because they can be very large.
-   */
+  /** Lists the tables of other software. Skips Kontiki's own, which can be very large. */
   private static String ruleset() throws IOException {
     StringBuilder text = new StringBuilder();
     for (String line : CommandRunner.run("nft", "list", "tables").lines().toList()) {
@@ -227,10 +222,7 @@ public record FirewallAdvice(String problem, List<String> commands) {
     return CHAIN.matcher(table).replaceAll(chain -> chain.group().contains(" hook ") ? "" : "$0");
   }
 
-  /**
-   * Parses the output of {@code nft list}. iptables chains are left to {@link
-   * HostFirewallAllowRules}.
-   */
+  /** Parses {@code nft list} output, leaving iptables chains to {@link HostFirewallAllowRules}. */
   static List<DroppingChain> droppingChains(String ruleset) {
     List<DroppingChain> found = new ArrayList<>();
     for (MatchResult table : TABLE.matcher(ruleset).results().toList()) {

@@ -27,9 +27,7 @@ final class FirewallRequirements {
 
   private FirewallRequirements() {}
 
-  /**
-   * Returns the interface through which the nodes of {@code up}, or a node's pods, reach the host.
-   */
+  /** Returns the interface by which the nodes of {@code up}, or a node's pods, reach the host. */
   static String link(ClusterSpec spec) {
     return spec.network().isHostNode() ? PodNetwork.BRIDGE : ClusterNetworkDefaults.HOST_LINK;
   }

@@ -17,9 +17,7 @@ import kontiki.orchestrator.api.value.IpFamily;
  * default, none are accepted from other hosts. A host that drops nothing is not changed.
  */
 public final class HostFirewallAllowRules {
-  /**
-   * Not {@code KONTIKI-}, because the proxy in iptables mode deletes every chain with that prefix.
-   */
+  /** Not {@code KONTIKI-}, because the iptables proxy deletes every chain with that prefix. */
   private static final String PREFIX = "KONTIKI_HOST_";
 
   private static final String ACCEPT_ESTABLISHED =
@@ -47,11 +45,7 @@ public final class HostFirewallAllowRules {
 
   private HostFirewallAllowRules() {}
 
-  /**
-   * Adds the rules where they are needed and missing.
-   *
-   * @return the chains that were changed, such as {@code iptables FORWARD}
-   */
+  /** Adds needed rules if missing. Returns the changed chains, such as {@code iptables FORWARD}. */
   public static List<String> allow(ClusterSpec spec) throws IOException {
     List<String> changed = new ArrayList<>();
     for (IpFamily family : spec.network().families()) {
@@ -185,9 +179,7 @@ public final class HostFirewallAllowRules {
     }
   }
 
-  /**
-   * Lists a chain; empty if the chain or the program is missing, or only nft can read the table.
-   */
+  /** Lists a chain; empty if it or the program is missing, or only nft can read the table. */
   private static List<String> list(IpFamily family, String chain) throws IOException {
     CommandRunner.Result result =
         CommandRunner.tryRun("", List.of("env", program(family), "-w", "-S", chain));

@@ -21,11 +21,7 @@ public final class ContainerdConfiguration {
 
   private ContainerdConfiguration() {}
 
-  /**
-   * Returns the complete configuration.
-   *
-   * @param credentials the {@code registry.configs} table
-   */
+  /** Returns the complete configuration, with the credentials as {@code registry.configs}. */
   public static JsonObject of(
       ClusterDataDirLayout layout,
       String node,

@@ -102,9 +102,7 @@ public final class HostImageStore implements AutoCloseable {
     }
   }
 
-  /**
-   * Opens the file that is locked during a load. Staged images are leftovers if it is not locked.
-   */
+  /** Opens the file that a load locks. If it is not locked, staged images are leftovers. */
   static FileChannel lockFile(ClusterDataDirLayout layout) throws IOException {
     return FileChannel.open(
         Files.createDirectories(layout.run()).resolve("images.lock"),

@@ -25,10 +25,7 @@ import kontiki.node.host.machine.ConditionPoller;
  * writes through {@code ctr}; each change returns once the CRI shows it.
  */
 final class NodeImageStore implements AutoCloseable {
-  /**
-   * The prefix of the temporary name that an image has until it is complete on every node. No pod
-   * uses it.
-   */
+  /** Prefixes an image's temporary name until it is complete on every node. No pod uses it. */
   static final String STAGING_PREFIX = "kontiki.invalid/loading:";
 
   private static final Duration CRI_TIMEOUT = Duration.ofSeconds(60);
@@ -77,9 +74,7 @@ final class NodeImageStore implements AutoCloseable {
         + container.getLabelsOrDefault("io.kubernetes.pod.name", "");
   }
 
-  /**
-   * Returns the minimum disk space that an image needs here: each new layer is stored and unpacked.
-   */
+  /** Returns the minimum disk space for an image here: each new layer is stored and unpacked. */
   long bytesNeeded(ArchivedImage image) {
     Path content = root().resolve("io.containerd.content.v1.content");
     return image.blobs().stream()

@@ -17,9 +17,7 @@ public final class RuntimeRestartWaiter {
 
   private RuntimeRestartWaiter() {}
 
-  /**
-   * Blocks until every containerd on this host responds and runs with its current configuration.
-   */
+  /** Blocks until every containerd on this host responds and has its current configuration. */
   public static void await(ClusterSpec spec) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     for (LocalNode place : spec.localNodes()) {

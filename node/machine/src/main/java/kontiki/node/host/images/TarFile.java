@@ -93,9 +93,7 @@ final class TarFile {
     return offset + size + padding(size);
   }
 
-  /**
-   * Finds a file by name, following links: {@code docker save} stores a repeated layer as a link.
-   */
+  /** Finds a file by name, following links, which {@code docker save} uses for repeated layers. */
   Optional<Entry> find(String name) {
     String current = normalize(name);
     for (int i = 0; i < MAX_LINKS; i++) {

@@ -20,11 +20,7 @@ public final class ApiServerRedirect {
   private Optional<String> currentTarget = Optional.empty();
   private boolean isInitialized;
 
-  /**
-   * Creates a redirect without installing any rule.
-   *
-   * @param address the address of this host's API server
-   */
+  /** Creates a redirect for this host's API server address, without installing any rule. */
   public ApiServerRedirect(String address, int port) {
     this.address = address;
     this.port = port;
@@ -48,10 +44,7 @@ public final class ApiServerRedirect {
     isInitialized = true;
   }
 
-  /**
-   * Returns the rules. They run before the Service rules, which skip connections that already have
-   * a DNAT.
-   */
+  /** Returns the rules. They precede the Service rules, which skip connections with a DNAT. */
   static String rules(String address, int port, String host) {
     return """
     table %5$s %1$s
@@ -71,10 +64,7 @@ public final class ApiServerRedirect {
     return !families().isEmpty();
   }
 
-  /**
-   * Returns the nft families that have the table. There is at most one: the family of the node
-   * addresses.
-   */
+  /** Returns the nft families that have the table: at most one, that of the node addresses. */
   private static List<String> families() throws IOException {
     List<String> families = new ArrayList<>();
     for (NftFamily family : NftFamily.values()) {

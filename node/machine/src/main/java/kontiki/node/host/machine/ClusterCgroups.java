@@ -54,10 +54,7 @@ public final class ClusterCgroups {
     new CgroupManager(MOUNT).create("/" + ROOT, new PodLimits(shares, null, null));
   }
 
-  /**
-   * Returns the required controllers that cgroup v2 lacks. A controller bound to v1 is not
-   * available in v2.
-   */
+  /** Returns the required controllers that cgroup v2 lacks, including any that are bound to v1. */
   static List<String> missingV2Controllers() throws IOException {
     return missingControllers(Files.readString(MOUNT.resolve("cgroup.controllers")));
   }

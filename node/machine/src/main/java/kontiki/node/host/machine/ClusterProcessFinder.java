@@ -28,10 +28,7 @@ public final class ClusterProcessFinder {
         .toList();
   }
 
-  /**
-   * Returns the name of the component that a process runs, or empty for a component's child
-   * process.
-   */
+  /** Returns the name of the component that a process runs, or empty for a component's child. */
   public static Optional<String> component(ProcessIdentity process) {
     return process.isSessionLeader() && !process.name().startsWith(SHIM)
         ? process.variable(ClusterSpec.COMPONENT_VARIABLE)

@@ -11,9 +11,7 @@ public final class ConditionPoller {
 
   private ConditionPoller() {}
 
-  /**
-   * Returns whether the condition became true in time. Returns false if the thread is interrupted.
-   */
+  /** Returns whether the condition became true in time; false if the thread is interrupted. */
   public static boolean until(Duration timeout, BooleanSupplier condition) {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {

@@ -42,10 +42,7 @@ public final class DirectoryTrees {
     }
   }
 
-  /**
-   * Returns whether the tree contains anything but directories, which may be mount points for node
-   * disks.
-   */
+  /** Returns whether the tree has anything but directories, which may be node disk mount points. */
   public static boolean containsFile(Path root) throws IOException {
     // Only volumes are nested deeper, and their paths can be too long to open.
     try (Stream<Path> all = Files.walk(root, MAX_LAYOUT_DEPTH)) {

@@ -30,9 +30,7 @@ public final class HostMounts {
     return below(directory).contains(realPath(directory).toString());
   }
 
-  /**
-   * Returns whether the root mount has shared or slave propagation, given the lines of mountinfo.
-   */
+  /** Returns whether mountinfo lines show shared or slave propagation for the root mount. */
   static boolean isRootPropagating(List<String> lines) {
     return lines.reversed().stream()
         .filter(line -> line.split(" ")[4].equals("/"))

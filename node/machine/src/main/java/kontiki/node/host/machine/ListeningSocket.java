@@ -11,7 +11,6 @@ import java.util.List;
  * A listening TCP socket, as listed in proc_net(5).
  *
  * @param address the local address in hexadecimal, in the kernel's byte order
- * @param inode the socket's inode
  */
 record ListeningSocket(String address, int port, String inode) {
 

@@ -63,10 +63,7 @@ public final class NodeAddressDetector {
                     + " default route: specify its address of that family with --node-ip"));
   }
 
-  /**
-   * Returns the first global address of an interface. Skips deprecated addresses, which include
-   * Service addresses.
-   */
+  /** Returns a link's first global address, skipping deprecated ones such as Service addresses. */
   private static Optional<String> firstGlobalAddress(String link, IpFamily family)
       throws IOException {
     String addresses =

@@ -45,10 +45,7 @@ public final class NodeBridgeNetwork {
         : !existingParts(spec.nodes()).isEmpty();
   }
 
-  /**
-   * Describes the namespaces and links that a cluster of this size would create and that already
-   * exist.
-   */
+  /** Describes the existing namespaces and links that a cluster of this size would create. */
   public static List<String> existingParts(int nodes) {
     List<String> present = new ArrayList<>();
     List<String> names = new ArrayList<>(List.of(ClusterNetworkDefaults.BRIDGE_NAMESPACE));
@@ -127,10 +124,7 @@ public final class NodeBridgeNetwork {
     }
   }
 
-  /**
-   * Appends the prefix length. The address is known to be unique, so IPv6 duplicate address
-   * detection is skipped.
-   */
+  /** Appends the prefix length. Skips IPv6 duplicate address detection for this unique address. */
   private static String withPrefixLength(String address) {
     return IpFamily.of(address) == IpFamily.IPV4 ? address + "/24" : address + "/64 nodad";
   }
@@ -194,10 +188,7 @@ public final class NodeBridgeNetwork {
     CommandRunner.runWithInput(String.join("\n", lines) + "\n", command.toArray(String[]::new));
   }
 
-  /**
-   * Returns whether {@code kfab} is a bridge namespace created by this class, rather than by other
-   * software.
-   */
+  /** Returns whether {@code kfab} is a bridge namespace that this class created. */
   public static boolean isOwnedByKontiki() throws IOException {
     return Files.exists(namespace(ClusterNetworkDefaults.BRIDGE_NAMESPACE))
         && CommandRunner.tryRun(
@@ -212,10 +203,7 @@ public final class NodeBridgeNetwork {
             .isSuccess();
   }
 
-  /**
-   * Removes the existing parts of the network. Deleting a namespace also deletes its rules and
-   * routes.
-   */
+  /** Removes what exists of the network. Deleting a namespace also deletes its rules and routes. */
   public static void remove(ClusterSpec spec) throws IOException {
     if (spec.network().isHostNode()) {
       HostNetworkSetup.remove(spec);

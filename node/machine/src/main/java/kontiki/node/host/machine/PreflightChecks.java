@@ -27,10 +27,7 @@ public final class PreflightChecks {
   static final long MEMORY_BYTES_BASE = 900L << 20;
   static final long MEMORY_BYTES_PER_INSTANCE = 250L << 20;
 
-  /**
-   * A Unix socket path is limited to 107 bytes, and the longest one below the data directory needs
-   * the rest.
-   */
+  /** The longest Unix socket path below the data directory needs the rest of the 107-byte limit. */
   static final int PATH_LIMIT = 70;
 
   private static final int SOCKET_LIMIT = 107;
@@ -61,10 +58,7 @@ public final class PreflightChecks {
     this.nodes = nodes;
   }
 
-  /**
-   * Checks the OS, the user and the data directory path. Run this before looking for required
-   * programs.
-   */
+  /** Checks the OS, user and data directory path. Run it before looking for required programs. */
   public static List<String> basicProblems(Path dataDirectory) throws IOException {
     List<String> problems = new ArrayList<>();
     if (!System.getProperty("os.name").equals("Linux")) {
@@ -180,10 +174,7 @@ public final class PreflightChecks {
     }
   }
 
-  /**
-   * Loads a sample of the proxy's rules in a scratch network namespace, and returns the problem if
-   * that fails.
-   */
+  /** Loads sample proxy rules in a scratch network namespace, and returns any problem. */
   static Optional<String> nftProblem(String nft) throws IOException {
     CommandRunner.Result result =
         CommandRunner.tryRun(

@@ -19,9 +19,7 @@ public record ProcessIdentity(long pid, long startTicks) {
   /** Selected fields of proc_pid_stat(5). */
   private record Stat(char state, long session, long startTicks) {}
 
-  /**
-   * Returns the process that currently has this PID, or empty if there is none or it has exited.
-   */
+  /** Returns the process that now has this PID, or empty if there is none or it has exited. */
   public static Optional<ProcessIdentity> of(long pid) {
     return stat(pid)
         .filter(stat -> stat.state() != 'Z' && stat.state() != 'X')
@@ -68,10 +66,7 @@ public record ProcessIdentity(long pid, long startTicks) {
     }
   }
 
-  /**
-   * Sends SIGTERM, then SIGKILL if the process is still running after the timeout, and waits for it
-   * to exit.
-   */
+  /** Sends SIGTERM, then SIGKILL after the timeout if needed, and waits for the process to exit. */
   public void stop(Duration timeout) {
     terminate();
     if (!ConditionPoller.until(timeout, () -> !isAlive())) {

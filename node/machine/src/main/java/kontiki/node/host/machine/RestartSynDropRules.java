@@ -17,10 +17,7 @@ public final class RestartSynDropRules implements AutoCloseable {
   private static final String DROP_SYN_RULE =
       "type filter hook input priority raw; tcp dport @held tcp flags & (syn | ack) == syn drop";
 
-  /**
-   * Drops the RST that the kernel sends for a closed port. Other resets have a nonzero sequence
-   * number.
-   */
+  /** Drops the kernel's RST for a closed port. Other resets have a nonzero sequence number. */
   private static final String DROP_RESET_RULE =
       "type filter hook output priority raw; tcp sport @held tcp flags & rst == rst"
           + " tcp sequence 0 drop";

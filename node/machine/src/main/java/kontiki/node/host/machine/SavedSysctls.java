@@ -148,10 +148,7 @@ public record SavedSysctls(Path file) {
     return kept ? newBridges : List.of();
   }
 
-  /**
-   * Returns the interfaces that have appeared since the first change, or none if that was not
-   * recorded.
-   */
+  /** Returns the interfaces added since the first change, or none if that was not recorded. */
   public List<String> newLinks() throws IOException {
     List<String> lines = isPresent() ? Files.readAllLines(file) : List.of();
     return lines.contains(LINK + "lo")

@@ -75,10 +75,7 @@ public final class SystemPackages {
     return missing(ROOT, true);
   }
 
-  /**
-   * Returns only the missing packages that are essential. An existing cluster still starts without
-   * AppArmor.
-   */
+  /** Returns the missing essential packages. An existing cluster still starts without AppArmor. */
   public static List<String> missingToRun() {
     return missing(ROOT, false);
   }
@@ -132,10 +129,7 @@ public final class SystemPackages {
     return Files.exists(Path.of("/usr/bin/apt-get"));
   }
 
-  /**
-   * Installs packages without starting their services, because the cluster runs its own containerd
-   * for each node.
-   */
+  /** Installs packages without starting their services, since each node runs its own containerd. */
   public static void install(List<String> packages) throws IOException, InterruptedException {
     boolean createdPolicy = false;
     if (!Files.exists(POLICY_RC_D)) {

@@ -33,9 +33,7 @@ public record SystemdUnit(Path root) {
     return dropInDirectory().resolve("machine.conf");
   }
 
-  /**
-   * Returns whether {@code init} or {@code join} has configured the unit for this data directory.
-   */
+  /** Returns whether {@code init} or {@code join} configured the unit for this data directory. */
   public boolean isBoundTo(ClusterDataDirLayout layout) throws IOException {
     return Files.exists(dropIn())
         && Files.readAllLines(dropIn()).contains("ConditionPathExists=" + layout.spec());

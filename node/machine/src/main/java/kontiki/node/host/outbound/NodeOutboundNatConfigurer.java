@@ -21,10 +21,7 @@ import kontiki.orchestrator.api.value.IpFamily;
 public final class NodeOutboundNatConfigurer {
   private NodeOutboundNatConfigurer() {}
 
-  /**
-   * Configures the host and the nodes for the cluster's outbound mode. The nodes' namespaces must
-   * exist.
-   */
+  /** Configures the host and nodes for the outbound mode. The nodes' namespaces must exist. */
   public static void apply(ClusterSpec spec) throws IOException {
     for (IpFamily family : spec.network().families()) {
       if (spec.outbound()) {
@@ -47,9 +44,7 @@ public final class NodeOutboundNatConfigurer {
     return CommandRunner.tryRun("", list).isSuccess();
   }
 
-  /**
-   * Installs the rules before enabling forwarding, so that the host never forwards without them.
-   */
+  /** Installs the rules before enabling forwarding, so the host never forwards without them. */
   static void openHost(IpFamily family) throws IOException {
     String forwarding = SavedSysctls.forwarding(family);
     boolean wasRouter = SavedSysctls.HOST.original(forwarding).equals("1");

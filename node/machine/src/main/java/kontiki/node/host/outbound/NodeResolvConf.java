@@ -14,10 +14,7 @@ public final class NodeResolvConf {
 
   private NodeResolvConf() {}
 
-  /**
-   * Writes the file if its content has changed. A user-provided file in the data directory takes
-   * precedence.
-   */
+  /** Writes the file if it has changed. A user's file in the data directory takes precedence. */
   public static void write(ClusterSpec spec) throws IOException {
     Path userFile = spec.layout().userResolvConf();
     String text = Files.exists(userFile) ? read(userFile) : text(spec, read(HOST_FILE));
@@ -28,10 +25,7 @@ public final class NodeResolvConf {
     }
   }
 
-  /**
-   * Returns the host's search domains and options, with the host's DNS forwarder as the name
-   * server.
-   */
+  /** Returns the host's search domains and options, with its DNS forwarder as the name server. */
   static String text(ClusterSpec spec, String host) {
     Stream<String> server =
         spec.outbound() ? Stream.of("nameserver " + spec.network().address()) : Stream.empty();

@@ -132,10 +132,7 @@ public final class ContainerdHostsDirectory {
     return tls;
   }
 
-  /**
-   * Returns the {@code registry.configs} table of containerd's CRI plugin, keyed by the host that
-   * containerd contacts.
-   */
+  /** Returns the CRI plugin's {@code registry.configs}, keyed by the host containerd contacts. */
   public JsonObject credentials() {
     JsonObject configs = JsonObject.of();
     settings

@@ -18,10 +18,7 @@ import kontiki.node.host.registry.RegistrySettings.Kind;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/**
- * Captures HTTP_PROXY, HTTPS_PROXY and NO_PROXY from a command's environment, and builds them for
- * containerd.
- */
+/** Captures a command's HTTP_PROXY, HTTPS_PROXY and NO_PROXY, and builds them for containerd. */
 public final class HttpProxyVariables {
   private static final String NO_PROXY = "NO_PROXY";
 

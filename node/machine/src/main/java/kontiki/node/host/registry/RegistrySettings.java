@@ -25,10 +25,7 @@ public record RegistrySettings(SortedMap<String, String> entries) {
   public static final List<String> PROXY_VARIABLES =
       List.of("HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY");
 
-  /**
-   * The type of an entry. An entry's name is a registry host, or a variable name for {@link
-   * #PROXY}.
-   */
+  /** The type of an entry, whose name is a registry host, or a variable for {@link #PROXY}. */
   public enum Kind {
     /** URLs separated by spaces, in the order in which they are tried. */
     MIRRORS,

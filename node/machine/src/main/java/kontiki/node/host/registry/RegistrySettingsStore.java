@@ -57,10 +57,7 @@ public final class RegistrySettingsStore {
     return read(pending);
   }
 
-  /**
-   * Changes the settings of all nodes. On a control plane, {@link RegistrySync} publishes the
-   * change.
-   */
+  /** Changes the settings of all nodes. On a control plane, {@link RegistrySync} publishes them. */
   public void changeCluster(ClusterSpec spec, RegistrySettings change) throws IOException {
     withLock(() -> {
       if (spec.network().isHostNode()) {

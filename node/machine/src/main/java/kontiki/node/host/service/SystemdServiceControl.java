@@ -63,9 +63,7 @@ public final class SystemdServiceControl {
     return System.getenv(VARIABLE) != null;
   }
 
-  /**
-   * Returns whether a command outside the unit must let the unit start this cluster's supervisor.
-   */
+  /** Returns whether a command outside the unit must let the unit start the supervisor. */
   public static boolean isManagedByUnit(ClusterDataDirLayout layout) throws IOException {
     return !isInsideUnit()
         && ProgramName.isInstalled()

@@ -237,9 +237,7 @@ public final class ClusterBackup {
     }
   }
 
-  /**
-   * Runs {@code kontiki kv snapshot restore} with the given arguments and returns its exit code.
-   */
+  /** Runs {@code kontiki kv snapshot restore} with these arguments and returns its exit code. */
   public interface SnapshotRestorer {
     int run(List<String> arguments);
   }

@@ -14,10 +14,7 @@ import kontiki.kvstore.api.pb.KeyValue;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
 
-/**
- * Reads Secrets directly from the datastore, bypassing the API server, to find which key encrypts
- * each one. Not thread-safe.
- */
+/** Finds each Secret's encryption key by reading the datastore directly. Not thread-safe. */
 public final class SecretEncryptionScanner {
   /** The key name reported for an unencrypted Secret. */
   public static final String UNENCRYPTED = "";
@@ -31,11 +28,7 @@ public final class SecretEncryptionScanner {
   private static final Pattern ENCRYPTION_PREFIX =
       Pattern.compile("^k8s:enc:[a-z]+:v[12]:([^:]+):");
 
-  /**
-   * A Secret in the datastore.
-   *
-   * @param key the name of its encryption key, or {@link #UNENCRYPTED}
-   */
+  /** A Secret in the datastore, with the name of its encryption key or {@link #UNENCRYPTED}. */
   public record StoredSecret(String namespace, String name, String key) {}
 
   private final KvClient store;

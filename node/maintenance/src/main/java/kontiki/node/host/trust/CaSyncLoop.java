@@ -162,10 +162,7 @@ public final class CaSyncLoop {
     return changed;
   }
 
-  /**
-   * Annotates the Node with the CA digest of each fully up-to-date set, and with certificate expiry
-   * times.
-   */
+  /** Annotates the Node with each fully up-to-date set's CA digest and certificate expiry times. */
   private void updateAnnotations(ApiClient api, List<CertificateSet> outdatedSets)
       throws IOException {
     StringBuilder text = new StringBuilder();

@@ -54,10 +54,7 @@ final class ControlPlaneCaExchange {
     this.clock = clock;
   }
 
-  /**
-   * The state of one exchange: the agreed files, the changes to publish, and whether any were
-   * adopted.
-   */
+  /** One exchange's agreed files and changes to publish, and whether any were adopted. */
   private static final class SyncState {
     final Map<String, byte[]> files = new TreeMap<>();
     final List<AuthorityFiles> toPublish = new ArrayList<>();

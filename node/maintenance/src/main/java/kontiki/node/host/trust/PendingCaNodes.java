@@ -21,11 +21,7 @@ record PendingCaNodes(List<String> awaited, List<String> unmanaged) {
 
   private static final String CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";
 
-  /**
-   * Classifies the nodes.
-   *
-   * @param digest the digest of the CAs that all nodes should use
-   */
+  /** Classifies the nodes, given the digest of the CAs that they should all use. */
   static PendingCaNodes of(List<Node> nodes, CertificateSet set, String digest, Instant now) {
     PendingCaNodes pending = new PendingCaNodes(new ArrayList<>(), new ArrayList<>());
     for (Node node : nodes) {

@@ -30,9 +30,7 @@ final class ApiServerDrain implements AutoCloseable {
   /** The time for all nodes to update their rules and for in-flight requests to finish. */
   private static final Duration PROPAGATION_DELAY = Duration.ofSeconds(1);
 
-  /**
-   * A running API server adds its endpoint back every 15 s, so the removal may have to be repeated.
-   */
+  /** A running API server restores its endpoint every 15 s, so removal may have to be repeated. */
   private static final int MAX_ATTEMPTS = 10;
 
   private final PlannedRestartMarker marker;
@@ -82,10 +80,7 @@ final class ApiServerDrain implements AutoCloseable {
     }
   }
 
-  /**
-   * Removes the address from the EndpointSlice if other endpoints remain. Returns whether it
-   * attempted a removal.
-   */
+  /** Removes the address if the slice has other endpoints. Returns whether it tried to. */
   private static boolean removeEndpointIfPresent(
       Resource<EndpointSlice> slices, String localAddress) {
     EndpointSlice slice = slices.get("kubernetes");

@@ -48,11 +48,7 @@ public final class ComponentRollingRestart {
   private final PkiDirectory pki;
   private final Consumer<String> progress;
 
-  /**
-   * Creates an upgrade for this host.
-   *
-   * @param progress receives a message after each step
-   */
+  /** Creates an upgrade for this host that reports progress after each step. */
   public ComponentRollingRestart(ClusterSpec spec, PkiDirectory pki, Consumer<String> progress) {
     this.spec = spec;
     this.layout = spec.layout();

@@ -26,7 +26,6 @@ public record UpgradePlan(Release installed, List<RunningProcess> runningProcess
    * A running process.
    *
    * @param components the components that it runs; none for the supervisor
-   * @param release the release that it runs
    */
   public record RunningProcess(
       String name, List<String> components, ProcessIdentity process, String release) {

@@ -34,14 +34,10 @@ public final class ClusterDnsZone {
   /** The maximum number of CNAMEs followed for one query. */
   private static final int MAX_CNAME_CHAIN = 8;
 
-  /**
-   * The maximum number of targets whose addresses go in the additional section. More would not fit.
-   */
+  /** The most targets whose addresses go in the additional section. More would not fit. */
   private static final int MAX_ADDITIONAL_TARGETS = 32;
 
-  /**
-   * The longest cluster domain under which every valid object name still gives a valid DNS name.
-   */
+  /** The longest cluster domain under which every valid object name gives a valid DNS name. */
   private static final int MAX_DOMAIN_LENGTH = 58;
 
   private static final int WEIGHT = 100;
@@ -355,10 +351,7 @@ public final class ClusterDnsZone {
     return config.domain().child(service.name(), service.namespace(), "svc");
   }
 
-  /**
-   * Returns the PTR records: the Service name for a ClusterIP, or one name per Service for an
-   * endpoint.
-   */
+  /** Returns PTR records: the Service name for a ClusterIP, or one per Service for an endpoint. */
   private List<DnsRecordData> pointers(InetAddress address) {
     List<ServiceDnsInfo> owners = byAddress.getOrDefault(address, List.of());
     List<DnsRecordData> clusterIpRecords =

@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Watches the {@code kube-dns} ConfigMap in kube-system and passes its settings to the node's DNS
- * server.
- */
+/** Watches the {@code kube-system/kube-dns} ConfigMap and configures the node's DNS server. */
 final class DnsConfigWatcher implements AutoCloseable {
   private static final String NAMESPACE = "kube-system";
   private static final String NAME = "kube-dns";

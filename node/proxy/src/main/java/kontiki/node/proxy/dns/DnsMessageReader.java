@@ -50,9 +50,7 @@ final class DnsMessageReader {
     position += count;
   }
 
-  /**
-   * Reads a name, following compression pointers. Each must point backwards, which rules out loops.
-   */
+  /** Reads a name, following compression pointers. Each must point backwards to prevent loops. */
   DnsName readName() throws MalformedDnsMessageException {
     List<String> labels = new ArrayList<>();
     int octets = 0;

@@ -66,9 +66,7 @@ final class DnsMessageWriter {
     return writer.out.toByteArray();
   }
 
-  /**
-   * Encodes a response. If it exceeds the limit, writes the records that fit and sets the TC flag.
-   */
+  /** Encodes a response. If it exceeds the limit, writes the records that fit and sets TC. */
   static byte[] encodeResponse(DnsQuery query, DnsResponse response, int limit) {
     DnsMessageWriter writer = new DnsMessageWriter();
     int flags =

@@ -4,10 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * A domain name as labels from leaf to root, with one character per byte. Every instance is within
- * the DNS length limits.
- */
+/** A domain name within DNS length limits, as labels from leaf to root, one character per byte. */
 public record DnsName(List<String> labels) {
 
   static final DnsName ROOT = new DnsName(List.of());

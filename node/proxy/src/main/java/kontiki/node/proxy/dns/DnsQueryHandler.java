@@ -36,11 +36,7 @@ final class DnsQueryHandler {
     /** No response is sent, because it could start an endless loop of messages. */
     record Drop() implements Outcome {}
 
-    /**
-     * A response that is available immediately.
-     *
-     * @param cacheable whether it may be cached until the zone or the settings change
-     */
+    /** An immediate response. If cacheable, it is valid until the zone or the settings change. */
     record Immediate(byte[] response, boolean cacheable) implements Outcome {
       Immediate(byte[] response) {
         this(response, false);
@@ -176,10 +172,7 @@ final class DnsQueryHandler {
         targetResponse.externalTarget());
   }
 
-  /**
-   * Adds the addresses of an external CNAME target, because stub resolvers in pods do not follow
-   * CNAMEs.
-   */
+  /** Adds an external CNAME target's addresses, since pods' stub resolvers do not follow CNAMEs. */
   private static DnsResponse resolveExternalTarget(
       DnsQuery query, DnsResponse response, DnsForwarders currentForwarders) {
     DnsName target = response.externalTarget().orElseThrow();

@@ -36,11 +36,7 @@ record DnsResponseCache(
     return Optional.of(response);
   }
 
-  /**
-   * Caches a response.
-   *
-   * @param message the query, which must not be modified afterwards
-   */
+  /** Caches the response to a query message, which must not be modified afterwards. */
   void put(byte[] message, byte[] response) {
     if (responses.size() >= MAX_ENTRIES) {
       responses.clear();

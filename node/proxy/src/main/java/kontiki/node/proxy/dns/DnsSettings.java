@@ -49,11 +49,7 @@ public record DnsSettings(
     rewrites = Map.copyOf(rewrites);
   }
 
-  /**
-   * Parses the data of the ConfigMap.
-   *
-   * @throws IllegalArgumentException if a value is invalid; the message names its key
-   */
+  /** Parses the ConfigMap's data. An IllegalArgumentException names the key of an invalid value. */
   static DnsSettings of(Map<String, String> data) {
     Map<DnsName, List<InetSocketAddress>> stubs = new HashMap<>();
     object(data, STUB_DOMAINS)

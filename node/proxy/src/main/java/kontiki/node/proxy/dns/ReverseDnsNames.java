@@ -15,10 +15,7 @@ final class ReverseDnsNames {
 
   private ReverseDnsNames() {}
 
-  /**
-   * Returns the address of a lower-case reverse name, or empty if the name is invalid or
-   * incomplete.
-   */
+  /** Returns the address of a lower-case reverse name, or empty if it is invalid or incomplete. */
   static Optional<InetAddress> address(DnsName name) {
     if (name.isIn(IPV4)) {
       return address(name.relativeTo(IPV4), IPV4_OCTETS, "\\d{1,3}", 10);

@@ -36,15 +36,10 @@ final class UpstreamDnsResolver {
   private static final int MAX_CACHE_TTL_SECONDS = 30;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /**
-   * The timeout for a server that failed the previous query. Resolvers try twice and give up after
-   * 5 s.
-   */
+  /** For a server that failed the previous query. Resolvers try twice and give up after 5 s. */
   private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
 
-  /**
-   * Consecutive failures before backing off. One lost packet does not mean that a server is down.
-   */
+  /** Consecutive failures before backing off. One lost packet does not mean a server is down. */
   private static final int FAILURE_THRESHOLD = 2;
 
   /** How long a failing server is skipped before one query probes it again. */
@@ -127,9 +122,7 @@ final class UpstreamDnsResolver {
                 query, DnsResponse.of(Code.SERVFAIL), query.maxUdpBytes()));
   }
 
-  /**
-   * Returns the addresses of a name and the CNAMEs that lead to them, or an empty list on failure.
-   */
+  /** Returns a name's addresses and the CNAMEs that lead to them, or an empty list on failure. */
   List<DnsRecord> addresses(DnsName name, int type) {
     DnsQuery query =
         new DnsQuery(0, DnsQuery.RECURSION_DESIRED, name, type, DnsQuery.IN, Optional.empty());

@@ -36,20 +36,14 @@ public record Cidr(IpFamily family, BigInteger first, int prefixLength) {
     return Optional.of(new Cidr(IpFamily.of(cidr), address, length));
   }
 
-  /**
-   * Like {@link #parse}, but requires a valid CIDR.
-   *
-   * @throws IllegalArgumentException if it is invalid
-   */
+  /** Like {@link #parse}, but throws IllegalArgumentException if the CIDR is invalid. */
   public static Cidr of(@Nullable String text) {
     return parse(text)
         .orElseThrow(() ->
             new IllegalArgumentException(ProxySkippedObjectWarning.quote(text) + " is not a CIDR"));
   }
 
-  /**
-   * Returns the single-address CIDR for an address that {@link IpAddressParser#parse} has accepted.
-   */
+  /** Returns the single-address CIDR for an address accepted by {@link IpAddressParser#parse}. */
   public static Cidr ofAddress(String address) {
     byte[] bytes = InetAddress.ofLiteral(address).getAddress();
     IpFamily family = bytes.length == Integer.BYTES ? IpFamily.IPV4 : IpFamily.IPV6;
@@ -68,9 +62,7 @@ public record Cidr(IpFamily family, BigInteger first, int prefixLength) {
         && first.xor(other.first).bitLength() <= family.bits() - prefixLength;
   }
 
-  /**
-   * Returns whether this CIDR contains an address that {@link IpAddressParser#parse} has accepted.
-   */
+  /** Returns whether this CIDR contains an address accepted by {@link IpAddressParser#parse}. */
   public boolean contains(String address) {
     return contains(ofAddress(address));
   }

@@ -11,10 +11,7 @@ public final class IpAddressParser {
 
   private IpAddressParser() {}
 
-  /**
-   * Returns the canonical form of an address, or empty if it is invalid. An IPv4-mapped address
-   * becomes IPv4.
-   */
+  /** Returns the canonical address, or empty if it is invalid. IPv4-mapped ones become IPv4. */
   public static Optional<String> parse(@Nullable String text) {
     return literal(text).map(IpAddresses::text);
   }
@@ -31,11 +28,7 @@ public final class IpAddressParser {
         .filter(one -> !one.equals(BROADCAST));
   }
 
-  /**
-   * Validates a value before it is written into a command.
-   *
-   * @throws IllegalArgumentException if it is not an IP address
-   */
+  /** Throws IllegalArgumentException unless a value meant for a command is an IP address. */
   public static void require(String text) {
     if (literal(text).isEmpty()) {
       throw new IllegalArgumentException(

@@ -4,9 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/**
- * Extracts space-separated name and value pairs from the output of {@code ip} and {@code bridge}.
- */
+/** Extracts space-separated name-value pairs from the output of {@code ip} and {@code bridge}. */
 final class IpOutputParser {
   private IpOutputParser() {}
 

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Thrown when the kernel rejects the routes to some nodes. The rest of the pod network is in place.
- */
+/** Thrown when the kernel rejects routes to some nodes. The rest of the pod network is in place. */
 public final class NodeRoutesRejectedException extends IOException {
   private static final long serialVersionUID = 1;
 

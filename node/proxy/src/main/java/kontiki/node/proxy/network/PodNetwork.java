@@ -144,10 +144,7 @@ public final class PodNetwork {
     }
   }
 
-  /**
-   * Sets one route. Returns the error instead of throwing it, so that the other routes are still
-   * set.
-   */
+  /** Sets a route. Returns the error instead of throwing, so that other routes are still set. */
   private Optional<String> setRoute(String cidr, String way) {
     List<String> words = new ArrayList<>(List.of("ip", "route", "replace", cidr));
     words.addAll(List.of(way.split(" ")));

@@ -83,9 +83,7 @@ public final class PodNetworkModeWatcher implements AutoCloseable {
                     .build());
   }
 
-  /**
-   * The last mode stays in effect if the ConfigMap is deleted, since a reset would disconnect pods.
-   */
+  /** Keeps the last mode if the ConfigMap is deleted, since a reset would disconnect pods. */
   private void update(ConfigMap configMap) {
     Map<String, String> data = configMap.getData() == null ? Map.of() : configMap.getData();
     modeName = data.getOrDefault(KEY, PodNetworkMode.ROUTES.flagValue());

@@ -62,7 +62,6 @@ public record PodNetworkPlan(
   /**
    * The node for which a plan is computed.
    *
-   * @param node its name
    * @param address the address at which other nodes reach it
    * @param clusterCidrs the cluster CIDRs, one per IP family
    */
@@ -114,9 +113,7 @@ public record PodNetworkPlan(
         .orElse(List.of());
   }
 
-  /**
-   * Returns the first address of a CIDR. No pod gets it; the node uses it on its tunnel interface.
-   */
+  /** Returns a CIDR's first address. No pod gets it; the node uses it on its tunnel interface. */
   static String firstAddress(String cidr) {
     return cidr.substring(0, cidr.indexOf('/'));
   }

@@ -3,11 +3,7 @@ package kontiki.node.proxy.network;
 import java.io.IOException;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 
-/**
- * The interface through which a node reaches other nodes.
- *
- * @param mtu its MTU
- */
+/** The interface through which a node reaches other nodes. */
 record UnderlayInterface(String link, int mtu) {
   /** Finds the interface that has this address. */
   static UnderlayInterface of(NetworkNamespaceCommandRunner node, String address)

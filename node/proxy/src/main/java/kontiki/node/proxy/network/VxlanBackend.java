@@ -167,10 +167,7 @@ final class VxlanBackend implements PodNetworkBackend {
     }
   }
 
-  /**
-   * Returns a locally administered MAC address that contains the IPv4 address, or a hash of the
-   * IPv6 address.
-   */
+  /** Returns a locally administered MAC containing the IPv4 address or the IPv6 address's hash. */
   static String macAddress(String address) {
     return IpFamily.of(address) == IpFamily.IPV4
         ? "02:4b:"

@@ -36,11 +36,7 @@ public final class WireGuardKeys {
     void publish(String annotation) throws IOException;
   }
 
-  /**
-   * This node's node-to-node certificate files.
-   *
-   * @param caFile the CA bundle that verifies other nodes
-   */
+  /** This node's node-to-node certificate files, and the CA bundle that verifies other nodes. */
   public record Identity(Path certificate, Path key, Path caFile) {}
 
   /** The instance for a node without credentials, which cannot sign a key. */
@@ -98,10 +94,7 @@ public final class WireGuardKeys {
     return verifiedKey(peer.node(), peer.key());
   }
 
-  /**
-   * Returns the unverified public key in an annotation, or empty if it has none in WireGuard's
-   * format.
-   */
+  /** Returns an annotation's unverified public key, or empty if none is in WireGuard's format. */
   public static Optional<String> claimedKey(String annotation) {
     Matcher matcher = SIGNED_KEY.matcher(annotation);
     return matcher.lookingAt() ? Optional.of(matcher.group(1)) : Optional.empty();

@@ -6,11 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import kontiki.orchestrator.api.value.Sha256;
 
-/**
- * A node whose connectivity other nodes probe.
- *
- * @param address the address at which they reach it
- */
+/** A node whose connectivity other nodes probe, and the address at which they reach it. */
 public record ConnectivityProbeTarget(String name, String address) {
 
   /** The number of nodes that each node probes, and is probed by. */

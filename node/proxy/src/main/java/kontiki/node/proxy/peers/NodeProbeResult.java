@@ -49,11 +49,7 @@ public record NodeProbeResult(
     return json;
   }
 
-  /**
-   * Parses the probe results of a node.
-   *
-   * @throws IllegalArgumentException if they are malformed
-   */
+  /** Parses a node's probe results, or throws IllegalArgumentException if they are malformed. */
   public static List<NodeProbeResult> of(JsonObject report) {
     return report.objects("ways").stream().map(NodeProbeResult::fromJson).toList();
   }

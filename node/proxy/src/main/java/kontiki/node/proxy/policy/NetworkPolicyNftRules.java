@@ -28,9 +28,7 @@ import kontiki.orchestrator.api.value.Sha256;
  * the intervals of an existing set. Not thread-safe.
  */
 final class NetworkPolicyNftRules {
-  /**
-   * The limit on set elements per namespace and node, after selectors and port names are resolved.
-   */
+  /** The limit on set elements per namespace and node, after resolving selectors and port names. */
   static final int MAX_SET_ELEMENTS = 50_000;
 
   /** Loading a set takes about as long as this many elements. */

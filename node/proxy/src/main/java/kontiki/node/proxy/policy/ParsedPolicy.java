@@ -29,9 +29,7 @@ record ParsedPolicy(
   /** The limit on ingress and egress rules per policy. */
   static final int MAX_RULES = 500;
 
-  /**
-   * The limit per policy on peers, exceptions, ports, and the labels and values in peer selectors.
-   */
+  /** The limit per policy on peers, exceptions, ports, and peer selector labels and values. */
   static final int MAX_ENTRIES = 10_000;
 
   private record RawRule(

@@ -4,19 +4,12 @@ import java.util.Optional;
 import kontiki.node.proxy.network.ExternalCniPlugin;
 import kontiki.node.proxy.network.PodNetwork;
 
-/**
- * The pods of a node for which the proxy enforces policies. It depends on the CNI plugin in use.
- */
+/** The pods of a node for which the proxy enforces policies, depending on the CNI plugin. */
 public enum PolicyEnforcementScope {
-  /**
-   * All pods have IPs in the node's pod CIDR. Traffic of an IP that is not known yet is dropped.
-   */
+  /** All pods have IPs in the node's pod CIDR. Traffic of an IP not yet known is dropped. */
   POD_CIDR("are enforced for all pods"),
 
-  /**
-   * The plugin enforces policies itself. Only older pods, which are still on the bridge, are
-   * covered.
-   */
+  /** The plugin enforces policies itself. Only older pods still on the bridge are covered. */
   BRIDGE("are left to that plugin, except for pods that predate it"),
 
   /** Pods may have any IP, so only known pods are covered. */
@@ -45,10 +38,7 @@ public enum PolicyEnforcementScope {
     return description;
   }
 
-  /**
-   * Returns the rule prefix that matches packets with a covered pod on the given side: saddr or
-   * daddr.
-   */
+  /** Returns the rule prefix that matches a covered pod on the given side: saddr or daddr. */
   String match(String ip, String side, String podCidr) {
     return switch (this) {
       case POD_CIDR -> ip + " " + side + " " + podCidr + " ";

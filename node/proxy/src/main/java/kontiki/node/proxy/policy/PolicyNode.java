@@ -1,11 +1,6 @@
 package kontiki.node.proxy.policy;
 
-/**
- * The node that enforces policies, in one IP family.
- *
- * @param podCidr its pod CIDR
- * @param dnsAddress the address on which it serves DNS; empty if it serves none
- */
+/** The node that enforces policies, in one IP family. Its DNS address is empty if it has none. */
 public record PolicyNode(
     String name,
     String podCidr,

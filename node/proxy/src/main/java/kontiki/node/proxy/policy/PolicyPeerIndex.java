@@ -70,10 +70,7 @@ public final class PolicyPeerIndex {
     return Interval.of(Cidr.ofAddress(address));
   }
 
-  /**
-   * The first two addresses of a pod CIDR belong to the node: one to its tunnel and one to its
-   * bridge.
-   */
+  /** The node owns a pod CIDR's first two addresses: one for its tunnel and one for its bridge. */
   private static GatewayHost host(String address, List<String> podCidrs) {
     List<Interval> sources = new ArrayList<>(List.of(interval(address)));
     for (String range : podCidrs) {

@@ -26,9 +26,7 @@ import kontiki.node.proxy.rules.RulesRejectedException;
  * policy is parsed again only when it changes. Not thread-safe.
  */
 public final class PolicyPlanner {
-  /**
-   * The rule limit for all policies in one namespace. The oldest policies that fit are enforced.
-   */
+  /** The rule limit for all of a namespace's policies. The oldest ones that fit are enforced. */
   static final int MAX_NAMESPACE_RULES = 1_000;
 
   /** The namespace limit on the entries that {@link ParsedPolicy#MAX_ENTRIES} counts. */
@@ -48,19 +46,13 @@ public final class PolicyPlanner {
     nodeLimit = new NodeRuleLimit(maxNodeSize, InstantSource.system());
   }
 
-  /**
-   * Returns the table for a node, and a problem for each policy that fails closed. Runs no
-   * commands.
-   */
+  /** Returns a node's table, and a problem for each policy that fails closed. Runs no commands. */
   public ServiceProxyInputResult<NftRuleSet> plan(
       Collection<NetworkPolicy> policies, PolicyPeerIndex peers, PolicyNode node) {
     return PolicyTableBuilder.of(withinLimits(policies), peers, node, nodeLimit);
   }
 
-  /**
-   * Computes and applies the table. If nft rejects it, finds the policies at fault and fails them
-   * closed.
-   */
+  /** Computes and applies the table. If nft rejects it, the policies at fault fail closed. */
   public List<ProxySkippedObjectWarning> apply(
       Collection<NetworkPolicy> policies,
       PolicyPeerIndex peers,

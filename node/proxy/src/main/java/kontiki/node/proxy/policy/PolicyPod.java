@@ -38,10 +38,7 @@ public record PolicyPod(
   /** A named container port. */
   public record NamedPort(String name, Protocol protocol, int number) {}
 
-  /**
-   * Returns empty for a pod that uses the host network, has no IP in this family, or has
-   * terminated.
-   */
+  /** Returns empty if the pod uses the host network, has no IP in this family or has terminated. */
   public static Optional<PolicyPod> of(Pod pod, IpFamily family) {
     Optional<String> address = address(pod, family);
     if (address.isEmpty()

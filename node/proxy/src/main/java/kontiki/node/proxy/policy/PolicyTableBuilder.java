@@ -50,10 +50,7 @@ public final class PolicyTableBuilder {
 
   private static final String FROM_BRIDGE = "iifname \"" + PodNetwork.BRIDGE + "\" ";
 
-  /**
-   * Pods also have link-local addresses, which policies cannot select. Only neighbor discovery may
-   * use them.
-   */
+  /** Policies cannot select pods' link-local addresses. Only neighbor discovery may use them. */
   private static final List<String> LINK_LOCAL =
       List.of(
           "icmpv6 type { nd-router-solicit, nd-router-advert, nd-neighbor-solicit,"
@@ -61,18 +58,14 @@ public final class PolicyTableBuilder {
           FROM_BRIDGE + "ip6 saddr fe80::/10 drop;",
           FROM_BRIDGE + "ip6 daddr { fe80::/10, ff00::/8 } drop;");
 
-  /**
-   * Runs after IPVS (98), which diverts packets for other hosts and rewrites those for this one.
-   */
+  /** Runs after IPVS (98), which diverts packets for other hosts and rewrites local ones. */
   private static final String INPUT = "input priority 110";
 
   /** The netfilter hook that filters traffic between pods, and between pods and other hosts. */
   public enum FilterHook {
     /** Filters the packets that the node forwards. */
     FORWARD("forward", List.of()),
-    /**
-     * Filters all outgoing packets except the node's own, because IPVS bypasses the forward hook.
-     */
+    /** Filters all outgoing packets but the node's own, since IPVS bypasses the forward hook. */
     POSTROUTING("postrouting", List.of("fib saddr type local accept;"));
 
     private final String hook;
@@ -288,10 +281,7 @@ public final class PolicyTableBuilder {
     }
   }
 
-  /**
-   * A pod's own node is a peer like any other, except for DNS and for replies, such as those to
-   * probes.
-   */
+  /** A pod's own node is a peer like any other, except for DNS and replies, such as to probes. */
   private List<String> inputRules(List<String> common) {
     List<String> rules = new ArrayList<>(List.of("iifname \"lo\" accept;"));
     rules.addAll(common);

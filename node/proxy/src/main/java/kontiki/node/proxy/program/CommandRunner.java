@@ -10,10 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Runs a system command to completion, with limits on its run time and output size. Thread-safe;
- * blocks the caller.
- */
+/** Runs a system command, blocking until it ends, with time and output limits. Thread-safe. */
 public final class CommandRunner {
 
   /** Output beyond this limit is discarded. No caller needs more. */
@@ -30,9 +27,7 @@ public final class CommandRunner {
       return exitCode == 0;
     }
 
-    /**
-     * Returns the first line of standard error. nft follows it with the rule and a row of carets.
-     */
+    /** Returns the first line of stderr. nft follows it with the rule and a row of carets. */
     public String firstError() {
       String line = errors.strip().lines().findFirst().orElse("exit code " + exitCode);
       return line.replaceFirst("^\\S+: (?=Error: )", "");
@@ -45,10 +40,7 @@ public final class CommandRunner {
     }
   }
 
-  /**
-   * Thrown when a command exits with an error. The message has the command line, exit code and
-   * output.
-   */
+  /** Thrown when a command exits with an error, quoting its command line, exit code and output. */
   public static final class FailedException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -86,10 +78,7 @@ public final class CommandRunner {
     return result.output();
   }
 
-  /**
-   * Runs a command and returns its result for any exit code. Throws only if it cannot be run or
-   * times out.
-   */
+  /** Runs a command, accepting any exit code. Throws only if it cannot be run or times out. */
   public static Result tryRun(String input, List<String> command) throws IOException {
     Process process = new ProcessBuilder(command).start();
     try {

@@ -10,7 +10,6 @@ import kontiki.orchestrator.api.value.IpFamily;
  * The pod and Service CIDRs of a cluster in one IP family.
  *
  * @param cluster the pod CIDR
- * @param services the Service CIDR
  * @param dnsAddress the IP in the Service CIDR on which the node serves DNS, unless a Service with
  *     that IP has endpoints; empty if there is none
  */

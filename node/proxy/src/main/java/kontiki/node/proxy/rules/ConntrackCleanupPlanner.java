@@ -87,9 +87,7 @@ public final class ConntrackCleanupPlanner {
     return calls;
   }
 
-  /**
-   * Returns the ports of the first collection that are missing or different in the second, by ID.
-   */
+  /** Returns the ports that are missing or different in {@code others}, by ID. */
   private static SortedMap<String, ServicePortInfo> changed(
       Collection<ServicePortInfo> ports, Collection<ServicePortInfo> others) {
     Map<String, ServicePortInfo> byId = HashMap.newHashMap(others.size());

@@ -109,9 +109,7 @@ public final class IpvsVirtualServers {
     }
   }
 
-  /**
-   * Returns the {@code ipvsadm --restore} commands that turn a listing into the desired servers.
-   */
+  /** Returns the {@code ipvsadm --restore} commands from a listing to the desired servers. */
   static String commands(String listing, SortedMap<String, Server> desired) {
     StringBuilder commands = new StringBuilder();
     SortedMap<String, ListedServer> current = parseListing(listing);

@@ -13,10 +13,7 @@ import kontiki.node.proxy.rules.NftRuleSet.Chain;
 import kontiki.node.proxy.rules.NftRuleSet.VerdictMap;
 import kontiki.node.proxy.rules.ServiceNftEntries.Element;
 
-/**
- * Builds the base chains and maps of the Service table, which are independent of any one Service.
- * Pure.
- */
+/** Builds the Service table's base chains and maps, which depend on no one Service. Pure. */
 final class NftBaseRules {
   /** The prefix of the map that holds each Service's n-th endpoint by address; n follows. */
   static final String BY_ADDRESS = "endpoints-";
@@ -75,10 +72,7 @@ final class NftBaseRules {
     return new Element(HAIRPINS, pair, HAIRPIN_VERDICT);
   }
 
-  /**
-   * Returns the name of the chain that picks one of this many endpoints from the maps with this
-   * prefix.
-   */
+  /** Names the chain that picks one of this many endpoints from the maps with this prefix. */
   static String pick(String prefix, int endpoints) {
     return PICK + prefix + endpoints;
   }

@@ -24,11 +24,7 @@ public record NftRuleSet(
     SortedMap<String, VerdictMap> maps,
     SortedMap<String, Chain> chains) {
 
-  /**
-   * A map from keys to verdicts.
-   *
-   * @param elements the verdicts by key, both in nftables syntax
-   */
+  /** A map from keys to verdicts, both in nftables syntax. */
   public record VerdictMap(String definition, SortedMap<String, String> elements) {}
 
   /**
@@ -39,10 +35,7 @@ public record NftRuleSet(
    */
   public record Chain(String hook, List<String> rules) {}
 
-  /**
-   * Counts the table, its constant sets, its maps and their elements, and its chains and their
-   * rules.
-   */
+  /** Counts the table and its constant sets, maps, map elements, chains and rules. */
   long size() {
     return 1
         + sets.keySet().stream().filter(name -> !name.startsWith(ServiceChains.AFFINITY)).count()

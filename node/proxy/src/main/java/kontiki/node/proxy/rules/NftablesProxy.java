@@ -19,11 +19,7 @@ public final class NftablesProxy implements ServiceProxyModeBackend {
   private final List<ClusterCidrs> ranges;
   private boolean staleTablesRemoved;
 
-  /**
-   * Creates the proxy.
-   *
-   * @param ranges the cluster's CIDRs, one entry per IP family
-   */
+  /** Creates the proxy for the cluster's CIDRs, given as one entry per IP family. */
   public NftablesProxy(NetworkNamespaceCommandRunner node, List<ClusterCidrs> ranges) {
     this.ranges = List.copyOf(ranges);
     for (IpFamily family : NetworkNamespaceCommandRunner.families()) {

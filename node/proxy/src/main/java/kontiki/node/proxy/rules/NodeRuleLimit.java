@@ -62,9 +62,7 @@ public final class NodeRuleLimit {
     return Long.MAX_VALUE;
   }
 
-  /**
-   * Loads the rules. Retries only once after a timeout, because other work is blocked meanwhile.
-   */
+  /** Loads the rules. Retries only once after a timeout, because loading blocks other work. */
   public <T> T load(Load<T> load) throws IOException {
     if (limit < max && !clock.instant().isBefore(changedAt.plus(RAISE_INTERVAL))) {
       setLimit(Math.min(max, 2 * limit));

@@ -15,11 +15,7 @@ public enum Protocol {
     this.keyword = keyword;
   }
 
-  /**
-   * Parses an API protocol name, which defaults to TCP.
-   *
-   * @throws IllegalArgumentException if the protocol is unknown
-   */
+  /** Parses an API protocol name (TCP by default). Throws IllegalArgumentException if unknown. */
   public static Protocol of(@Nullable String name) {
     return switch (name) {
       case null -> TCP;

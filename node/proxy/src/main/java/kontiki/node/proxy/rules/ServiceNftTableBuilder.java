@@ -42,10 +42,7 @@ public final class ServiceNftTableBuilder {
   /** The maps created or copied in this update, which no caller has seen yet. */
   private final Set<String> copiedMaps = new HashSet<>();
 
-  /**
-   * Whether two Services claim the same address and port. Removing one must not delete the other's
-   * entry.
-   */
+  /** Whether two Services claim one address and port. Removing one must keep the other's entry. */
   private boolean hasConflict;
 
   public ServiceNftTableBuilder(ClusterCidrs cidrs) {
@@ -157,9 +154,7 @@ public final class ServiceNftTableBuilder {
     generated.sets().keySet().forEach(sets::remove);
   }
 
-  /**
-   * Returns the elements of a map for modification, copying them first if a caller has seen them.
-   */
+  /** Returns a map's elements for modification, copying them first if a caller has seen them. */
   private SortedMap<String, String> mutableElements(ServiceNftEntries.Element element) {
     VerdictMap map = maps.get(element.map());
     if (map == null || copiedMaps.add(element.map())) {

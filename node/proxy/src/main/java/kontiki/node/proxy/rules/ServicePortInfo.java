@@ -105,10 +105,7 @@ public record ServicePortInfo(
     return internalLocal ? localEndpoints() : clusterEndpoints();
   }
 
-  /**
-   * Returns the ready endpoints, or if there are none, those that are terminating but still serving
-   * (KEP-1669).
-   */
+  /** Returns the ready endpoints, or else the terminating ones that still serve (KEP-1669). */
   private List<ServiceEndpoint> usable(Predicate<ServiceEndpoint> filter) {
     List<ServiceEndpoint> ready =
         endpoints.stream().filter(filter).filter(ServiceEndpoint::ready).toList();

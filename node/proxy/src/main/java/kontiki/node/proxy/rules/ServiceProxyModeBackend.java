@@ -13,10 +13,7 @@ public interface ServiceProxyModeBackend {
    */
   void apply(List<ServicePlan> services) throws IOException;
 
-  /**
-   * Checks the plans without applying them. Returns the error that {@link #apply} would get, if
-   * any.
-   */
+  /** Returns the error that {@link #apply} would get, if any, without applying the plans. */
   Optional<String> check(List<ServicePlan> services) throws IOException;
 
   /**

@@ -62,10 +62,7 @@ public final class ClusterLocator {
         || !new ClusterProcessFinder(spec.id()).all().isEmpty();
   }
 
-  /**
-   * Returns the cluster with this data directory, even if it is still running after its files were
-   * deleted.
-   */
+  /** Finds the cluster with this data directory, even a running one whose files were deleted. */
   public static Optional<ClusterSpec> find(Path directory) throws IOException {
     Optional<ClusterSpec> saved = ClusterSpec.read(new ClusterDataDirLayout(directory).spec());
     if (saved.isPresent()) {

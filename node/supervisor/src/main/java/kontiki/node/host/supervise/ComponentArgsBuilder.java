@@ -52,9 +52,7 @@ record ComponentArgsBuilder(List<String> args) {
     return healthEndpoint(address, port, CertificateSet.NODE, certificate, pki);
   }
 
-  /**
-   * Adds the flags that serve health endpoints to clients with a certificate from the given set.
-   */
+  /** Adds the flags that serve health endpoints to clients with a certificate from the set. */
   ComponentArgsBuilder healthEndpoint(
       String address, int port, CertificateSet set, String certificate, PkiDirectory pki) {
     return add("--bind-address", address)
@@ -64,9 +62,7 @@ record ComponentArgsBuilder(List<String> args) {
         .add("--client-ca-file", pki.authority(set));
   }
 
-  /**
-   * Returns the arguments with the user's flags, each of which replaces a flag of the same name.
-   */
+  /** Returns the arguments with the user's flags, which replace flags of the same name. */
   List<String> withOverrides(ComponentArguments overrides) {
     List<String> flags = overrides.of(args.getFirst());
     List<String> names = flags.stream().map(ComponentArguments::name).toList();

@@ -62,9 +62,7 @@ public final class ComponentLauncher {
     return environment;
   }
 
-  /**
-   * Adds a hash of the settings, from which a supervisor detects that a process has outdated ones.
-   */
+  /** Adds a hash of the settings, so that a supervisor can detect outdated ones in a process. */
   static SortedMap<String, String> withSettingsHash(
       SortedMap<String, String> environment, Object settings) {
     environment.put(

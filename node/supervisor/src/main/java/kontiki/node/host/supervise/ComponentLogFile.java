@@ -54,9 +54,7 @@ public final class ComponentLogFile {
     return file.resolveSibling(file.getFileName() + "." + number);
   }
 
-  /**
-   * Returns the last error in a log, or else its last line, with a label. Empty for an empty log.
-   */
+  /** Returns a log's last error, or else its last line, with a label. Empty for an empty log. */
   public static String lastRelevantLine(Path file) {
     return lastError(file)
         .map(line -> "last error: " + line)

@@ -35,10 +35,7 @@ final class ComponentMonitor {
     tracker.onStarted(process, now);
   }
 
-  /**
-   * Returns whether a probe should start now. None starts until the previous result has been
-   * recorded.
-   */
+  /** Returns whether a probe should start now. None starts until the last result is recorded. */
   boolean isProbeDue(Instant now) {
     return !probeInFlight && tracker.process().isPresent() && !now.isBefore(nextProbe);
   }

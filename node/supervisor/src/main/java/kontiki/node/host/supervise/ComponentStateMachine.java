@@ -84,9 +84,7 @@ final class ComponentStateMachine {
     enter(ComponentPhase.RESTARTING, now);
   }
 
-  /**
-   * Resets the backoff after a settings change, so that earlier failures no longer delay the start.
-   */
+  /** Resets the backoff after a settings change, so earlier failures do not delay the start. */
   void resetBackoff() {
     consecutiveExits = 0;
     notBefore = since;

@@ -70,10 +70,7 @@ enum JvmOptions {
 
   /** Heap limits. */
   private static final class Heap {
-    /**
-     * Components whose memory grows with the number of objects may use a quarter of the host's
-     * memory.
-     */
+    /** Components whose memory grows with the object count may use a quarter of host memory. */
     static final String PROPORTIONAL = "-XX:MaxRAMPercentage=25";
 
     /** Memory used while starting pods is returned to the OS afterwards. */

@@ -99,10 +99,7 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
     }
   }
 
-  /**
-   * Returns the modification times of the sets' directories, which change whenever a file is
-   * replaced.
-   */
+  /** Returns the mtimes of the sets' directories, which change whenever a file is replaced. */
   private List<FileTime> directoryTimes() {
     return Arrays.stream(CertificateSet.values())
         .map(set -> modifiedTime(pki.root().resolve(set.directory())))

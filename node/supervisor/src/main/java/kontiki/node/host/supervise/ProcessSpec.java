@@ -25,9 +25,7 @@ public record ProcessSpec(
     Path log,
     List<SupervisedComponent> components) {
 
-  /**
-   * The environment variable with a hash of the flags and settings that a process was started with.
-   */
+  /** The environment variable with a hash of a process's startup flags and settings. */
   static final String SETTINGS_VARIABLE = "KONTIKI_SETTINGS";
 
   public ProcessSpec {

@@ -34,10 +34,7 @@ public final class ProcessTopology {
   public static final String SUPERVISOR = "supervisor";
   public static final String API_SERVER = "apiserver";
 
-  /**
-   * How long revision history is kept for inspecting and undoing changes. It takes about 10 MB per
-   * hour.
-   */
+  /** How long history is kept to inspect and undo changes. It takes about 10 MB per hour. */
   private static final String COMPACTION_INTERVAL = "6h";
 
   /** Lists the upstream name servers for names outside the cluster. */

@@ -167,10 +167,7 @@ public final class Supervisor {
     LOG.info("the cluster spec was deleted, exiting: file={}", spec.layout().spec());
   }
 
-  /**
-   * Replaces the specs of the existing processes, and restarts those whose flags or environment
-   * changed.
-   */
+  /** Replaces the process specs, and restarts processes whose flags or environment changed. */
   public void updateProcesses(List<ProcessSpec> processes) {
     pendingSpecs.set(processes);
   }

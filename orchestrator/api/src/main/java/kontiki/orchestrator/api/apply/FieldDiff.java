@@ -11,9 +11,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The field-level difference between two objects: the paths that were added, removed or modified.
- */
+/** The field paths that were added, removed or modified between two objects. */
 final class FieldDiff {
   /** Marks a missing value, which is distinct from null. */
   private static final Object ABSENT = new Object();

@@ -72,10 +72,7 @@ final class FieldSet {
     return nodes.containsKey(step);
   }
 
-  /**
-   * Returns the paths that start with this element, with the element stripped, or null if there are
-   * none.
-   */
+  /** Returns the paths that start with this element, with it stripped, or null if none do. */
   @Nullable FieldSet withPrefix(String step) {
     Node node = nodes.get(step);
     return node == null ? null : node.children;
@@ -184,9 +181,7 @@ final class FieldSet {
     return set;
   }
 
-  /**
-   * Visits every path, formatted as in error messages: {@code .spec.containers[name="a"].image}.
-   */
+  /** Visits every path, formatted as in errors: {@code .spec.containers[name="a"].image}. */
   void forEachPath(Consumer<String> action) {
     visitPaths("", action);
   }

@@ -31,10 +31,7 @@ record MergeSchema(@Nullable StructType struct, @Nullable Schema schema, boolean
 
   private static final MergeSchema UNKNOWN = new MergeSchema(null, null, false);
 
-  /**
-   * Returns the merge schema of a top-level object. A null type means a custom resource without a
-   * schema.
-   */
+  /** Returns a top-level object's schema. A null type means a schemaless custom resource. */
   static MergeSchema of(@Nullable StructType type) {
     return new MergeSchema(type, null, true);
   }
@@ -60,10 +57,7 @@ record MergeSchema(@Nullable StructType struct, @Nullable Schema schema, boolean
     };
   }
 
-  /**
-   * Returns the granularity for actual values. A value that does not have the schema's type is a
-   * leaf.
-   */
+  /** Returns the granularity for actual values. A value not of the schema's type is a leaf. */
   Granularity granularity(@Nullable Object one, @Nullable Object other) {
     Granularity granularity = granularity();
     Object value = one == null ? other : one;

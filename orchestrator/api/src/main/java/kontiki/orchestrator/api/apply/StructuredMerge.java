@@ -8,10 +8,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Merges a configuration into an object, and removes paths from an object. Arguments are never
- * modified.
- */
+/** Merges a configuration into an object and removes paths. Never modifies its arguments. */
 final class StructuredMerge {
   private StructuredMerge() {}
 
@@ -48,10 +45,7 @@ final class StructuredMerge {
     };
   }
 
-  /**
-   * Merges two lists. Items of the configuration keep its order, and live-only items are
-   * interleaved.
-   */
+  /** Merges two lists in the configuration's order, with live-only items interleaved. */
   private static JsonArray mergeItems(MergeSchema shape, JsonArray live, JsonArray config) {
     Map<String, Integer> positions = new LinkedHashMap<>();
     for (int i = 0; i < live.size(); i++) {

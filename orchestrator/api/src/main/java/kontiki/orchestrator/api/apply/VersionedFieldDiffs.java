@@ -54,9 +54,7 @@ final class VersionedFieldDiffs {
         version.convert().apply(after));
   }
 
-  /**
-   * Returns the baseline for a create: an object with only the fields that are always serialized.
-   */
+  /** Returns the baseline for a create, which has only the fields that are always serialized. */
   private static JsonObject zeroObject(@Nullable StructType type) {
     if (type == null) {
       return new JsonObject();

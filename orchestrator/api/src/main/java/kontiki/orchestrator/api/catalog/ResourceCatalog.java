@@ -42,10 +42,7 @@ public final class ResourceCatalog {
     return new ResourceCatalog(List.copyOf(types));
   }
 
-  /**
-   * Returns a copy with the given resources added. They replace existing resources with the same
-   * path.
-   */
+  /** Returns a copy with these resources added, replacing any with the same path. */
   public ResourceCatalog with(Collection<ResourceType> added) {
     Map<Key, ResourceType> all = new LinkedHashMap<>(byPlural);
     for (ResourceType type : added) {
@@ -74,10 +71,7 @@ public final class ResourceCatalog {
     return byKind.get(new Key(group, version, kind));
   }
 
-  /**
-   * Looks up a resource by an object's apiVersion and kind, such as {@code apps/v1} and {@code
-   * Deployment}.
-   */
+  /** Looks up a resource by apiVersion and kind, such as {@code apps/v1} and {@code Deployment}. */
   public @Nullable ResourceType byKind(String apiVersion, String kind) {
     GroupVersion version = GroupVersion.parse(apiVersion);
     return byKind(version.group(), version.version(), kind);
@@ -88,10 +82,7 @@ public final class ResourceCatalog {
     return List.copyOf(versions.keySet());
   }
 
-  /**
-   * Returns the versions of a group, preferred version first, or an empty list if the group is not
-   * served.
-   */
+  /** Returns a group's versions, preferred first, or an empty list if it is not served. */
   public List<String> versions(String group) {
     return List.copyOf(versions.getOrDefault(group, List.of()));
   }

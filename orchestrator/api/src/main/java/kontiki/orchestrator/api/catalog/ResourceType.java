@@ -69,18 +69,12 @@ public record ResourceType(
     return null;
   }
 
-  /**
-   * Returns the name used in messages: {@code deployments.apps}, or {@code pods} for the core
-   * group.
-   */
+  /** Returns the name for messages: {@code deployments.apps}, or {@code pods} in the core group. */
   public String groupResource() {
     return group.isEmpty() ? plural : plural + "." + group;
   }
 
-  /**
-   * Returns the collection path. It includes the namespace if one is given and the resource is
-   * namespaced.
-   */
+  /** Returns the collection path, with the namespace, if any, for a namespaced resource. */
   public String path(@Nullable String namespace) {
     String prefix = groupVersion().path();
     return namespaced && namespace != null

@@ -15,9 +15,7 @@ public final class Budget {
     this.remaining = remaining;
   }
 
-  /**
-   * Creates the budget for the validation rules of a custom resource, or for one policy binding.
-   */
+  /** Creates the budget for a custom resource's validation rules, or for one policy binding. */
   public static Budget ofValidation() {
     return new Budget(VALIDATION);
   }

@@ -1,8 +1,6 @@
 package kontiki.orchestrator.api.cel;
 
-/**
- * Thrown when the cost budget of a validation is exhausted. No further expressions are evaluated.
- */
+/** Thrown when a validation exhausts its cost budget. No further expressions are evaluated. */
 public final class BudgetException extends RuntimeException {
   static final String MESSAGE =
       "validation failed due to running out of cost budget, no further validation rules will be"

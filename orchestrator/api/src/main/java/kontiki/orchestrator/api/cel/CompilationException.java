@@ -1,9 +1,6 @@
 package kontiki.orchestrator.api.cel;
 
-/**
- * Thrown when an expression has a syntax or type error. The message gives the location in
- * Kubernetes' format.
- */
+/** A syntax or type error in an expression. The message locates it in Kubernetes' format. */
 public final class CompilationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

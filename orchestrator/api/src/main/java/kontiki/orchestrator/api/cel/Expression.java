@@ -74,9 +74,7 @@ public final class Expression {
     return Boolean.TRUE.equals(evaluate(variables, budget));
   }
 
-  /**
-   * Evaluates the expression and returns a JSON tree that the caller owns; see {@link #evaluate}.
-   */
+  /** Evaluates the expression to a JSON tree that the caller owns; see {@link #evaluate}. */
   public @Nullable Object tree(Variables variables, Budget budget) {
     return CelValues.toTree(evaluate(variables, budget));
   }

@@ -74,10 +74,7 @@ public final class Mutation {
     return types.stream().map(name -> CelBaseEnvironment.struct(name, fields)).toList();
   }
 
-  /**
-   * Returns true if the mutation produces an apply configuration, false if it produces a JSON
-   * patch.
-   */
+  /** Returns true if this produces an apply configuration, false if it produces a JSON patch. */
   public boolean applies() {
     return applies;
   }

@@ -87,9 +87,7 @@ public final class PolicyScope {
     return new PolicyScope(declareVariableTypes(base, variables), Map.of());
   }
 
-  /**
-   * Returns the CEL compiler's diagnostics for an expression, or an empty string if it is valid.
-   */
+  /** Returns the CEL compiler's diagnostics, or an empty string if the expression is valid. */
   String issues(String text) {
     try {
       environment.check(text);

@@ -102,10 +102,7 @@ public final class ValidationRule {
     return source;
   }
 
-  /**
-   * Returns whether this is a transition rule, which by default does not apply to newly created
-   * values.
-   */
+  /** Returns whether this is a transition rule, which by default does not apply to new values. */
   public boolean usesOldSelf() {
     return rule.references("oldSelf");
   }

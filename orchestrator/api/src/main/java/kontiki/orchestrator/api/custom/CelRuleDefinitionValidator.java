@@ -28,10 +28,7 @@ final class CelRuleDefinitionValidator {
   private final List<FieldError> errors = new ArrayList<>();
   private double totalCost;
 
-  /**
-   * False in the first pass, which checks the rules' fields. Rules are compiled only if that pass
-   * succeeds.
-   */
+  /** False in the first pass, which checks the rules' fields and must succeed before compiling. */
   private final boolean compileRules;
 
   private CelRuleDefinitionValidator(boolean compileRules) {

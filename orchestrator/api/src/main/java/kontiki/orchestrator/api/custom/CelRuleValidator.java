@@ -165,10 +165,7 @@ final class CelRuleValidator {
     }
   }
 
-  /**
-   * Validates list items. They are correlated with their old values only in lists of type map, by
-   * key.
-   */
+  /** Validates list items. Only map lists correlate them with their old values, by key. */
   private void validateItems(
       ValidationRuleTree rules,
       JsonArray items,

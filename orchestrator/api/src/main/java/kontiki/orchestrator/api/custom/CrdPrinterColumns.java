@@ -45,9 +45,7 @@ final class CrdPrinterColumns {
         });
   }
 
-  /**
-   * Adds a cell. As in Kubernetes, a value that does not match the column's type is shown as empty.
-   */
+  /** Adds a cell. As in Kubernetes, a value not of the column's type is shown as empty. */
   private static void addCell(TableLayout.Row row, Cell cell, @Nullable Object value) {
     switch (cell.type()) {
       case "integer" -> row.add(value instanceof Double real ? real.longValue() : number(value));

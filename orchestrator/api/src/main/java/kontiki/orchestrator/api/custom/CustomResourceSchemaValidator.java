@@ -222,10 +222,7 @@ final class CustomResourceSchemaValidator {
     errors.add(new FieldError(Type.TOO_MANY, path, count, "must have at most " + max + items));
   }
 
-  /**
-   * Returns the identity of an item in a list of type set or map, or null if the list allows
-   * duplicates.
-   */
+  /** Returns an item's identity in a set or map list, or null if the list allows duplicates. */
   private static @Nullable Object itemKey(StructuralSchema schema, @Nullable Object item) {
     return switch (schema.listType()) {
       case "set" -> item;

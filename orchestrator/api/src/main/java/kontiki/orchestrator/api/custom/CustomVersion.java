@@ -21,9 +21,7 @@ public final class CustomVersion {
   /** The JSON paths of a custom resource's scale subresource. */
   public record ScalePaths(JsonPath spec, JsonPath status, @Nullable JsonPath selector) {}
 
-  /**
-   * Schema errors that would make the results of CEL rules unreliable, so the rules are skipped.
-   */
+  /** Schema errors that cause CEL rules to be skipped, as their results would be unreliable. */
   private static final Set<Type> BLOCKING_ERRORS =
       Set.of(Type.NOT_SUPPORTED, Type.REQUIRED, Type.TOO_LONG, Type.TOO_MANY, Type.TYPE_INVALID);
 
@@ -99,9 +97,7 @@ public final class CustomVersion {
     return table;
   }
 
-  /**
-   * Returns the fields that field selectors may use, such as {@code spec.color}, with their paths.
-   */
+  /** Returns the fields for field selectors, such as {@code spec.color}, with their paths. */
   public Map<String, JsonPath> selectableFields() {
     return selectable;
   }

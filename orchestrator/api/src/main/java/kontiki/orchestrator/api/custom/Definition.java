@@ -23,10 +23,7 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
   private static final List<String> VERBS =
       List.of("create", "delete", "deletecollection", "get", "list", "patch", "update", "watch");
 
-  /**
-   * The verbs of a terminating CRD: all but create, because finalizers must still be removable from
-   * its objects.
-   */
+  /** A terminating CRD allows all verbs but create, so that finalizers can still be removed. */
   private static final List<String> TERMINATING_VERBS = VERBS.subList(1, VERBS.size());
 
   private static final List<String> SUBRESOURCE_VERBS = List.of("get", "patch", "update");

@@ -61,10 +61,7 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
     return names == null ? new JsonObject() : names;
   }
 
-  /**
-   * Returns the entries for the set of taken names: {@code resource/NAME=OWNER} and {@code
-   * kind/NAME=OWNER}.
-   */
+  /** Returns the claims on names: {@code resource/NAME=OWNER} and {@code kind/NAME=OWNER}. */
   private static List<String> nameClaims(JsonObject names, String owner) {
     List<String> nameClaims = new ArrayList<>();
     for (String key : NAME_FIELDS) {

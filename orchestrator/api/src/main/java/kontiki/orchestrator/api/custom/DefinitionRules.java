@@ -18,9 +18,7 @@ public final class DefinitionRules {
   private static final List<String> COLUMN_TYPES =
       List.of("boolean", "date", "integer", "number", "string");
 
-  /**
-   * The limit on the total size of a CRD's patterns, in instructions; about 100 MB when compiled.
-   */
+  /** The maximum total size of a CRD's patterns, in instructions; about 100 MB when compiled. */
   private static final long MAX_PATTERN_SIZE = 2_000_000;
 
   private DefinitionRules() {}

@@ -14,10 +14,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * its objects. Immutable and thread-safe.
  */
 public sealed interface ObjectSchema {
-  /**
-   * Returns the schema of a resource. Throws IllegalArgumentException if a built-in resource has
-   * none.
-   */
+  /** Returns the schema, or throws IllegalArgumentException if a built-in resource has none. */
   static ObjectSchema of(ResourceType type) {
     CustomVersion custom = type.custom();
     return custom == null ? new Builtin(BuiltinSchemas.of(type)) : new Custom(custom);
@@ -46,10 +43,7 @@ public sealed interface ObjectSchema {
    */
   JsonObject read(JsonObject object, Consumer<String> unknownField);
 
-  /**
-   * Applies defaults to an object in canonical form and returns the result. The argument may be
-   * modified.
-   */
+  /** Returns a canonical object with defaults applied. The argument may be modified. */
   JsonObject complete(JsonObject object);
 
   /** Returns the type used for merging and field ownership. */

@@ -6,10 +6,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Resolves the {@code fieldPath} of a validation rule, which names the nested field that an error
- * is reported on.
- */
+/** Resolves a validation rule's {@code fieldPath}, the nested field to report an error on. */
 final class RuleFieldPathResolver {
   private static final Pattern STEP =
       RegularExpressions.compile("^(?:\\.([^.\\[\\]]+)|\\['((?:[^'\\\\]|\\\\.)*)'\\])");

@@ -11,10 +11,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The parsed {@code spec.versions[].schema.openAPIV3Schema} of a CustomResourceDefinition.
- * Immutable and thread-safe.
- */
+/** A CRD's parsed {@code spec.versions[].schema.openAPIV3Schema}. Immutable and thread-safe. */
 public final class StructuralSchema {
   private final JsonObject source;
   private final Map<String, StructuralSchema> properties;

@@ -32,10 +32,7 @@ final class PodDefaults {
     }
   }
 
-  /**
-   * Copies a new pod's AppArmor annotation to the appArmorProfile field, which is immutable
-   * afterwards.
-   */
+  /** Copies a new pod's AppArmor annotation to appArmorProfile, which is immutable afterwards. */
   private static void appArmor(JsonObject pod, JsonObject container) {
     String value =
         pod.stringAt(
@@ -101,10 +98,7 @@ final class PodDefaults {
     }
   }
 
-  /**
-   * Syncs serviceAccountName with its deprecated alias serviceAccount. serviceAccountName takes
-   * precedence.
-   */
+  /** Syncs serviceAccountName, which takes precedence, with its deprecated alias serviceAccount. */
   private static void serviceAccount(JsonObject spec) {
     String account = spec.string("serviceAccountName", "");
     if (account.isEmpty()) {
@@ -147,10 +141,7 @@ final class PodDefaults {
     }
   }
 
-  /**
-   * Returns Always if the image has the tag latest, or neither tag nor digest, and otherwise
-   * IfNotPresent.
-   */
+  /** Returns Always for the tag latest or for neither tag nor digest, otherwise IfNotPresent. */
   static String pullPolicy(String image) {
     return ImageName.parse(image).latest() ? "Always" : "IfNotPresent";
   }

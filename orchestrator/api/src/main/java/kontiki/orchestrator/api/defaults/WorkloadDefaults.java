@@ -2,10 +2,7 @@ package kontiki.orchestrator.api.defaults;
 
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/**
- * Sets the defaults of ReplicationControllers, ReplicaSets, Deployments, DaemonSets and
- * StatefulSets.
- */
+/** Defaults ReplicationControllers, ReplicaSets, Deployments, DaemonSets and StatefulSets. */
 final class WorkloadDefaults {
   private WorkloadDefaults() {}
 

@@ -86,10 +86,7 @@ public final class Discovery {
         .put("preferredVersion", versions.getFirst());
   }
 
-  /**
-   * Builds {@code /api/v1} or {@code /apis/GROUP/VERSION}, or returns null if the version is not
-   * served.
-   */
+  /** Builds {@code /api/v1} or {@code /apis/GROUP/VERSION}. Returns null if it is not served. */
   public static @Nullable JsonObject resourceList(ResourceCatalog catalog, GroupVersion version) {
     if (!catalog.versions(version.group()).contains(version.version())) {
       return null;

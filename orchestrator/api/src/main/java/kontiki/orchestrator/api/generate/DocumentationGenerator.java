@@ -63,10 +63,7 @@ public final class DocumentationGenerator {
     return text.toString();
   }
 
-  /**
-   * Finds the model class of a type. Its name includes the group if several groups have a type of
-   * that name.
-   */
+  /** Finds a type's model class, whose name includes the group if several groups share the name. */
   private static @Nullable ClassModel model(String home, String type) throws IOException {
     String group = home.substring(0, home.indexOf('/'));
     String version = capitalize(home.substring(home.indexOf('/') + 1));

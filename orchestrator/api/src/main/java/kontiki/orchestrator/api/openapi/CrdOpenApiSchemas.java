@@ -90,10 +90,7 @@ final class CrdOpenApiSchemas {
     return result;
   }
 
-  /**
-   * Converts nested schemas. Junctors and value constraints cannot be expressed in v2 and are
-   * dropped.
-   */
+  /** Converts nested schemas, dropping junctors and value constraints, which v2 cannot express. */
   private static void convertChild(JsonObject result, String key, @Nullable Object value) {
     if (!(value instanceof JsonObject child)) {
       return;

@@ -20,10 +20,7 @@ public final class OpenApiProtobuf {
   public static final String MEDIA_TYPE =
       "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
-  /**
-   * The alternative media type that clients request. It is not valid MIME syntax, so responses must
-   * not use it.
-   */
+  /** An alternative media type that clients request. It is invalid MIME, so no response uses it. */
   public static final String ACCEPTED_MEDIA_TYPE =
       "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
 

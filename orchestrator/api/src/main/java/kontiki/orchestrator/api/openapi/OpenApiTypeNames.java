@@ -53,10 +53,7 @@ final class OpenApiTypeNames {
     return "io.k8s.api." + dotted;
   }
 
-  /**
-   * Returns the API group of a type package such as {@code apps/v1}. The meta types belong to the
-   * core group.
-   */
+  /** Returns the group of a package such as {@code apps/v1}. Meta types are in the core group. */
   String group(String home) {
     return groups.getOrDefault(home.substring(0, home.indexOf('/')), "");
   }

@@ -19,9 +19,7 @@ public final class OpenApiV2Merger {
   private static final String DEFINITION = "#/definitions/";
   private static final String PARAMETER = "#/parameters/";
 
-  /**
-   * The fields to keep, by the kind of object that contains them. Schemas are filtered separately.
-   */
+  /** The fields to keep, by the kind of their enclosing object. Schemas are filtered separately. */
   private static final Map<String, Set<String>> ALLOWED_FIELDS =
       Map.of(
           "path",
@@ -105,10 +103,7 @@ public final class OpenApiV2Merger {
     return filtered;
   }
 
-  /**
-   * Keeps only the allowed fields that have the expected type, because a remote server may send
-   * anything.
-   */
+  /** Keeps only allowed fields of the expected type, since a remote server may send anything. */
   private static JsonObject filterFields(JsonObject object, String section) {
     Set<String> fields = ALLOWED_FIELDS.getOrDefault(section, Set.of());
     JsonObject filtered = new JsonObject(object.size());
@@ -173,9 +168,7 @@ public final class OpenApiV2Merger {
     return sanitize(CrdOpenApiSchemas.toV2(schema));
   }
 
-  /**
-   * Returns the schema without fields of the wrong type, and records the types that it references.
-   */
+  /** Returns the schema without wrongly typed fields, and records the types it references. */
   private JsonObject sanitize(JsonObject schema) {
     JsonObject sanitized = new JsonObject(schema.size());
     for (String key : schema.keys()) {

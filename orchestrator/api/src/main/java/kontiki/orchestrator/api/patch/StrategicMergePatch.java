@@ -32,10 +32,7 @@ public final class StrategicMergePatch {
     return mergeObject(PatchSchema.of(type), object.deepCopy(), patch.deepCopy());
   }
 
-  /**
-   * The schema of an object's fields: either a struct type or the schema shared by all values of a
-   * map.
-   */
+  /** The schema of an object's fields: a struct type, or the schema of all values of a map. */
   record PatchSchema(@Nullable StructType struct, @Nullable Schema values) {
     static final PatchSchema UNKNOWN = new PatchSchema(null, null);
 

@@ -13,9 +13,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Quantities by resource name, like {@code v1.ResourceList}. Immutable and sorted by name. Pure.
- */
+/** Quantities sorted by resource name, like {@code v1.ResourceList}. Immutable and pure. */
 public record Amounts(SortedMap<String, Quantity> byName) {
   public static final Amounts NONE = new Amounts(new TreeMap<>());
 
@@ -93,10 +91,7 @@ public record Amounts(SortedMap<String, Quantity> byName) {
     return new Amounts(all);
   }
 
-  /**
-   * Returns the increase of each resource over an earlier list, omitting resources that did not
-   * grow.
-   */
+  /** Returns each resource's increase over an earlier list, omitting those that did not grow. */
   public Amounts growthSince(Amounts before) {
     SortedMap<String, Quantity> growth = new TreeMap<>();
     byName.forEach((name, quantity) -> {
@@ -119,10 +114,7 @@ public record Amounts(SortedMap<String, Quantity> byName) {
     return only(names::contains);
   }
 
-  /**
-   * Returns the names of the resources that exceed their limit. Resources without a limit are
-   * ignored.
-   */
+  /** Returns the names of the resources that have a limit and exceed it. */
   public List<String> beyond(Amounts limits) {
     List<String> exceeded = new ArrayList<>();
     byName.forEach((name, quantity) -> {

@@ -59,17 +59,12 @@ public final class BuiltinSchemas {
     return type;
   }
 
-  /**
-   * Returns all types of a group version by name, in table order, or an empty map if it is unknown.
-   */
+  /** Returns a group version's types by name, in table order, or an empty map if it is unknown. */
   public static Map<String, StructType> all(String home) {
     return LOADED.computeIfAbsent(home, TypeTableParser::read);
   }
 
-  /**
-   * Returns the package name for the types of a group, which with few exceptions is the group's
-   * first DNS label.
-   */
+  /** Returns the package name for a group's types, which is usually its first DNS label. */
   public static String home(String group) {
     String override = PACKAGE_OVERRIDES.get(group);
     if (override != null) {

@@ -104,10 +104,7 @@ public final class Schema {
     return element;
   }
 
-  /**
-   * Returns the struct type or, for a {@code SCHEMA_OR_*} union, the type of its JSON schema
-   * alternative.
-   */
+  /** Returns the struct type, or the JSON schema alternative of a {@code SCHEMA_OR_*} union. */
   public StructType struct() {
     StructType known = struct;
     if (known == null) {

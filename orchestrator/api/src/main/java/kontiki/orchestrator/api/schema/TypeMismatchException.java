@@ -1,8 +1,6 @@
 package kontiki.orchestrator.api.schema;
 
-/**
- * Thrown when a value does not match the type of its field. The message matches kube-apiserver's.
- */
+/** Thrown when a value does not match its field's type. The message matches kube-apiserver's. */
 public final class TypeMismatchException extends RuntimeException {
   private final String path;
   private final String conversion;

@@ -24,10 +24,7 @@ public final class TypedReader {
   private final Consumer<String> unknownField;
   private final StringBuilder path = new StringBuilder();
 
-  /**
-   * The path as it appears in Go's error messages: field names only, without map keys or list
-   * indexes.
-   */
+  /** The path as in Go's error messages: field names only, without map keys or list indexes. */
   private final StringBuilder fields = new StringBuilder();
 
   private String struct = "";
@@ -288,9 +285,7 @@ public final class TypedReader {
     return new TypeMismatchException(fieldPath, message, conversionMessage(value, goType, message));
   }
 
-  /**
-   * Returns the message of Go's unstructured converter for a value that should be a map or a list.
-   */
+  /** Returns the message of Go's unstructured converter for a value that must be a map or list. */
   private static String conversionMessage(Object value, String goType, String fallback) {
     String kind =
         switch (value) {
@@ -306,10 +301,7 @@ public final class TypedReader {
         : goType.startsWith("[]") ? "cannot restore slice from " + kind : fallback;
   }
 
-  /**
-   * Builds the strict decoding error message: {@code strict decoding error: unknown field
-   * "spec.x"}.
-   */
+  /** Builds a message such as {@code strict decoding error: unknown field "spec.x"}. */
   public static String strictError(Iterable<String> duplicates, Iterable<String> unknown) {
     StringBuilder message = new StringBuilder("strict decoding error: ");
     String separator = "";

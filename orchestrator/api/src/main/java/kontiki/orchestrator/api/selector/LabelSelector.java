@@ -103,9 +103,7 @@ public record LabelSelector(List<Requirement> requirements, boolean nothing) {
     return !nothing && requirements.isEmpty();
   }
 
-  /**
-   * Returns the query parameter syntax. Selectors with the same requirements give the same string.
-   */
+  /** Returns the query parameter syntax. The same requirements give the same string. */
   @Override
   public String toString() {
     return requirements.stream()

@@ -36,10 +36,7 @@ public record Requirement(String key, Operator operator, List<String> values) {
     };
   }
 
-  /**
-   * Compares numerically. Returns zero, which satisfies neither comparison, if either side is not a
-   * number.
-   */
+  /** Compares numerically. If either side is not a number, returns 0, failing both comparisons. */
   private int compare(@Nullable String value) {
     try {
       return value == null

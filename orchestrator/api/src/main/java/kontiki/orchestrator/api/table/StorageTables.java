@@ -151,9 +151,7 @@ final class StorageTables {
     return mode.isEmpty() ? "<unset>" : mode;
   }
 
-  /**
-   * Returns the abbreviated access modes in a fixed order, regardless of their order in the object.
-   */
+  /** Returns the abbreviated access modes in a fixed order, not that of the object. */
   private static String accessModes(@Nullable JsonObject specOrStatus) {
     List<String> modes = specOrStatus == null ? List.of() : specOrStatus.strings("accessModes");
     List<String> abbreviations = new ArrayList<>();

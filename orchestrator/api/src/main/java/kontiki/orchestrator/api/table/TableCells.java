@@ -23,10 +23,7 @@ final class TableCells {
     return String.join(",", items.stream().map(text).toList());
   }
 
-  /**
-   * Formats a map as {@code key=value,key=value}, sorted by key, or as {@code <none>} if it is
-   * empty.
-   */
+  /** Formats a map as {@code key=value,key=value} sorted by key, or {@code <none>} if empty. */
   static String labels(@Nullable JsonObject labels) {
     if (labels == null || labels.isEmpty()) {
       return "<none>";
@@ -37,10 +34,7 @@ final class TableCells {
     return String.join(",", pairs);
   }
 
-  /**
-   * Formats a LabelSelector in the syntax of {@code -l}, or as {@code <none>} if it selects
-   * everything.
-   */
+  /** Formats a LabelSelector as for {@code -l}, or as {@code <none>} if it selects everything. */
   static String selector(@Nullable JsonObject selector) {
     if (selector == null || selector.isEmpty()) {
       return "<none>";
@@ -83,10 +77,7 @@ final class TableCells {
     return value == null ? "" : String.valueOf(value);
   }
 
-  /**
-   * Returns the status of the condition of the given type (True, False or Unknown), or an empty
-   * string if it is absent.
-   */
+  /** Returns a condition's status (True, False or Unknown), or an empty string if it is absent. */
   static String condition(JsonObject object, String type) {
     JsonObject status = object.object("status");
     if (status != null) {

@@ -3,10 +3,7 @@ package kontiki.orchestrator.api.table;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Registry of the table layouts of built-in kinds. Kinds without a specific layout show name and
- * age.
- */
+/** Registry of the table layouts of built-in kinds. Kinds without one show name and age. */
 public final class Tables {
   /** The default layout, with the name and age columns. */
   public static final TableLayout DEFAULT =

@@ -10,10 +10,7 @@ import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/**
- * Table layouts for workload resources such as Deployments, ReplicaSets, StatefulSets, DaemonSets
- * and Jobs.
- */
+/** Table layouts for Deployments, ReplicaSets, StatefulSets, DaemonSets, Jobs and the like. */
 final class WorkloadTables {
   private WorkloadTables() {}
 

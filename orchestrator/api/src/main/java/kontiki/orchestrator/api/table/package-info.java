@@ -1,5 +1,2 @@
-/**
- * Server-side printing (meta.k8s.io/v1 Table): the columns and cells that kubectl shows for each
- * kind.
- */
+/** Server-side printing (meta.k8s.io/v1 Table): kubectl's columns and cells for each kind. */
 package kontiki.orchestrator.api.table;

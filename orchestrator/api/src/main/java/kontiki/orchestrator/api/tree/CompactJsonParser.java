@@ -11,10 +11,7 @@ import org.jspecify.annotations.Nullable;
  * object. An instance parses one document on one thread.
  */
 final class CompactJsonParser {
-  /**
-   * Recently seen keys, indexed by hash. Strings are immutable, so threads can share the array
-   * without locking.
-   */
+  /** Recent keys by hash. Strings are immutable, so threads can share this without locking. */
   private static final @Nullable String[] KEY_CACHE = new @Nullable String[1 << 12];
 
   private static final int MAX_CACHED_KEY_LENGTH = 64;
@@ -220,10 +217,7 @@ final class CompactJsonParser {
     return utf8(out, 0, length);
   }
 
-  /**
-   * Decodes the escape after a backslash. Returns 0 for rare escapes that the fast path does not
-   * handle.
-   */
+  /** Decodes the escape after a backslash. Returns 0 for rare ones that the fast path omits. */
   private byte unescaped() {
     byte escape = peek();
     position++;

@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Json {
   private Json() {}
 
-  /**
-   * Parses one document within {@link JsonLimits#REQUEST}. If a key is duplicated, the last value
-   * wins.
-   */
+  /** Parses one document within {@link JsonLimits#REQUEST}. The last duplicate of a key wins. */
   public static @Nullable Object parse(byte[] document) {
     return parse(document, JsonLimits.REQUEST);
   }
@@ -64,10 +61,7 @@ public final class Json {
     throw new TreeSyntaxException("expected a JSON object, got " + kindOf(value));
   }
 
-  /**
-   * Returns the value's JSON type as Go's error messages name it: object, array, string, number,
-   * bool or null.
-   */
+  /** Returns the type as Go's errors name it: object, array, string, number, bool or null. */
   public static String kindOf(@Nullable Object value) {
     return switch (value) {
       case null -> "null";
@@ -80,10 +74,7 @@ public final class Json {
     };
   }
 
-  /**
-   * Returns whether two values are equal as JSON. Numbers are compared in their stored form, so 1.0
-   * equals 1.
-   */
+  /** Returns whether two values are equal as JSON. Numbers compare as stored, so 1.0 equals 1. */
   public static boolean equal(@Nullable Object one, @Nullable Object other) {
     return Objects.equals(one, other)
         || (one instanceof Double || other instanceof Double)

@@ -4,10 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A JSON array of tree values (see {@link JsonObject}), which may include nulls. Mutable and not
- * thread-safe.
- */
+/** A mutable JSON array of tree values (see {@link JsonObject}) or nulls. Not thread-safe. */
 public final class JsonArray extends ArrayList<Object> {
   public JsonArray() {
     super(4);

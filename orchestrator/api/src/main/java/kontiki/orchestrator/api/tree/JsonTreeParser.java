@@ -9,10 +9,7 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 
-/**
- * Parses one JSON document into a tree with Jackson. Tracks the current field path to report
- * duplicate keys.
- */
+/** Parses one JSON document into a tree with Jackson, and reports duplicate keys by path. */
 final class JsonTreeParser {
   private static final JsonFactory FACTORY =
       JsonFactory.builder()

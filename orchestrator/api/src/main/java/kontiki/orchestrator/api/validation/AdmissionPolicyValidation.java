@@ -58,10 +58,7 @@ final class AdmissionPolicyValidation {
     part.errors().addAll(scope.check(part.string(name), part.path(name), types));
   }
 
-  /**
-   * Validates the fields common to all policies and returns their CEL scope, or null if the
-   * variables are invalid.
-   */
+  /** Validates a policy's common fields. Returns its CEL scope, or null for invalid variables. */
   private static @Nullable PolicyScope scope(ValidatedObjectView spec) {
     spec.oneOf("failurePolicy", List.of("Fail", "Ignore"));
     if (spec.has("paramKind")) {

@@ -50,9 +50,7 @@ final class ConfigMapSecretValidation {
     }
   }
 
-  /**
-   * Validates the keys of a base64-encoded map and returns the decoded size of its values in bytes.
-   */
+  /** Validates the keys of a base64-encoded map and returns its values' decoded size in bytes. */
   private static long checkEncodedData(ValidatedObjectView object, String name) {
     JsonObject data = object.child(name).fields();
     long size = 0;

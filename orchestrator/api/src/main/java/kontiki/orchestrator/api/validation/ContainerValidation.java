@@ -24,10 +24,7 @@ final class ContainerValidation {
     ephemeralContainers(pod, names);
   }
 
-  /**
-   * Validates the regular containers and returns their names, which init and ephemeral containers
-   * must not reuse.
-   */
+  /** Validates regular containers and returns their names, which no other container may reuse. */
   private static Set<String> regularContainers(PodValidationContext pod) {
     Set<String> names = new HashSet<>();
     List<ValidatedObjectView> containers = pod.spec().children("containers");
@@ -72,10 +69,7 @@ final class ContainerValidation {
     }
   }
 
-  /**
-   * Returns whether an init container is a sidecar, which keeps running alongside the regular
-   * containers.
-   */
+  /** Returns whether an init container keeps running alongside the regular containers. */
   static boolean isSidecar(JsonObject container) {
     return "Always".equals(container.string("restartPolicy"));
   }

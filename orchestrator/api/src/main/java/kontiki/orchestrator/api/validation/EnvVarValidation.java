@@ -31,10 +31,7 @@ final class EnvVarValidation {
           "metadata.namespace",
           "metadata.uid");
 
-  /**
-   * All field paths that the API server recognizes, whether or not they are supported in a given
-   * context.
-   */
+  /** All field paths that the API server recognizes, even if a context does not support them. */
   private static final Set<String> KNOWN_FIELDS =
       Set.of(
           "metadata.annotations",

@@ -62,10 +62,7 @@ public record FieldError(Type type, String field, @Nullable Object value, String
     return type.label + valuePart + (detail.isEmpty() ? "" : ": " + detail);
   }
 
-  /**
-   * Formats the value as JSON. Plain strings are not HTML-escaped, but strings nested in other
-   * values are.
-   */
+  /** Formats the value as JSON. Only strings nested in other values are HTML-escaped. */
   private String formatValue() {
     String json = Json.writeText(value);
     return value instanceof String text && text.indexOf('\\') < 0

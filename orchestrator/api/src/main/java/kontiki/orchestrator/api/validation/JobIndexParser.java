@@ -11,11 +11,7 @@ final class JobIndexParser {
   /** At most 18 digits, which always fit in a long. */
   private static final Pattern NUMBER = Pattern.compile("[+]?[0-9]{1,18}");
 
-  /**
-   * An inclusive range of indexes.
-   *
-   * @param problem the parse error, or null if the range is valid
-   */
+  /** An inclusive range of indexes, with its parse error, which is null if the range is valid. */
   private record Interval(long first, long last, @Nullable String problem) {}
 
   private JobIndexParser() {}
@@ -42,9 +38,7 @@ final class JobIndexParser {
         .sum();
   }
 
-  /**
-   * Returns the first index that is in both ascending lists, or -1. Invalid intervals are skipped.
-   */
+  /** Returns the first index in both ascending lists, or -1. Invalid intervals are skipped. */
   static long firstOverlap(String one, String other, long completions) {
     List<Interval> left = intervals(one, completions);
     List<Interval> right = intervals(other, completions);

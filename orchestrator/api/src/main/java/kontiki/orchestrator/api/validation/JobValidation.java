@@ -75,10 +75,7 @@ final class JobValidation {
     }
   }
 
-  /**
-   * Returns a copy of the template without the scheduling directives, which may change until the
-   * Job starts.
-   */
+  /** Copies the template without the scheduling directives, which may change until a Job starts. */
   private static JsonObject withoutSchedulingDirectives(JsonObject template) {
     JsonObject stripped = template.deepCopy();
     JsonObject metadata = stripped.ensureObject("metadata");

@@ -6,10 +6,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates kinds that have only a few rules: PodTemplate, ControllerRevision, IPAddress and
- * ServiceCIDR. Stateless.
- */
+/** Validates PodTemplates, ControllerRevisions, IPAddresses and ServiceCIDRs. Stateless. */
 final class MiscKindValidation {
   private MiscKindValidation() {}
 

@@ -53,10 +53,7 @@ final class PodUpdateValidation {
     }
   }
 
-  /**
-   * Validates a change of activeDeadlineSeconds. Returns false if the remaining checks should be
-   * skipped.
-   */
+  /** Validates a change of activeDeadlineSeconds. Returns false to skip the remaining checks. */
   private static boolean checkActiveDeadline(ValidatedObjectView spec, @Nullable Long before) {
     String key = "activeDeadlineSeconds";
     Long after = spec.number(key);

@@ -85,10 +85,7 @@ final class PodValidation {
     return pod.stringAt("metadata", "annotations", MIRROR_ANNOTATION) != null;
   }
 
-  /**
-   * Checks that the template of a long-running workload has restartPolicy Always and no
-   * activeDeadlineSeconds.
-   */
+  /** Requires restartPolicy Always and no activeDeadlineSeconds in a long-running workload. */
   static void checkLongRunningTemplate(ValidatedObjectView template, String kind) {
     ValidatedObjectView spec = template.child("spec");
     if (!spec.string("restartPolicy").equals("Always")) {

@@ -144,10 +144,7 @@ final class PodWarnings {
     }
   }
 
-  /**
-   * Warns about a seccomp annotation, which has no effect, unless the {@code seccompProfile} field
-   * is also set.
-   */
+  /** Warns about an ineffective seccomp annotation, unless {@code seccompProfile} is also set. */
   private void warnSeccompAnnotation(String annotation, ValidatedObjectView podOrContainer) {
     if (pod.child("metadata").child("annotations").has(annotation)
         && !podOrContainer.child("securityContext").has("seccompProfile")) {

@@ -80,10 +80,7 @@ final class RbacAndCsrValidation {
     }
   }
 
-  /**
-   * Checks that a field has one of the supported values. A missing field is treated as an empty
-   * string.
-   */
+  /** Checks that a field has a supported value. A missing field counts as an empty string. */
   private static void requireSupportedValue(
       ValidatedObjectView part, String name, List<String> supported) {
     if (!supported.contains(part.string(name))) {

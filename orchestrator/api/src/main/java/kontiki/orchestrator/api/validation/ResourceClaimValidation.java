@@ -5,9 +5,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates ResourceClaims and ResourceClaimTemplates (pkg/apis/resource/validation). Stateless.
- */
+/** Validates ResourceClaims and their templates (pkg/apis/resource/validation). Stateless. */
 final class ResourceClaimValidation {
   private static final int REQUESTS_MAX = 32;
   private static final int ALTERNATIVES_MAX = 8;

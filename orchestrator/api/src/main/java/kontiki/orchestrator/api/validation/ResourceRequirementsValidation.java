@@ -47,9 +47,7 @@ final class ResourceRequirementsValidation {
 
   private ResourceRequirementsValidation() {}
 
-  /**
-   * Validates a container's resources. {@code claims} holds the names of the pod's resource claims.
-   */
+  /** Validates a container's resources, given the names of the pod's resource claims. */
   static void container(ValidatedObjectView resources, Set<String> claims) {
     if (resources.isEmpty()) {
       return;
@@ -187,10 +185,7 @@ final class ResourceRequirementsValidation {
     return known;
   }
 
-  /**
-   * Checks that a quantity is not negative, and is an integer for object counts and extended
-   * resources.
-   */
+  /** Requires a non-negative quantity, and an integer for object counts and extended resources. */
   static void amount(ValidatedObjectView part, String at, String name, @Nullable Object amount) {
     if (amount == null) {
       return;
@@ -216,10 +211,7 @@ final class ResourceRequirementsValidation {
         && Names.qualifiedName("requests." + name).isEmpty();
   }
 
-  /**
-   * Checks that requests do not exceed limits, and equal them for resources that cannot be
-   * overcommitted.
-   */
+  /** Checks that requests are within limits, and equal them where overcommit is not allowed. */
   private static void checkRequestsWithinLimits(ValidatedObjectView resources) {
     JsonObject requests = resources.fields().object("requests");
     if (requests == null) {

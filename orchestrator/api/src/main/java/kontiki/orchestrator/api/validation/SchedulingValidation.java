@@ -111,9 +111,7 @@ final class SchedulingValidation {
     LabelValidation.key(term, "topologyKey");
   }
 
-  /**
-   * Validates matchLabelKeys and mismatchLabelKeys, whose values come from the pod's own labels.
-   */
+  /** Validates matchLabelKeys and mismatchLabelKeys, whose values come from the pod's labels. */
   private static void labelKeys(ValidatedObjectView term) {
     List<String> matchKeys = term.strings("matchLabelKeys");
     List<String> mismatchKeys = term.strings("mismatchLabelKeys");

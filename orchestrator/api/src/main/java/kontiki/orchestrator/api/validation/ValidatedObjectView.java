@@ -116,10 +116,7 @@ final class ValidatedObjectView {
     return child(name, name);
   }
 
-  /**
-   * Returns a validator for the object under a key that Kubernetes names differently in error
-   * paths.
-   */
+  /** Returns a validator for the object at a key that Kubernetes renames in error paths. */
   ValidatedObjectView child(String name, String pathName) {
     JsonObject object = fields.object(name);
     return new ValidatedObjectView(object == null ? EMPTY : object, this, pathName, -1, errors);

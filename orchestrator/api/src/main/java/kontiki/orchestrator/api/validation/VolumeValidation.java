@@ -133,10 +133,7 @@ final class VolumeValidation {
     source.children("items").forEach(item -> downwardApiFile(source, item));
   }
 
-  /**
-   * Validates a downward API file. Kubernetes reports its errors at the path of the source, not of
-   * the item.
-   */
+  /** Validates a downward API file. Kubernetes reports errors on the source, not on the item. */
   static void downwardApiFile(ValidatedObjectView source, ValidatedObjectView item) {
     ValidatedObjectView file = source.withFields(item.fields());
     file.requireNonEmpty("path");
@@ -191,10 +188,7 @@ final class VolumeValidation {
     }
   }
 
-  /**
-   * Validates a local path and rejects the ".." prefix, which is reserved for the kubelet's own
-   * files.
-   */
+  /** Validates a local path and rejects the ".." prefix, which is reserved for kubelet files. */
   static void localNonReservedPath(ValidatedObjectView part, String name, String path) {
     localPath(part, name, path);
     if (path.startsWith("..") && !path.startsWith("../")) {

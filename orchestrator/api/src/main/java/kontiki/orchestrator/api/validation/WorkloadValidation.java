@@ -172,10 +172,7 @@ final class WorkloadValidation {
     }
   }
 
-  /**
-   * Returns the pod template with a volume added for each volume claim template, as in the actual
-   * pods.
-   */
+  /** Returns the pod template with a volume for each volume claim template, as in actual pods. */
   private static JsonObject withClaims(JsonObject template, ValidatedObjectView spec) {
     List<ValidatedObjectView> claims = spec.children("volumeClaimTemplates");
     if (claims.isEmpty()) {
@@ -256,10 +253,7 @@ final class WorkloadValidation {
     return true;
   }
 
-  /**
-   * Returns the parsed selector, one that matches nothing if it is absent, or null if it is
-   * invalid.
-   */
+  /** Returns the selector, one that matches nothing if it is absent, or null if it is invalid. */
   private static @Nullable LabelSelector parseSelector(ValidatedObjectView spec) {
     JsonObject tree = spec.fields().object("selector");
     try {

@@ -115,10 +115,7 @@ public final class CronSchedule {
     return null;
   }
 
-  /**
-   * Parses a wildcard, number or range with an optional step. Returns an error message, or null on
-   * success.
-   */
+  /** Parses a wildcard, number or range with an optional step. Returns an error message or null. */
   private @Nullable String parseRange(String part, int field) {
     String[] stepped = part.split("/", -1);
     if (stepped.length > 2) {
@@ -218,10 +215,7 @@ public final class CronSchedule {
     return star ? inMonth && inWeek : inMonth || inWeek;
   }
 
-  /**
-   * Returns the latest scheduled time after {@code after} and no later than {@code until}, or empty
-   * if there is none.
-   */
+  /** Returns the latest scheduled time, if any, after {@code after} and up to {@code until}. */
   public Optional<Instant> latest(Instant after, Instant until, ZoneId zone) {
     if (every != null) {
       long count = Duration.between(after, until).dividedBy(every);

@@ -6,10 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Parses and formats durations in Go's syntax, such as {@code 1h30m0s}, {@code 1.5s} or {@code
- * 100ms}.
- */
+/** Parses and formats Go durations, such as {@code 1h30m0s}, {@code 1.5s} or {@code 100ms}. */
 public final class GoDuration {
   private static final long MICRO = 1000;
   private static final long MILLI = 1000 * MICRO;

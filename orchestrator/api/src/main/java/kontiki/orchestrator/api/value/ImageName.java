@@ -21,10 +21,7 @@ public record ImageName(String repository, @Nullable String tag, @Nullable Strin
     return new ImageName(rest.substring(0, colon), rest.substring(colon + 1), digest);
   }
 
-  /**
-   * Returns whether the tag is {@code latest}, either explicitly or because there is neither a tag
-   * nor a digest.
-   */
+  /** Returns whether the tag is {@code latest}, or there is neither a tag nor a digest. */
   public boolean latest() {
     return tag == null ? digest == null : tag.equals("latest");
   }

@@ -142,10 +142,7 @@ public final class IpAddresses {
     return host.indexOf(':') < 0 ? host : "[" + host + "]";
   }
 
-  /**
-   * Checks that the text is an IP address in canonical form, and returns Kubernetes' error messages
-   * if it is not.
-   */
+  /** Returns Kubernetes' error messages if the text is not an IP address in canonical form. */
   public static List<String> problems(String text) {
     if (!isAddress(text)) {
       return List.of("must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)");

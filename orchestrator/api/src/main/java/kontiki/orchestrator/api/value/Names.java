@@ -104,10 +104,7 @@ public final class Names {
     return errors;
   }
 
-  /**
-   * Validates a label or annotation key: a name, optionally prefixed with a DNS subdomain and a
-   * slash.
-   */
+  /** Validates a label or annotation key: a name after an optional DNS subdomain and slash. */
   public static List<String> qualifiedName(String name) {
     List<String> errors = new ArrayList<>();
     String[] parts = name.split("/", -1);
@@ -213,9 +210,7 @@ public final class Names {
     return errors;
   }
 
-  /**
-   * Validates an environment variable name under the relaxed rules of Kubernetes 1.32 and later.
-   */
+  /** Validates an environment variable name by the relaxed rules of Kubernetes 1.32 and later. */
   public static List<String> relaxedEnvVarName(String name) {
     return !name.isEmpty() && name.chars().allMatch(c -> c >= ' ' && c <= '~' && c != '=')
         ? List.of()

@@ -49,10 +49,7 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
   private static final BigDecimal KIBI = BigDecimal.valueOf(1024);
   private static final int MAX_LENGTH = 64;
 
-  /**
-   * Parses a quantity. Throws IllegalArgumentException with Kubernetes' error message if it is
-   * invalid.
-   */
+  /** Parses a quantity, or throws IllegalArgumentException with Kubernetes' error message. */
   public static Quantity parse(String text) {
     Quantity simple = parseSmallInteger(text);
     if (simple != null) {
@@ -127,9 +124,7 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
     return new Quantity(BigDecimal.valueOf(value), Format.BINARY);
   }
 
-  /**
-   * Parses a JSON string or number as a quantity. Throws IllegalArgumentException if it is invalid.
-   */
+  /** Parses a JSON string or number, or throws IllegalArgumentException if it is invalid. */
   public static Quantity ofTree(Object value) {
     return parse(value.toString().strip());
   }

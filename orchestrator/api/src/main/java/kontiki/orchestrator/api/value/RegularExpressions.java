@@ -17,10 +17,7 @@ public final class RegularExpressions {
   /** The limit on the product of nested repeat counts, as in RE2 and Go. */
   private static final int MAX_REPEATS = 1000;
 
-  /**
-   * RE2/J recurses over groups, alternatives and optional parts, so these limits bound the stack
-   * depth.
-   */
+  /** These limits bound RE2/J's recursion over groups, alternatives and optional parts. */
   private static final int MAX_BRANCHES = 3000;
 
   private static final int MAX_DEPTH = 200;

@@ -103,10 +103,7 @@ public final class KubernetesProtobuf {
     return BuiltinSchemas.forKind(apiVersion, kind) != null;
   }
 
-  /**
-   * Encodes an object of a built-in kind. Throws IllegalArgumentException if the kind has no
-   * schema.
-   */
+  /** Encodes a built-in object, or throws IllegalArgumentException if its kind has no schema. */
   public static byte[] encode(JsonObject object) {
     String apiVersion = object.string("apiVersion", "");
     String kind = object.string("kind", "");

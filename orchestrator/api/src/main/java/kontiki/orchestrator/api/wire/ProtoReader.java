@@ -66,10 +66,7 @@ final class ProtoReader {
     return result;
   }
 
-  /**
-   * Reads a length prefix and returns the end position of the value, which must not exceed the
-   * limit.
-   */
+  /** Reads a length prefix and returns the value's end, which must not exceed the limit. */
   int end(int limit) {
     long length = varint();
     if (length < 0 || length > limit - at) {

@@ -30,9 +30,7 @@ public final class ProtoWriter {
     return bytes.length - position;
   }
 
-  /**
-   * Completes a message by writing its length since the mark and the tag of the enclosing field.
-   */
+  /** Completes a message by writing its length since the mark and the enclosing field's tag. */
   public void finish(int mark, int number) {
     varint(bytes.length - position - mark);
     tag(number, ProtoReader.LENGTH);

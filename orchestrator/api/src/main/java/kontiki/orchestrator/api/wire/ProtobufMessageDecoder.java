@@ -13,10 +13,7 @@ import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decodes protobuf messages into canonical trees using their schema. An instance decodes one
- * message on one thread.
- */
+/** Decodes one protobuf message into a canonical tree by its schema. Confined to one thread. */
 final class ProtobufMessageDecoder {
   /** A nested struct may be inside a list or map, so each message level can add two tree levels. */
   private static final int MAX_DEPTH = JsonLimits.REQUEST.depth() / 2 - 1;

@@ -64,10 +64,7 @@ final class YamlReader {
     return documents;
   }
 
-  /**
-   * Returns the line number and the problem. Omits the parser's source excerpt, which may contain a
-   * secret.
-   */
+  /** Returns the line number and problem, but not the source excerpt, which may hold a secret. */
   private static String oneLine(YamlEngineException e) {
     if (e instanceof MarkedYamlEngineException marked) {
       return marked.getProblemMark().map(mark -> "line " + (mark.getLine() + 1) + ": ").orElse("")

@@ -21,10 +21,7 @@ final class YamlScalarResolver {
   private static final Pattern INTEGER =
       RegularExpressions.compile("[-+]?(0b[01_]+|0|0o?[0-7_]+|0x[0-9a-fA-F_]+|[1-9][0-9_]*)");
 
-  /**
-   * The maximum length of a number, as for JSON. Longer ones remain strings because they are slow
-   * to parse.
-   */
+  /** The maximum length of a number, as in JSON. Longer ones are slow to parse and stay strings. */
   private static final int MAX_NUMBER_LENGTH = 1000;
 
   private YamlScalarResolver() {}
@@ -47,9 +44,7 @@ final class YamlScalarResolver {
     return text;
   }
 
-  /**
-   * Returns whether a string must be quoted because it would parse differently as a plain scalar.
-   */
+  /** Returns whether a string needs quotes because it would parse differently without them. */
   static boolean isAmbiguous(String text) {
     return !(resolve(text) instanceof String)
         || text.equals("<<")

@@ -10,9 +10,7 @@ public record AdmissionChain(List<AdmissionPlugin> plugins) {
     plugins = List.copyOf(plugins);
   }
 
-  /**
-   * Runs the mutating phase of every plugin, and repeats it once if a webhook changed the object.
-   */
+  /** Runs every plugin's mutating phase, and repeats it once if a webhook changed the object. */
   public void admit(AdmissionRequest request) {
     plugins.forEach(plugin -> plugin.admit(request));
     if (request.reinvocation().beginSecondPass()) {

@@ -63,10 +63,7 @@ public final class LimitRanger implements AdmissionPlugin {
     }
   }
 
-  /**
-   * Returns whether the request creates or resizes a pod. An ordinary update cannot change
-   * resources.
-   */
+  /** Returns whether the request creates or resizes a pod. No other update can change resources. */
   private static boolean setsPodResources(AdmissionRequest request) {
     return switch (request.operation()) {
       case CREATE -> request.isMainResource("", "pods");

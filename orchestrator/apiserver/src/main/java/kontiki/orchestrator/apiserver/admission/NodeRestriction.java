@@ -39,9 +39,7 @@ public final class NodeRestriction implements AdmissionPlugin {
           "status.allocatedResources",
           "status.allocatedResourceStatuses");
 
-  /**
-   * Maps each signer of node certificates to the common name prefix that precedes the node name.
-   */
+  /** The common name prefix that precedes the node name, by signer of node certificates. */
   private static final Map<String, String> SIGNERS =
       Map.of(
           "kubernetes.io/kube-apiserver-client-kubelet", ApiUserInfo.NODE_PREFIX,

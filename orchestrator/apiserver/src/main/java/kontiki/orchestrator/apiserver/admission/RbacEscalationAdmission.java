@@ -97,9 +97,7 @@ public final class RbacEscalationAdmission implements AdmissionPlugin {
     return role.objects("rules").stream().map(RbacRule::of).toList();
   }
 
-  /**
-   * Returns a copy without the metadata that changes when the garbage collector updates the object.
-   */
+  /** Returns a copy without the metadata that the garbage collector's updates change. */
   private static JsonObject withoutGcFields(JsonObject object) {
     JsonObject copy = object.deepCopy();
     JsonObject metadata = copy.ensureObject("metadata");

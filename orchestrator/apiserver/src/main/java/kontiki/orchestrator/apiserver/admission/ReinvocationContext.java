@@ -35,11 +35,7 @@ public final class ReinvocationContext {
     return !secondPass || toReinvoke.contains(webhook);
   }
 
-  /**
-   * Records a webhook call.
-   *
-   * @param reinvokeIfNeeded whether the webhook's reinvocation policy is IfNeeded
-   */
+  /** Records a webhook call, and whether the webhook's reinvocation policy is IfNeeded. */
   public void recordInvocation(String webhook, boolean reinvokeIfNeeded, boolean changed) {
     if (changed) {
       markAllForReinvocation();

@@ -13,10 +13,7 @@ import org.jspecify.annotations.Nullable;
  * in-cluster clients expect.
  */
 public final class ServiceAccountAdmission implements AdmissionPlugin {
-  /**
-   * One hour and seven seconds. Kubernetes uses this value to recognize tokens injected by
-   * admission.
-   */
+  /** One hour and seven seconds, by which Kubernetes recognizes tokens injected by admission. */
   static final long TOKEN_SECONDS = 3_607;
 
   private static final String MOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -79,10 +76,7 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
     }
   }
 
-  /**
-   * Waits briefly for the default service account, which a controller creates in each new
-   * namespace.
-   */
+  /** Waits briefly for the default account, which a controller creates in each new namespace. */
   private @Nullable JsonObject findAccount(String namespace, String name) {
     JsonObject account = accounts.find(namespace, name);
     try {

@@ -2,10 +2,7 @@ package kontiki.orchestrator.apiserver.admission;
 
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/**
- * Adds the not-ready taint to new nodes, so that no pods are scheduled on them until they are
- * ready.
- */
+/** Adds the not-ready taint to new nodes, so no pods are scheduled there until they are ready. */
 public final class TaintNodesByCondition implements AdmissionPlugin {
   private static final String NOT_READY = "node.kubernetes.io/not-ready";
 

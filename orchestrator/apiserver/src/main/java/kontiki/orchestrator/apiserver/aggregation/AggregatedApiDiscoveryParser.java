@@ -13,9 +13,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 final class AggregatedApiDiscoveryParser {
   private AggregatedApiDiscoveryParser() {}
 
-  /**
-   * @param list the {@code APIResourceList} of the version
-   */
+  /** Parses the {@code APIResourceList} of a version. */
   static List<ResourceType> parse(GroupVersion version, JsonObject list) {
     Map<String, List<Subresource>> subresources = new LinkedHashMap<>();
     for (JsonObject each : list.objects("resources")) {

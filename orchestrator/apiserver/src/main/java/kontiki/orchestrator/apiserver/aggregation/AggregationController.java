@@ -120,10 +120,7 @@ public final class AggregationController implements AutoCloseable {
     return view.backends().get(version);
   }
 
-  /**
-   * Returns the OpenAPI document hash of each available aggregated group version that has a
-   * document.
-   */
+  /** Returns the OpenAPI document hash of each available aggregated group version that has one. */
   Map<GroupVersion, String> openApiHashes() {
     Map<GroupVersion, String> hashes = new TreeMap<>();
     view.backends()

@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Checks whether an aggregated API server is available and discovers its resources. Thread-safe.
- */
+/** Probes an aggregated API server's availability and discovers its resources. Thread-safe. */
 final class ApiServiceAvailabilityProbe {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_RESPONSE_BYTES = 3 << 20;
@@ -63,10 +61,7 @@ final class ApiServiceAvailabilityProbe {
     return OpenApiDownloader.get(proxy, target, path, TIMEOUT, MAX_RESPONSE_BYTES);
   }
 
-  /**
-   * Returns the hash of the server's OpenAPI document for a version, or an empty string if it has
-   * none.
-   */
+  /** Returns the hash of a version's OpenAPI document, or an empty string if there is none. */
   private String openApiHash(WebhookEndpoint target, GroupVersion version)
       throws InterruptedException {
     try {

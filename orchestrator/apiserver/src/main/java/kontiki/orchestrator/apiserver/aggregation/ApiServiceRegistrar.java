@@ -43,10 +43,7 @@ public final class ApiServiceRegistrar {
     this.clock = clock;
   }
 
-  /**
-   * Creates missing APIServices for local groups, and deletes managed ones that are no longer
-   * served.
-   */
+  /** Creates missing APIServices for local groups, and deletes managed ones no longer served. */
   void syncLocal(ResourceCatalog served, List<CachedObject> existing) {
     Map<String, GroupVersion> missing = new HashMap<>();
     for (String group : served.groups()) {

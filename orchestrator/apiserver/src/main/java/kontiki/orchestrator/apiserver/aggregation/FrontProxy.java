@@ -50,10 +50,7 @@ public final class FrontProxy implements AutoCloseable {
     this.services = services;
   }
 
-  /**
-   * Returns a request builder for a path on an aggregated server, with the user's identity headers
-   * set.
-   */
+  /** Returns a request builder for an aggregated server, with the user's identity headers set. */
   HttpRequest.Builder request(WebhookEndpoint target, String pathAndQuery, ApiUserInfo user)
       throws IOException {
     String host = services.host(target.namespace(), target.service(), target.port());

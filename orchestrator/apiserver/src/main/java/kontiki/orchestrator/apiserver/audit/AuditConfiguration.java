@@ -6,12 +6,7 @@ import java.util.List;
 import kontiki.orchestrator.apiserver.outbound.WebhookKubeconfig;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The audit policy and backends.
- *
- * @param log null if there is no log backend
- * @param webhook null if there is no webhook backend
- */
+/** The audit policy and backends. A backend is null if it is not configured. */
 public record AuditConfiguration(Path policy, @Nullable File log, @Nullable Webhook webhook) {
   /**
    * The log backend, which writes one event per line.
@@ -34,9 +29,7 @@ public record AuditConfiguration(Path policy, @Nullable File log, @Nullable Webh
   public enum Mode {
     /** Writes on a background thread and drops events when the buffer is full. */
     BATCH("batch"),
-    /**
-     * Blocks each request until its events are written. The request proceeds if the write fails.
-     */
+    /** Blocks each request until its events are written, but lets it proceed if that fails. */
     BLOCKING("blocking"),
     /** Like blocking, but rejects a request if its RequestReceived event cannot be written. */
     BLOCKING_STRICT("blocking-strict");

@@ -76,11 +76,7 @@ public final class AuditContext {
     return settings.level().compareTo(level) >= 0;
   }
 
-  /**
-   * The ID, URI and client of a request.
-   *
-   * @param uri includes the query
-   */
+  /** The ID, URI (including the query) and client of a request. */
   public record RequestOrigin(String id, String uri, String address, String userAgent) {}
 
   /**
@@ -163,10 +159,7 @@ public final class AuditContext {
     }
   }
 
-  /**
-   * Records the constrained impersonation verb that allowed this request. Does nothing if it is
-   * empty.
-   */
+  /** Records the constrained impersonation verb that allowed this request, unless it is empty. */
   public void recordImpersonationConstraint(String verb) {
     if (!verb.isEmpty() && isEnabled(Level.METADATA)) {
       event.put("authenticationMetadata", JsonObject.of("impersonationConstraint", verb));

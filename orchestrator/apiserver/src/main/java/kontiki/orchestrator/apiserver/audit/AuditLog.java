@@ -32,9 +32,7 @@ public final class AuditLog implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
-  /**
-   * How long close waits for the final events of requests that have already sent their response.
-   */
+  /** How long close waits for the final events of requests that have already been answered. */
   private static final long SHUTDOWN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final Path STANDARD_OUTPUT = Path.of("-");

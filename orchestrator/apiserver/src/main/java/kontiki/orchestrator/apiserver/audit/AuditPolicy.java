@@ -117,11 +117,7 @@ public record AuditPolicy(List<Rule> rules) {
     return AuditSettings.NONE;
   }
 
-  /**
-   * Parses a policy in YAML or JSON.
-   *
-   * @throws IllegalArgumentException if the policy is invalid
-   */
+  /** Parses a policy in YAML or JSON, or throws IllegalArgumentException if it is invalid. */
   public static AuditPolicy parse(byte[] text) {
     JsonObject policy;
     try {

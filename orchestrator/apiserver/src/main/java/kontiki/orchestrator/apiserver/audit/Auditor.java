@@ -7,9 +7,7 @@ import java.util.List;
 import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Owns the audit policy and backends, and creates the audit context of each request. Thread-safe.
- */
+/** Owns the audit policy and backends, and creates each request's audit context. Thread-safe. */
 public final class Auditor implements AutoCloseable {
   private final InstantSource clock;
   private final AuditPolicy policy;

@@ -2,11 +2,7 @@ package kontiki.orchestrator.apiserver.authentication;
 
 import java.util.List;
 
-/**
- * Whether anonymous requests are accepted.
- *
- * @param paths the only paths that accept them; empty for all paths
- */
+/** Whether anonymous requests are accepted, and on which paths. No paths means all paths. */
 public record AnonymousAccess(boolean enabled, List<String> paths) {
   public static final AnonymousAccess ENABLED = new AnonymousAccess(true, List.of());
   public static final AnonymousAccess DISABLED = new AnonymousAccess(false, List.of());

@@ -28,11 +28,7 @@ public record AuthenticationSettings(
       new AuthenticationSettings(
           AnonymousAccess.ENABLED, null, false, null, ReloadableConfig.fixed(List.of()), null);
 
-  /**
-   * An authenticating proxy.
-   *
-   * @param ca the CA file for proxy client certificates only
-   */
+  /** An authenticating proxy, whose CA file is for proxy client certificates only. */
   public record Proxy(Path ca, RequestHeaderAuthenticator.Config trust) {}
 
   /**

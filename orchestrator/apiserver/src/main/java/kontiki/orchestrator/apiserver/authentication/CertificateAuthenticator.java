@@ -32,10 +32,7 @@ public final class CertificateAuthenticator {
   private record CacheEntry(
       ApiUserInfo user, List<X509Certificate> clients, List<X509Certificate> nodes) {}
 
-  /**
-   * @param clientCas CAs that may sign for any user
-   * @param nodeCas CAs that may sign only for nodes
-   */
+  /** Creates an authenticator. Client CAs may sign for any user, and node CAs only for nodes. */
   public CertificateAuthenticator(
       Supplier<List<X509Certificate>> clientCas, Supplier<List<X509Certificate>> nodeCas) {
     this.clientCas = clientCas;

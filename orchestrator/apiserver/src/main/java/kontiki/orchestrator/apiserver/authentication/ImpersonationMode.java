@@ -89,10 +89,7 @@ enum ImpersonationMode {
     return requiredPermissions;
   }
 
-  /**
-   * Exposes only the keys of the extras, so that authorizers decide the same for all pods of a
-   * service account.
-   */
+  /** Exposes only the extras' keys, so authorizers treat all pods of a service account alike. */
   private static ApiUserInfo withExtraKeysOnly(ApiUserInfo caller) {
     return new ApiUserInfo(
         caller.name(),

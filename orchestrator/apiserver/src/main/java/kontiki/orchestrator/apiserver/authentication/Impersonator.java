@@ -35,10 +35,7 @@ public final class Impersonator {
    */
   public record Result(ApiUserInfo user, String constraint) {}
 
-  /**
-   * Authorizes the requested impersonation. Returns empty if the request has no impersonation
-   * headers.
-   */
+  /** Authorizes the requested impersonation. Returns empty without impersonation headers. */
   public Optional<Result> decide(AuthorizationAttributes request, Headers headers) {
     return requestedUser(headers).map(target -> impersonate(request, target));
   }

@@ -24,9 +24,7 @@ public final class OidcAuthenticator implements TokenAuthenticator, AutoCloseabl
   private final OidcKeyCache keys;
   private final InstantSource clock;
 
-  /**
-   * @param client a client that trusts the issuer's CA; closed with this object
-   */
+  /** The client must trust the issuer's CA, and is closed with this object. */
   public OidcAuthenticator(OidcIssuer issuer, HttpsClient client, InstantSource clock) {
     this.issuer = issuer;
     this.keys = new OidcKeyCache(issuer, client);

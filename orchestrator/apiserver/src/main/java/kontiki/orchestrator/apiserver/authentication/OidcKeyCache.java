@@ -55,9 +55,7 @@ final class OidcKeyCache implements AutoCloseable {
   private boolean refreshRequested;
   private boolean initialized;
 
-  /**
-   * @param client a client that trusts the issuer's CA; closed with this object
-   */
+  /** The client must trust the issuer's CA, and is closed with this object. */
   OidcKeyCache(OidcIssuer issuer, HttpsClient client) {
     this.issuer = issuer;
     this.client = client;

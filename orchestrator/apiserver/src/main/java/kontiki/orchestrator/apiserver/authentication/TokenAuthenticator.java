@@ -5,11 +5,7 @@ import java.util.Optional;
 
 /** Authenticates bearer tokens. Thread-safe. */
 public interface TokenAuthenticator {
-  /**
-   * The user of a valid token.
-   *
-   * @param audiences the requested audiences that the token is valid for
-   */
+  /** The user of a valid token, and the requested audiences that the token is valid for. */
   record Result(ApiUserInfo user, List<String> audiences) {}
 
   /**

@@ -8,10 +8,7 @@ import kontiki.orchestrator.api.internal.ClassPathText;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/**
- * The default RBAC roles and bindings, loaded from the resource {@code bootstrap-policy.txt}.
- * Immutable once loaded.
- */
+/** The default RBAC roles and bindings from {@code bootstrap-policy.txt}. Immutable once loaded. */
 public final class BootstrapPolicy {
   private static final String GROUP = "rbac.authorization.k8s.io";
   private static final String CONTROLLERS_USER = "user:system:kube-controller-manager";

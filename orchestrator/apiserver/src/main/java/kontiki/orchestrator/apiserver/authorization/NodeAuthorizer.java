@@ -156,10 +156,7 @@ public final class NodeAuthorizer implements Authorizer {
         "node '" + node + "' " + reason + ": " + request.resource());
   }
 
-  /**
-   * Returns whether a user is a node. Role bindings for the system:nodes group do not apply to
-   * nodes.
-   */
+  /** Returns whether a user is a node. Role bindings for system:nodes do not apply to nodes. */
   public static boolean isNode(ApiUserInfo user) {
     return !user.nodeName().isEmpty();
   }

@@ -19,10 +19,7 @@ public final class PodReferences {
     return pod.at("metadata", "annotations", "kubernetes.io/config.mirror") != null;
   }
 
-  /**
-   * Returns the resource name of the first kind of object that the pod references, or null if it
-   * references none.
-   */
+  /** Returns the resource of the first kind of object that the pod references, or null if none. */
   public static @Nullable String anyReference(JsonObject pod) {
     JsonObject spec = pod.ensureObject("spec");
     if (!spec.string("serviceAccountName", "").isEmpty()) {
@@ -58,11 +55,7 @@ public final class PodReferences {
     return hasToken(pod, audience -> true);
   }
 
-  /**
-   * Returns whether the pod has a projected token for an audience.
-   *
-   * @param audience empty for the API server
-   */
+  /** Returns whether the pod has a projected token for an audience (empty for the API server). */
   public static boolean hasToken(JsonObject pod, String audience) {
     return hasToken(pod, audience::equals);
   }

@@ -38,9 +38,7 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
   private record Binding(
       String name, String role, List<JsonObject> subjects, List<RbacRule> rules) {}
 
-  /**
-   * @param changes the caches' total change count when the index was built
-   */
+  /** An index, with the caches' total change count when it was built. */
   private record Index(
       long changes, List<Binding> clusterBindings, Map<String, List<Binding>> namespaceBindings) {}
 

@@ -5,9 +5,6 @@ import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 
 /** Resolves the RBAC rules that apply to a user. */
 public interface RuleResolver {
-  /**
-   * Returns all of a user's rules in a namespace. An empty namespace returns only the cluster-wide
-   * rules.
-   */
+  /** Returns a user's rules in a namespace, or only cluster-wide ones for an empty namespace. */
   List<RbacRule> rulesFor(ApiUserInfo user, String namespace);
 }

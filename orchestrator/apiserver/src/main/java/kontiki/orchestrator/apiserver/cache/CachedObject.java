@@ -123,9 +123,7 @@ public final class CachedObject {
     return json;
   }
 
-  /**
-   * Returns the offset of the metadata key in {@link #json}. Only apiVersion and kind precede it.
-   */
+  /** Returns the offset of the metadata key in {@link #json}, right after apiVersion and kind. */
   public int bodyOffset() {
     return bodyOffset;
   }

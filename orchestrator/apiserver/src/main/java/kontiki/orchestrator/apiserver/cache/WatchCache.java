@@ -96,9 +96,7 @@ public final class WatchCache {
     }
   }
 
-  /**
-   * Closes a cache whose resource is no longer served or has a new cache. Its watchers must relist.
-   */
+  /** Closes a cache that is replaced or no longer served. Its watchers must relist. */
   public void close() {
     lock.lock();
     try {
@@ -167,10 +165,7 @@ public final class WatchCache {
     }
   }
 
-  /**
-   * Returns a counter that increases whenever an object may have changed, for invalidating derived
-   * data.
-   */
+  /** Returns a counter for invalidating derived data. It grows if an object may have changed. */
   public long changes() {
     return changes.get();
   }
@@ -203,11 +198,7 @@ public final class WatchCache {
     }
   }
 
-  /**
-   * Returns the objects in one namespace or in all.
-   *
-   * @param keySuffix a namespace followed by '/', or empty for all
-   */
+  /** Returns the objects in one namespace, given with a trailing '/', or in all if it is empty. */
   public Snapshot snapshot(String keySuffix) {
     String from = prefix + keySuffix;
     lock.lock();
@@ -224,9 +215,7 @@ public final class WatchCache {
     }
   }
 
-  /**
-   * @param keySuffix the key without the resource's prefix: {@code name} or {@code namespace/name}
-   */
+  /** Looks up {@code name} or {@code namespace/name}, the key without the resource's prefix. */
   public @Nullable CachedObject getByName(String keySuffix) {
     return get(prefix + keySuffix);
   }
@@ -241,10 +230,7 @@ public final class WatchCache {
     }
   }
 
-  /**
-   * Returns the key that is a number of positions after the given key, or an empty string if there
-   * are too few.
-   */
+  /** Returns the key {@code count} positions later, or an empty string if there are too few. */
   public String keyAfter(String key, int count) {
     lock.lock();
     try {
@@ -261,11 +247,7 @@ public final class WatchCache {
     }
   }
 
-  /**
-   * Returns a cursor that delivers every change after a revision.
-   *
-   * @return null if the revision is too old
-   */
+  /** Returns a cursor over every change after a revision, or null if the revision is too old. */
   public @Nullable Cursor cursorAfter(long afterRevision) {
     lock.lock();
     try {

@@ -279,10 +279,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
     }
   }
 
-  /**
-   * Applies events on the watch's thread, which reads nothing more from the datastore in the
-   * meantime.
-   */
+  /** Applies events on the watch's thread, which meanwhile reads nothing from the datastore. */
   private final class EventApplier implements Storage.Listener {
     private final CompletableFuture<Storage.WatchEnd> end;
 

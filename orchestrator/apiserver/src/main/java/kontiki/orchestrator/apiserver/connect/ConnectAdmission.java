@@ -12,9 +12,7 @@ import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.WriteOptions;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 
-/**
- * Runs the additional checks for an authorized connect request, such as exec or proxy. Thread-safe.
- */
+/** Runs the extra checks on an authorized connect request, such as exec or proxy. Thread-safe. */
 final class ConnectAdmission {
   private static final WriteOptions OPTIONS =
       new WriteOptions(false, "", WriteOptions.FieldValidation.IGNORE, false, false, false, false);
@@ -27,11 +25,7 @@ final class ConnectAdmission {
     this.authorizer = authorizer;
   }
 
-  /**
-   * Runs admission with the connect options as the object of a CONNECT operation.
-   *
-   * @param options may be mutated
-   */
+  /** Runs admission on the options, which it may mutate, as the object of a CONNECT. */
   void admit(ApiRequest request, ResourceCall call, JsonObject options) {
     if (request.query().has("dryRun")) {
       throw ApiErrors.badRequest("dryRun is not supported");

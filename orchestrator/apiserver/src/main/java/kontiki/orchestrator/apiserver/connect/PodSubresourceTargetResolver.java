@@ -10,10 +10,7 @@ import kontiki.orchestrator.apiserver.status.ApiErrors;
 final class PodSubresourceTargetResolver {
   private PodSubresourceTargetResolver() {}
 
-  /**
-   * Validates the requested container name. If it is empty, the pod must have exactly one
-   * container.
-   */
+  /** Validates the container name. If it is empty, the pod must have exactly one container. */
   static String resolveContainer(String requested, JsonObject pod) {
     JsonObject spec = pod.ensureObject("spec");
     List<String> names = new ArrayList<>();

@@ -36,10 +36,7 @@ final class ProxySubresourceHandler implements SubresourceHandlers.Handler {
   private static final List<String> METHODS =
       List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS");
 
-  /**
-   * The backend's CORS headers are dropped, because browsers treat the page as coming from the API
-   * server.
-   */
+  /** Backend CORS headers are dropped, since browsers attribute the page to the API server. */
   private static final String CORS_HEADER_PREFIX = "access-control-allow-";
 
   /** Resolves the backend of a proxy request. */
@@ -181,9 +178,7 @@ final class ProxySubresourceHandler implements SubresourceHandlers.Handler {
     StreamCopier.copyResponse(request, response.statusCode(), headers.build(), content);
   }
 
-  /**
-   * Rewrites a page's links and preserves all other bytes, regardless of the character encoding.
-   */
+  /** Rewrites a page's links and preserves all other bytes, in any character encoding. */
   private static InputStream rewritePage(
       InputStream body, String encoding, ProxyUrlRewriter rewriter) throws IOException {
     InputStream plain = encoding.isEmpty() ? body : new GZIPInputStream(body);

@@ -54,9 +54,7 @@ final class StreamTranslator {
     this.kubelet = kubelet;
   }
 
-  /**
-   * @param options the exec or attach options, which select the streams
-   */
+  /** Translates the streams that the exec or attach options select. */
   void run(JsonObject options) throws IOException {
     Set<Channel> outputs = EnumSet.of(Channel.ERROR);
     boolean completed;

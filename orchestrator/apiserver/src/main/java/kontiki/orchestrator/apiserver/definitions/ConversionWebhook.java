@@ -41,9 +41,7 @@ record ConversionWebhook(WebhookEndpoint target, String reviewVersion, WebhookCl
     }
   }
 
-  /**
-   * @param webhook the webhook field of a CRD's {@code spec.conversion}
-   */
+  /** Parses the webhook field of a CRD's {@code spec.conversion}. */
   static ConversionWebhook of(JsonObject webhook, WebhookClient client) {
     String version =
         webhook.strings("conversionReviewVersions").stream()

@@ -87,10 +87,7 @@ public final class CrdController implements AutoCloseable {
     thread.start();
   }
 
-  /**
-   * Returns a latch that opens once the caches have synced and the CRDs existing at that time are
-   * served.
-   */
+  /** Returns a latch that opens once the caches sync and the CRDs existing then are served. */
   public CountDownLatch served() {
     return served;
   }

@@ -65,10 +65,7 @@ final class CrdFinalizer {
     return true;
   }
 
-  /**
-   * Returns whether this CRD still exists. The objects of a recreated CRD with the same name must
-   * not be deleted.
-   */
+  /** Returns whether this CRD still exists. A recreated one's objects must not be deleted. */
   private boolean stillExists(JsonObject crd) throws InterruptedException {
     String uid = ObjectMetadataAccessor.uid(crd);
     return registry.reader().latest(crds, "").objects().stream()

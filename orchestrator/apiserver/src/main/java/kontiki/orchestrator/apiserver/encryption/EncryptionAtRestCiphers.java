@@ -40,9 +40,7 @@ final class EncryptionAtRestCiphers {
 
   private final List<PrefixedCipher> ciphers;
 
-  /**
-   * @param ciphers the first is used to encrypt; all are tried to decrypt
-   */
+  /** The first cipher is used to encrypt, and all are tried to decrypt. */
   EncryptionAtRestCiphers(List<PrefixedCipher> ciphers) {
     this.ciphers = ciphers;
   }
@@ -103,10 +101,7 @@ final class EncryptionAtRestCiphers {
         failure);
   }
 
-  /**
-   * Logs the storage key but leaves it out of the exception, whose message anyone can read at
-   * /readyz.
-   */
+  /** Logs the storage key but omits it from the exception, which anyone can read at /readyz. */
   private static StorageException failure(
       String key, String reason, @Nullable GeneralSecurityException cause) {
     LOG.warn("encryption error key={} reason=\"the value {}\"", key, reason);

@@ -19,10 +19,7 @@ public record EncryptionSettings(List<Rule> rules) {
 
   /** A resource and its API group. The core group is the empty string. */
   public record GroupResource(String group, String resource) {
-    /**
-     * @param text for example {@code secrets}, {@code deployments.apps}, {@code *.apps} or {@code
-     *     *.}
-     */
+    /** Parses {@code secrets}, {@code deployments.apps}, {@code *.apps}, {@code *.} or the like. */
     public static GroupResource parse(String text) {
       int dot = text.indexOf('.');
       return dot < 0
@@ -42,11 +39,7 @@ public record EncryptionSettings(List<Rule> rules) {
   /** Stores values unencrypted. */
   public record Identity() implements Provider {}
 
-  /**
-   * Encrypts with keys from the configuration file.
-   *
-   * @param keys the first is used to encrypt; all are tried to decrypt
-   */
+  /** Keys from the configuration file. The first is used to encrypt; all are tried to decrypt. */
   public record LocalKeys(Algorithm algorithm, List<Key> keys) implements Provider {}
 
   /** The algorithms that Kubernetes supports, named as in the prefix of stored values. */

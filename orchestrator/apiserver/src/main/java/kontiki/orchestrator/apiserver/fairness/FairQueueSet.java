@@ -23,10 +23,7 @@ final class FairQueueSet<T> {
   private final List<Queue<T>> queues;
   private int waiting;
 
-  /**
-   * The highest service that a queue had when it was dispatched from. Newly active queues start
-   * here.
-   */
+  /** The highest service that a queue had at a dispatch. Newly active queues start here. */
   private long virtualTime;
 
   /**
@@ -76,12 +73,7 @@ final class FairQueueSet<T> {
     return waiting;
   }
 
-  /**
-   * Enqueues a request.
-   *
-   * @param flowHash a 64-bit hash of the request's flow
-   * @return null if the flow's queues are full
-   */
+  /** Enqueues a request by its flow's 64-bit hash. Returns null if the flow's queues are full. */
   @Nullable Ticket<T> enqueue(long flowHash, int seats, T waiter) {
     Queue<T> queue = shortestQueue(flowHash);
     if (queue.tickets.size() >= config.lengthLimit()) {

@@ -130,9 +130,7 @@ public final class FlowControl {
     private final long lingerNanos;
     private boolean closed;
 
-    /**
-     * @param lingerNanos how long the seats stay occupied after the request finishes
-     */
+    /** The seats stay occupied for {@code lingerNanos} after the request finishes. */
     private Permit(SeatRequest seatRequest, FlowSchemaCounters counters, long lingerNanos) {
       this.seatRequest = seatRequest;
       this.counters = counters;
@@ -191,9 +189,7 @@ public final class FlowControl {
     return cache.snapshot("").objects().stream().map(CachedObject::tree).toList();
   }
 
-  /**
-   * Samples the demand and periodically redistributes the seats. Must be called from one thread.
-   */
+  /** Samples the demand and periodically redistributes the seats. Only one thread may call it. */
   void tick() {
     List<Level> all = configuration().levels();
     all.forEach(level -> level.demand().sample(level.limiter().demand()));

@@ -9,17 +9,9 @@ import kontiki.orchestrator.api.internal.ClassPathText;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/**
- * The default priority levels and flow schemas, read from the {@code flow-policy.txt} resource.
- * Immutable.
- *
- * @param levels in file order
- * @param schemas in file order
- */
+/** The default priority levels and flow schemas of {@code flow-policy.txt}, in order. Immutable. */
 public record FlowControlDefaults(List<DefaultObject> levels, List<DefaultObject> schemas) {
-  /**
-   * An object with this annotation set to true is updated when a new release changes the defaults.
-   */
+  /** An object with this annotation set to true is updated when a release changes the defaults. */
   public static final String AUTOUPDATE = "apf.kubernetes.io/autoupdate-spec";
 
   private static final String VERSION = "flowcontrol.apiserver.k8s.io/v1";

@@ -6,9 +6,7 @@ import kontiki.orchestrator.apiserver.storage.StorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The background thread that redistributes seats and maintains the default flow control objects.
- */
+/** A background thread that redistributes seats and maintains the default flow control objects. */
 public final class FlowControlLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FlowControlLoop.class);
 

@@ -6,18 +6,12 @@ import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.RbacRule;
 
-/**
- * A {@code flowcontrol/v1 PolicyRulesWithSubjects}: the subjects and requests that a flow schema
- * matches.
- */
+/** The subjects and requests of a flow schema ({@code flowcontrol/v1 PolicyRulesWithSubjects}). */
 record FlowSchemaRule(
     List<Subject> subjects, List<ResourceRule> resourceRules, List<RbacRule> nonResourceRules) {
   private static final String ALL = "*";
 
-  /**
-   * @param kind User, Group or ServiceAccount
-   * @param namespace used only for a service account
-   */
+  /** A User, Group or ServiceAccount. The namespace is used only for a service account. */
   private record Subject(String kind, String namespace, String name) {
     static Subject of(JsonObject subject) {
       String kind = subject.string("kind", "");

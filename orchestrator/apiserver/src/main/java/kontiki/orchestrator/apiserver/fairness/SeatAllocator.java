@@ -21,12 +21,7 @@ final class SeatAllocator {
    */
   record Bounds(int nominal, int lower, int upper) {}
 
-  /**
-   * The seat demand of a level.
-   *
-   * @param highest the peak demand in the period
-   * @param smoothed the smoothed demand
-   */
+  /** The seat demand of a level: its peak in the period, and its smoothed value. */
   record Demand(Bounds bounds, double highest, double smoothed) {
     /** A level reclaims the seats it lent as soon as it needs them. */
     double minSeats() {

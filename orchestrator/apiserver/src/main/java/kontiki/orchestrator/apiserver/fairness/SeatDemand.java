@@ -8,10 +8,7 @@ import kontiki.orchestrator.apiserver.fairness.SeatAllocator.Demand;
  * lending does not oscillate. For use by one thread.
  */
 final class SeatDemand {
-  /**
-   * The weight of the previous demand in each period: a half-life of five minutes, as in
-   * Kubernetes.
-   */
+  /** The previous demand's weight in each period: a five-minute half-life, as in Kubernetes. */
   private static final double SMOOTHING_COEFFICIENT = 0.977;
 
   private int samples;

@@ -27,10 +27,7 @@ public final class ApiRequest {
   /** The maximum request body size, as in kube-apiserver. */
   public static final int BODY_LIMIT_BYTES = 3 << 20;
 
-  /**
-   * Matches up to 99,999 bytes, so that a client cannot force a large allocation just by declaring
-   * a length.
-   */
+  /** Matches up to 99,999 bytes, so that a declared length cannot force a large allocation. */
   private static final Pattern SMALL_LENGTH = Pattern.compile("\\d{1,5}");
 
   private final HttpExchange exchange;
@@ -102,9 +99,7 @@ public final class ApiRequest {
     initializedCallback = action;
   }
 
-  /**
-   * Signals that a long-running request has sent its initial data and now only waits for events.
-   */
+  /** Signals that a long-running request has sent its initial data and only waits for events. */
   void markInitialized() {
     initializedCallback.run();
   }

@@ -30,10 +30,7 @@ final class ApiWatchRequestHandler {
   /** The interval between bookmarks, for clients that allow them. */
   static final long BOOKMARK_MILLIS = 60_000;
 
-  /**
-   * The minimum duration of a watch without timeoutSeconds. The actual timeout is up to twice as
-   * long.
-   */
+  /** A watch without timeoutSeconds times out after between one and two times this duration. */
   static final long DEFAULT_TIMEOUT_SECONDS = 1_800;
 
   private static final byte[] ADDED = eventPrefix("ADDED");
@@ -68,9 +65,7 @@ final class ApiWatchRequestHandler {
     this.bookmarks = request.query().isTrue("allowWatchBookmarks");
   }
 
-  /**
-   * The objects that a watch sends first, if any, and the revision after which it sends changes.
-   */
+  /** The objects that a watch sends first, if any, and the revision that its changes follow. */
   private record InitialState(
       List<CachedObject> objects, long revision, boolean sendInitialEventsEnd) {}
 
@@ -192,10 +187,7 @@ final class ApiWatchRequestHandler {
     return ApiErrors.expired("too old resource version: " + requested + " (" + oldest + ")");
   }
 
-  /**
-   * Sends a change as this watcher sees it: an object that stops matching the selector is reported
-   * as deleted.
-   */
+  /** Sends a change. An object that stops matching the watcher's selector is sent as deleted. */
   private void send(WatchEventSink out, WatchCacheEvent change) throws IOException {
     CachedObject object = change.object();
     CachedObject previous = change.previous();

@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class BufferedResponseBody extends OutputStream {
-  /**
-   * Responses of at least this size are compressed if the client accepts gzip, as in Kubernetes.
-   */
+  /** Responses of at least this size are gzipped if the client accepts that, as in Kubernetes. */
   static final int GZIP_THRESHOLD_BYTES = 128 * 1024;
 
   private static final int GZIP_BUFFER_BYTES = 64 * 1024;

@@ -12,9 +12,7 @@ import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 import kontiki.pki.transport.Headers;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Serves API discovery: {@code /api}, {@code /apis} and their group and version paths. Thread-safe.
- */
+/** Serves discovery at {@code /api}, {@code /apis} and their groups and versions. Thread-safe. */
 public final class DiscoveryRoutes implements RequestDispatcher.PathRoute {
   private static final String AGGREGATED = "APIGroupDiscoveryList";
   private static final List<String> AGGREGATED_VERSIONS = List.of("v2", "v2beta1");

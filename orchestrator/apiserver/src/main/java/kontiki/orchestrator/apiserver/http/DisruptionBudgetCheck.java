@@ -10,9 +10,7 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 
 /** Decides whether a PodDisruptionBudget allows one of its pods to be evicted. Pure. */
 final class DisruptionBudgetCheck {
-  /**
-   * The maximum number of granted evictions that the disruption controller has not yet observed.
-   */
+  /** The limit on granted evictions that the disruption controller has not yet observed. */
   static final int MAX_DISRUPTED_PODS = 2000;
 
   private static final long RETRY_SECONDS = 10;

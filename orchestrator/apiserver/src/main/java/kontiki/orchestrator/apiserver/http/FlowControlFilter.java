@@ -11,10 +11,7 @@ import kontiki.orchestrator.apiserver.fairness.WatchTracker.WorkEstimate;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Applies API Priority and Fairness to each request: estimates its work and waits for seats.
- * Thread-safe.
- */
+/** Applies API Priority and Fairness: estimates a request's work and awaits seats. Thread-safe. */
 public final class FlowControlFilter {
   /** A list takes one seat for this many scanned objects, as in Kubernetes. */
   static final int OBJECTS_PER_SEAT = 100;

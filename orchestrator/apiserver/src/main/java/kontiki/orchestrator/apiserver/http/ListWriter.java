@@ -43,11 +43,7 @@ final class ListWriter {
     this.list = list;
   }
 
-  /**
-   * Writes the whole list.
-   *
-   * @param include the request's includeObject parameter, for table rows
-   */
+  /** Writes the whole list. {@code include} is the includeObject parameter, for table rows. */
   void write(OutputStream out, TableConverter tables, String include) throws IOException {
     if (format.media() == ResponseFormat.Media.PROTOBUF) {
       writeProtobuf(out);

@@ -8,9 +8,7 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Serves {@code namespaces/finalize}, the only way to change a namespace's {@code spec.finalizers}.
- */
+/** Serves {@code namespaces/finalize}, the only way to change {@code spec.finalizers}. */
 final class NamespaceFinalizeRoute implements SubresourceHandlers.Handler {
   private final ResourceRegistry registry;
   private final ResponseWriter responses;

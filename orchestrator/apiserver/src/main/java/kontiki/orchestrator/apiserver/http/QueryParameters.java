@@ -90,9 +90,7 @@ public final class QueryParameters {
     }
   }
 
-  /**
-   * Returns the field selector's terms. An invalid selector yields none here and is rejected later.
-   */
+  /** Returns the field selector's terms, or none for an invalid one, which is rejected later. */
   List<FieldSelector.Term> fields() {
     try {
       return FieldSelector.parse(get("fieldSelector")).terms();

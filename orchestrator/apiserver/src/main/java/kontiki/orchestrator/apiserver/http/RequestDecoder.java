@@ -55,9 +55,7 @@ final class RequestDecoder {
     };
   }
 
-  /**
-   * Decodes an optional body such as DeleteOptions. Returns an empty object if there is no body.
-   */
+  /** Decodes an optional body such as DeleteOptions, or returns an empty object if absent. */
   static JsonObject readOptionalObject(ApiRequest request) {
     byte[] body = request.body();
     if (body.length == 0) {
@@ -134,9 +132,7 @@ final class RequestDecoder {
     };
   }
 
-  /**
-   * Returns the fieldManager parameter or else the first part of the user agent, as in Kubernetes.
-   */
+  /** Returns the fieldManager parameter or else the user agent's first part, as in Kubernetes. */
   private static String fieldManager(ApiRequest request) {
     String given = request.query().get("fieldManager");
     if (!given.isEmpty()) {

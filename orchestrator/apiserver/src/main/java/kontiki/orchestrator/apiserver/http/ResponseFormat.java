@@ -59,10 +59,7 @@ public record ResponseFormat(Media media, View view, String version, boolean pre
     throw ApiErrors.notAcceptable(ACCEPTED);
   }
 
-  /**
-   * Rejects a request that accepts only Table or metadata, for kinds such as reviews that have
-   * neither.
-   */
+  /** Rejects a request that accepts only Table or metadata, which kinds such as reviews lack. */
   static void requireFullObject(ApiRequest request) {
     List<MediaRange> ranges = MediaRange.parseAll(request.header("accept"));
     if (!ranges.isEmpty() && ranges.stream().noneMatch(each -> each.parameter("as").isEmpty())) {

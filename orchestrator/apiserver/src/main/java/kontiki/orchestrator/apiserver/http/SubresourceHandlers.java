@@ -12,9 +12,7 @@ public final class SubresourceHandlers {
   /** Handles one subresource or virtual resource. */
   @FunctionalInterface
   public interface Handler {
-    /**
-     * @param subresource the subresource, or null for a virtual resource
-     */
+    /** Serves a request. The subresource is null for a virtual resource. */
     void serve(ApiRequest request, ResourceCall call, @Nullable Subresource subresource)
         throws IOException, InterruptedException;
   }

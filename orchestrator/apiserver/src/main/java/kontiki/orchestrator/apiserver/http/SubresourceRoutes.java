@@ -9,11 +9,7 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 
 /** Registers the handlers for all operations other than plain object reads and writes. */
 public final class SubresourceRoutes {
-  /**
-   * The token issuer and authenticator.
-   *
-   * @param authenticator authenticates every type of bearer token, not only service account tokens
-   */
+  /** The service account token issuer, and the authenticator for every type of bearer token. */
   public record TokenServices(
       ServiceAccountTokenIssuer accounts, TokenAuthenticator authenticator) {}
 

@@ -23,10 +23,7 @@ interface WatchEventSink extends Closeable {
   /** Flushes buffered events to the client. */
   void flush() throws IOException;
 
-  /**
-   * Returns whether the client has closed the stream, in which case the watch thread is
-   * interrupted.
-   */
+  /** Returns whether the client has closed the stream, which interrupts the watch thread. */
   default boolean isClosedByClient() {
     return false;
   }

@@ -277,9 +277,7 @@ public final class AuthenticationOptions {
     return List.of(new Issuer(oidcIssuer, caPem));
   }
 
-  /**
-   * Without a prefix, an issuer could assert any username, including those of cluster components.
-   */
+  /** Without a prefix, an issuer could assert any username, even that of a cluster component. */
   private String usernamePrefix(String url) {
     if (usernamePrefix == null) {
       return usernameClaim.equals("email") ? "" : url + "#";

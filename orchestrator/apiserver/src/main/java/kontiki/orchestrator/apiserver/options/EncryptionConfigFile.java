@@ -23,10 +23,7 @@ import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.LocalKeys;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.Provider;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.Rule;
 
-/**
- * Parses an {@code EncryptionConfiguration} of apiserver.config.k8s.io. Error messages never
- * contain key material.
- */
+/** Parses an apiserver.config.k8s.io {@code EncryptionConfiguration}. Errors never reveal keys. */
 final class EncryptionConfigFile {
   private static final String DEFAULT_KMS_TIMEOUT = "3s";
   private static final String UNIX = "unix://";

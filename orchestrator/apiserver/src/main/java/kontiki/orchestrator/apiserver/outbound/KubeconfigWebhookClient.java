@@ -30,11 +30,7 @@ public final class KubeconfigWebhookClient implements AutoCloseable {
             new ServerProof(config.serverName(), config.caPem()));
   }
 
-  /**
-   * Posts a review and returns it with the status filled in.
-   *
-   * @throws IOException if the call fails or times out
-   */
+  /** Posts a review and returns it with its status. Throws IOException on failure or timeout. */
   public JsonObject postReview(JsonObject review, Duration timeout)
       throws IOException, InterruptedException {
     try {
@@ -44,11 +40,7 @@ public final class KubeconfigWebhookClient implements AutoCloseable {
     }
   }
 
-  /**
-   * Posts a JSON document and returns the response body.
-   *
-   * @throws IOException if the call fails or times out
-   */
+  /** Posts JSON and returns the response body. Throws IOException on failure or timeout. */
   public byte[] post(byte[] document, Duration timeout) throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(config.url()))

@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class KubeletConnector {
   private static final long PORT_DEFAULT = 10_250;
 
-  /**
-   * The equivalent of {@code --kubelet-preferred-address-types}: the addresses in kubelet
-   * certificates.
-   */
+  /** Like {@code --kubelet-preferred-address-types}: the addresses in kubelet certificates. */
   private static final List<String> ADDRESS_TYPES = List.of("InternalIP", "ExternalIP", "Hostname");
 
   private final ResourceRegistry registry;

@@ -12,18 +12,11 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
 public final class ServiceResolver {
   private final StoredResource services;
 
-  /**
-   * @param services the {@code services} resource
-   */
   public ServiceResolver(StoredResource services) {
     this.services = services;
   }
 
-  /**
-   * Returns the host to connect to.
-   *
-   * @throws IOException if the Service does not exist or has no address
-   */
+  /** Returns the host, or throws IOException if the Service is missing or has no address. */
   public String host(String namespace, String name, long port) throws IOException {
     CachedObject cached = services.cache().get(services.key(namespace, name));
     if (cached == null) {

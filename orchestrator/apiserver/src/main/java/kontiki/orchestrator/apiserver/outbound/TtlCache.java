@@ -4,12 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A bounded LRU cache with a TTL for each entry. Thread-safe.
- *
- * @param <K> the key type
- * @param <V> the value type
- */
+/** A bounded LRU cache with a TTL for each entry. Thread-safe. */
 public final class TtlCache<K, V> {
   private static final int MAX_ENTRIES = 8_192;
 

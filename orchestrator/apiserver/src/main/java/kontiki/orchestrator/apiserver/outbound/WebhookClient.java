@@ -147,10 +147,7 @@ public final class WebhookClient implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the first message in the cause chain, since connection failures may have none of their
-   * own.
-   */
+  /** Returns the first message in the cause chain, since a connection failure may have none. */
   private static String reason(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       String message = cause.getMessage();

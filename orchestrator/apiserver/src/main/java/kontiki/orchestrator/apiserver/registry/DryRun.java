@@ -6,10 +6,7 @@ import java.util.regex.Pattern;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 
-/**
- * Parses the dryRun option. A misspelled option is rejected, since ignoring it would apply the
- * change.
- */
+/** Parses the dryRun option. Rejects a misspelling, since ignoring it would apply the change. */
 public final class DryRun {
   private static final Pattern SIMILAR_NAME = Pattern.compile("(?i)dry[-_]?run");
 

@@ -4,10 +4,7 @@ import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts Events between core/v1 and events.k8s.io/v1, which name the same fields differently.
- * Pure.
- */
+/** Converts Events between the field names of core/v1 and events.k8s.io/v1. Pure. */
 final class EventConversion {
   /** Maps core/v1 field names to events.k8s.io/v1 names. Identical names are omitted. */
   private static final Map<String, String> TO_NEW =

@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Supplier;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
-import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
  * Rejects new objects when the heap is nearly full. Every object is cached in memory, so a server
@@ -32,12 +31,7 @@ public final class HeapGuard {
 
   private static final int MB = 1 << 20;
 
-  /**
-   * The usage of the old generation, in bytes.
-   *
-   * @param used includes garbage
-   * @param usedAfterGc the usage after the last GC
-   */
+  /** The old generation's usage in bytes, both including garbage and after the last GC. */
   record HeapUsage(long used, long usedAfterGc, long max) {
     private static HeapUsage of(MemoryPoolMXBean pool) {
       MemoryUsage now = pool.getUsage();
@@ -82,11 +76,7 @@ public final class HeapGuard {
         .max(Comparator.comparingLong(pool -> pool.getUsage().getMax()));
   }
 
-  /**
-   * Checks that there is memory for one more object.
-   *
-   * @throws StatusException if the heap is full
-   */
+  /** Checks that there is memory for one more object, or throws StatusException. */
   void checkCapacity() {
     if (usage.get().isFull()) {
       collectOrReject();

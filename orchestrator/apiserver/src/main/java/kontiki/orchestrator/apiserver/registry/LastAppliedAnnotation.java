@@ -21,9 +21,7 @@ final class LastAppliedAnnotation {
 
   private LastAppliedAnnotation() {}
 
-  /**
-   * Returns the last applied configuration, or null if there is none or the manager is not kubectl.
-   */
+  /** Returns the last applied configuration, or null if absent or the manager is not kubectl. */
   static @Nullable JsonObject of(@Nullable JsonObject live, String manager) {
     String text =
         live == null || !manager.equals(KUBECTL)

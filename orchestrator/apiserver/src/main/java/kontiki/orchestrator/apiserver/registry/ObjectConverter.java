@@ -15,17 +15,12 @@ import kontiki.orchestrator.api.tree.JsonObject;
 public final class ObjectConverter {
   private ObjectConverter() {}
 
-  /**
-   * Converts an object to another version. Returns the same instance if it is already in that
-   * version.
-   */
+  /** Converts an object to a version. Returns the same instance if it already has that version. */
   public static JsonObject convert(JsonObject object, ResourceType to) {
     return isInVersion(object, to) ? object : convertAll(List.of(object), to).getFirst();
   }
 
-  /**
-   * Converts objects to one version, preserving their order, with a single call to the converter.
-   */
+  /** Converts objects to one version, in order, with a single call to the converter. */
   public static List<JsonObject> convertAll(List<JsonObject> objects, ResourceType to) {
     CustomVersion custom = to.custom();
     List<JsonObject> toConvert = objects.stream().filter(each -> !isInVersion(each, to)).toList();

@@ -32,12 +32,7 @@ public final class ObjectDeleter {
     this.clock = clock;
   }
 
-  /**
-   * The result of a deletion.
-   *
-   * @param object the object's current or last state
-   * @param removed whether it was removed from storage
-   */
+  /** The current or last state of a deleted object, and whether it was removed from storage. */
   public record Deletion(JsonObject object, boolean removed) {}
 
   public Deletion delete(ResourceCall call, DeleteOptions options) {

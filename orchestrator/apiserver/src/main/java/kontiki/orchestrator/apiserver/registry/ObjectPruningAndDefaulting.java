@@ -38,9 +38,7 @@ public final class ObjectPruningAndDefaulting {
     }
   }
 
-  /**
-   * Like {@link #normalizeInput} for a patched object, but reports type errors against the patch.
-   */
+  /** Like {@link #normalizeInput} for a patched object, but reports type errors on the patch. */
   JsonObject normalizePatched(
       ResourceCall call, JsonObject object, List<String> duplicates, byte[] patch) {
     try {
@@ -210,11 +208,7 @@ public final class ObjectPruningAndDefaulting {
     return errors;
   }
 
-  /**
-   * Returns the warnings for an object that is being written.
-   *
-   * @param old null for a new object
-   */
+  /** Returns the warnings for an object being written. {@code old} is null for a new object. */
   static List<String> warnings(ResourceCall call, JsonObject stored, @Nullable JsonObject old) {
     ResourceType type = call.resource().type();
     StructType shape = ObjectSchema.of(type).shape();

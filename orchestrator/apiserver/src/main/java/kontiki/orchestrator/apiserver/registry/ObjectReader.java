@@ -22,16 +22,10 @@ public final class ObjectReader {
   /** How long a request waits for the caches to reach a revision. */
   static final long FRESHNESS_TIMEOUT_MILLIS = 3_000;
 
-  /**
-   * The minimum time that a consistent read waits for the caches before falling back to the
-   * datastore.
-   */
+  /** The minimum time a consistent read waits for the caches before using the datastore. */
   static final long CACHE_WAIT_MILLIS = 100;
 
-  /**
-   * The assumed read rate. For large resources the wait is extended to the time a direct read would
-   * take.
-   */
+  /** The assumed read rate. For large resources, the wait lasts as long as a direct read would. */
   private static final int OBJECTS_READ_PER_MILLI = 5;
 
   private final Storage storage;

@@ -57,10 +57,7 @@ public record ResourceCall(
     return with(options.asDryRun());
   }
 
-  /**
-   * Returns a copy for an update that creates a missing object, which also requires create
-   * permission.
-   */
+  /** Returns a copy for an update that creates the object, which also needs create permission. */
   ResourceCall asCreateOnUpdate() {
     return with(options.asCreateOnUpdate());
   }

@@ -84,12 +84,7 @@ public final class ResourceRegistry {
     return served.catalog();
   }
 
-  /**
-   * Replaces the set of served custom resources.
-   *
-   * @param types their versions
-   * @param stored their storage, by group and resource
-   */
+  /** Replaces the served custom resource versions and their storage, by group and resource. */
   public void setCustomResources(
       Collection<ResourceType> types, Map<String, StoredResource> stored) {
     served = new ServedResources(builtin.with(types), Map.copyOf(stored));

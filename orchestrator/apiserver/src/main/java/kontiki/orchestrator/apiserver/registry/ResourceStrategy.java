@@ -67,11 +67,7 @@ public interface ResourceStrategy {
     return Storage.NO_TTL;
   }
 
-  /**
-   * Returns the grace period of a deletion in seconds.
-   *
-   * @param requested the period that the client requested; null if unspecified
-   */
+  /** Returns a deletion's grace period in seconds. The requested one is null if unspecified. */
   default long gracePeriodSeconds(JsonObject object, @Nullable Long requested) {
     return 0;
   }
@@ -105,10 +101,6 @@ public interface ResourceStrategy {
     return () -> {};
   }
 
-  /**
-   * Releases the allocations that the old object had and the new one does not.
-   *
-   * @param object null if the object was deleted
-   */
+  /** Releases the allocations that only the old object had. The new one is null if deleted. */
   default void release(@Nullable JsonObject object, JsonObject old) {}
 }

@@ -200,11 +200,7 @@ public final class ServiceAllocator {
     remove(portKey(port, protocol));
   }
 
-  /**
-   * Repairs the IP allocations and restores missing port allocations.
-   *
-   * @param services all Services
-   */
+  /** Repairs the IP allocations and restores missing port allocations, given all Services. */
   public void repair(List<CachedObject> services) {
     repairAddresses(services);
     for (CachedObject each : services) {

@@ -7,12 +7,7 @@ import java.util.Optional;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/**
- * A CIDR from which Service cluster IPs are allocated.
- *
- * @param base the first address, as a number
- * @param bits the prefix length
- */
+/** A CIDR for Service cluster IPs: its first address, as a number, and its prefix length. */
 public record ServiceCidr(IpFamily family, BigInteger base, int bits) {
   /** At most 2 to this power addresses of a CIDR are used for allocation. */
   private static final int MAX_HOST_BITS = 62;
@@ -70,9 +65,7 @@ public record ServiceCidr(IpFamily family, BigInteger base, int bits) {
         new ServiceCidr(family, address.shiftRight(hostBits).shiftLeft(hostBits), bits));
   }
 
-  /**
-   * Returns the number of addresses used for allocation, including the first and last of the CIDR.
-   */
+  /** Returns the number of addresses used for allocation, including the CIDR's first and last. */
   long size() {
     return 1L << Math.min(family.bits() - bits, MAX_HOST_BITS);
   }
@@ -82,9 +75,7 @@ public record ServiceCidr(IpFamily family, BigInteger base, int bits) {
     return IpAddresses.text(base.add(BigInteger.valueOf(number)), family);
   }
 
-  /**
-   * Returns whether a Service may use the address: it is in the CIDR, and neither first nor last.
-   */
+  /** Returns whether a Service may use the address: any in the CIDR but the first and last. */
   boolean isAllocatable(String address) {
     if (!IpAddresses.isAddress(address) || IpFamily.of(address) != family) {
       return false;

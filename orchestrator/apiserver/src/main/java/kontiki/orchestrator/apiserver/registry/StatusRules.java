@@ -78,10 +78,7 @@ final class StatusRules {
     return merged;
   }
 
-  /**
-   * Returns the metadata fields that a status write cannot change, matching Kubernetes for each
-   * kind.
-   */
+  /** Returns the metadata fields that a status write of this kind cannot change in Kubernetes. */
   static List<String> protectedMetadata(ResourceType type) {
     if (!type.builtin() || STATUS_ONLY_RESOURCES.contains(type.groupResource())) {
       return METADATA;

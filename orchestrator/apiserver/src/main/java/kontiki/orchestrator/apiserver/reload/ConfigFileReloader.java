@@ -32,11 +32,7 @@ public final class ConfigFileReloader<T> implements AutoCloseable {
   private byte[] lastContent;
   private String lastError = "";
 
-  /**
-   * Applies new settings.
-   *
-   * @param <T> the settings type
-   */
+  /** Applies new settings. */
   public interface ConfigConsumer<T> {
     /**
      * @throws IOException if the settings cannot be applied now but a retry may succeed

@@ -4,12 +4,7 @@ import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Settings that can change while the server runs.
- *
- * @param initial the settings at startup
- * @param source null if the settings are fixed
- */
+/** Settings that can change at runtime: their startup value, and their source (null if fixed). */
 public record ReloadableConfig<T>(T initial, @Nullable Source<T> source) {
   /**
    * The file that the settings come from.

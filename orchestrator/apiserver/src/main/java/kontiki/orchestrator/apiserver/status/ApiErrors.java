@@ -19,10 +19,7 @@ public final class ApiErrors {
 
   private ApiErrors() {}
 
-  /**
-   * Returns a resource's name for messages: {@code deployments.apps}, or {@code pods} for the core
-   * group.
-   */
+  /** Returns a name for messages: {@code deployments.apps}, or {@code pods} for the core group. */
   public static String qualified(String group, String resource) {
     return group.isEmpty() ? resource : resource + "." + group;
   }
@@ -192,10 +189,7 @@ public final class ApiErrors {
     return new StatusException(410, "Expired", message, new JsonObject());
   }
 
-  /**
-   * The continue token has expired. The error carries a new token that continues at a newer
-   * revision.
-   */
+  /** The continue token has expired. The error carries a fresh one for a newer revision. */
   public static StatusException expiredContinue(String freshToken) {
     return new StatusException(
         410,
@@ -234,10 +228,7 @@ public final class ApiErrors {
     return new StatusException(502, "InternalError", message, new JsonObject());
   }
 
-  /**
-   * The heap is full. Clients should not retry, because only deleting objects or adding memory
-   * helps.
-   */
+  /** The heap is full. Clients should not retry: only deleting objects or adding memory helps. */
   public static StatusException insufficientMemory(long usedMegabytes, long limitMegabytes) {
     return new StatusException(
         507,

@@ -2,10 +2,7 @@ package kontiki.orchestrator.apiserver.status;
 
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/**
- * An error that is returned to the client as a {@code meta/v1 Status}. It is expected, so it has no
- * stack trace.
- */
+/** An expected error, without a stack trace, that clients receive as a {@code meta/v1 Status}. */
 public final class StatusException extends RuntimeException {
   private final int code;
   private final String reason;

@@ -19,10 +19,7 @@ public final class KubeApiserverDataException extends IllegalStateException {
             + " Nothing was changed. Point --etcd-servers at an empty datastore");
   }
 
-  /**
-   * Throws if only kube-apiserver has used the datastore. A datastore that Kontiki has used is
-   * always accepted.
-   */
+  /** Throws if kube-apiserver has used the datastore and Kontiki never has. */
   public static void check(Storage storage) {
     if (has(storage, KUBE_APISERVER_KEY) && !has(storage, KONTIKI_KEY)) {
       throw new KubeApiserverDataException();

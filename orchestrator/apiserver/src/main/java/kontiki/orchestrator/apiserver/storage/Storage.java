@@ -25,9 +25,7 @@ public interface Storage extends AutoCloseable {
   /** One stored value and the revision of its last write. */
   record Entry(String key, byte[] value, long revision) {}
 
-  /**
-   * The result of a get and the datastore's revision. The entry is null if the key does not exist.
-   */
+  /** The entry, which is null if the key does not exist, and the datastore's revision. */
   record GetResult(@Nullable Entry entry, long storeRevision) {}
 
   /**
@@ -43,10 +41,7 @@ public interface Storage extends AutoCloseable {
     /** The write succeeded at this revision. */
     record Written(long revision) implements WriteResult {}
 
-    /**
-     * The key was not at the expected revision. The current entry is null if the key does not
-     * exist.
-     */
+    /** The key was not at the expected revision. The entry is null if the key does not exist. */
     record Conflict(@Nullable Entry current) implements WriteResult {}
   }
 
@@ -59,9 +54,7 @@ public interface Storage extends AutoCloseable {
 
   /** Receives watch events in revision order, on a thread of the datastore client. */
   interface Listener {
-    /**
-     * Delivers all changes of one or more whole revisions, up to and including {@code revision}.
-     */
+    /** Delivers all changes of one or more whole revisions, up to and including this one. */
     void changed(List<Event> events, long revision);
 
     /** Called when the watch has ended. No more events follow. */
@@ -83,11 +76,7 @@ public interface Storage extends AutoCloseable {
     void close();
   }
 
-  /**
-   * Creates a key that must not exist yet.
-   *
-   * @param ttlSeconds the minimum lifetime of the key, or {@link #NO_TTL}
-   */
+  /** Creates a key that must not exist yet, with a minimum lifetime or {@link #NO_TTL}. */
   WriteResult create(String key, byte[] value, int ttlSeconds);
 
   GetResult get(String key);

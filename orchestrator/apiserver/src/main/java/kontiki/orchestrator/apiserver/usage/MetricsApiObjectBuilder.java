@@ -17,9 +17,7 @@ final class MetricsApiObjectBuilder {
     this.clock = clock;
   }
 
-  /**
-   * Returns the metrics of a node or pod, without kind and apiVersion, or null if there are none.
-   */
+  /** Returns a node's or pod's metrics, without kind and apiVersion, or null if there are none. */
   @Nullable JsonObject of(CachedObject object, KubeletStatsScraper.SummaryPair pair) {
     return object.namespace().isEmpty() ? node(object, pair) : pod(object, pair);
   }

@@ -172,9 +172,7 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
         .toList();
   }
 
-  /**
-   * Returns the node to scrape for a node or pod, or an empty string for a pod that is not running.
-   */
+  /** Returns the node to scrape for a node or pod, or an empty string if the pod is not running. */
   private static String node(ResourceType type, CachedObject object) {
     if (type == NODES) {
       return object.name();

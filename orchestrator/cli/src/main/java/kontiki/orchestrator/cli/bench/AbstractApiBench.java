@@ -14,9 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/**
- * Base class of the benchmark commands: runs a workload, prints the report and sets the exit code.
- */
+/** Base class of benchmark commands: runs a workload, prints the report and sets the exit code. */
 @Command(mixinStandardHelpOptions = true)
 abstract class AbstractApiBench implements Callable<Integer> {
   private static final int EXIT_NOT_CONFIRMED = 2;

@@ -4,12 +4,7 @@ import java.io.IOException;
 import java.util.SequencedMap;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
 
-/**
- * A workload in which clients send requests, usually for preloaded objects.
- *
- * @param clients the number of concurrent clients
- * @param preloadCount the number of objects to preload
- */
+/** A workload in which concurrent clients send requests, usually for preloaded objects. */
 record ApiRequestWorkload(
     String name,
     SequencedMap<String, String> settings,

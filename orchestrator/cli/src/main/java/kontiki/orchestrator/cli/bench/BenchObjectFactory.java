@@ -5,11 +5,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 
-/**
- * Generates the objects that a benchmark writes.
- *
- * @param size the payload of each object, in bytes
- */
+/** Generates the objects that a benchmark writes, each with a payload of {@code size} bytes. */
 record BenchObjectFactory(Kind kind, int size, boolean protobuf) {
   /** Assigns each object to one of {@link #PARTS} partitions, which are deleted in parallel. */
   static final String PART_LABEL = "kontiki-bench-part";
@@ -35,11 +31,7 @@ record BenchObjectFactory(Kind kind, int size, boolean protobuf) {
     return protobuf ? KubernetesProtobuf.MEDIA_TYPE : "application/json";
   }
 
-  /**
-   * Returns an object encoded as a request body.
-   *
-   * @param stamp a string that differs in each version
-   */
+  /** Returns an object as a request body. The stamp must differ in each version. */
   byte[] encode(String name, long number, String stamp) {
     JsonObject text = JsonObject.of(STAMP_KEY, stamp, TEXT_KEY, "x".repeat(size));
     JsonObject metadata =

@@ -35,11 +35,7 @@ record BenchRequestSender(BenchmarkedApiServer server, BenchObjectFactory object
         client, readRequest(server.path(objects) + "/" + preloadedName(object)).build());
   }
 
-  /**
-   * Lists the objects.
-   *
-   * @param query the query string, without the question mark
-   */
+  /** Lists the objects. The query string has no leading question mark. */
   long list(int client, String query, boolean gzip) throws IOException, InterruptedException {
     HttpRequest.Builder request = readRequest(server.path(objects) + "?" + query);
     return server.send(

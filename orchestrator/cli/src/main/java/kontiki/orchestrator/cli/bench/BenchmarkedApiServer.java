@@ -56,11 +56,7 @@ final class BenchmarkedApiServer implements AutoCloseable {
     return "/api/v1/namespaces/" + namespace + "/" + objects.kind().plural;
   }
 
-  /**
-   * Returns a request builder with the timeout and credentials set.
-   *
-   * @param path the URL-encoded path and query
-   */
+  /** Returns a builder with the timeout and credentials for a URL-encoded path and query. */
   HttpRequest.Builder request(String path) throws IOException {
     HttpRequest.Builder builder =
         HttpRequest.newBuilder(URI.create(connection.server() + path))

@@ -14,9 +14,7 @@ final class CountingBodySubscriber implements BodySubscriber<Long> {
   private final CompletableFuture<Long> size = new CompletableFuture<>();
   private long bytes;
 
-  /**
-   * @param reader receives the chunks in order, on a connection thread
-   */
+  /** The reader receives the chunks in order, on a connection thread. */
   CountingBodySubscriber(Consumer<ByteBuffer> reader) {
     this.reader = reader;
   }

@@ -14,9 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code kontiki ctl bench outage}: measures how quickly informers recover from a server restart.
- */
+/** {@code kontiki ctl bench outage}: times how informers recover from a server restart. */
 @Command(
     name = "outage",
     mixinStandardHelpOptions = true,

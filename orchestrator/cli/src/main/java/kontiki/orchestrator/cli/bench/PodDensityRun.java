@@ -51,11 +51,7 @@ final class PodDensityRun implements AutoCloseable {
   private final Histogram latencies = new AtomicHistogram(TIMEOUT.toNanos(), DIGITS);
   private final Informer<Pod> informer;
 
-  /**
-   * Creates the namespace.
-   *
-   * @param image should already be present on the node
-   */
+  /** Creates the namespace. The image should already be present on the node. */
   PodDensityRun(ApiClient client, String node, String image, ProgressReporter progress)
       throws InterruptedException {
     this.client = client;
@@ -112,10 +108,7 @@ final class PodDensityRun implements AutoCloseable {
     return status.getState() != null && status.getState().getRunning() != null;
   }
 
-  /**
-   * Creates pods at a fixed rate, and returns the latencies until all containers were reported
-   * running.
-   */
+  /** Creates pods at a fixed rate. Returns the latencies until all containers report running. */
   Histogram startPods(int pods, int rate) throws InterruptedException {
     progress.begin("starting pods");
     long start = System.nanoTime();

@@ -65,11 +65,7 @@ public final class CtlApiConnection implements AutoCloseable {
     return cached;
   }
 
-  /**
-   * Sends a GET request.
-   *
-   * @throws ApiException if the request fails
-   */
+  /** Sends a GET request, or throws ApiException if it fails. */
   public JsonObject get(String path, String accept) {
     return send(ApiRequest.get(path).withHeader("Accept", accept));
   }
@@ -79,11 +75,7 @@ public final class CtlApiConnection implements AutoCloseable {
     return get(path, JSON);
   }
 
-  /**
-   * Sends a JSON body with the given content type.
-   *
-   * @throws ApiException if the request fails
-   */
+  /** Sends a JSON body, or throws ApiException if the request fails. */
   public JsonObject send(String method, String path, String contentType, JsonObject body) {
     try {
       return send(ApiRequest.of(method, path, contentType, Json.write(body)));
@@ -109,11 +101,7 @@ public final class CtlApiConnection implements AutoCloseable {
     }
   }
 
-  /**
-   * Opens a watch or log stream. Closing the response cancels it.
-   *
-   * @throws ApiException if the request fails
-   */
+  /** Opens a watch or log stream, or throws ApiException. Closing the response cancels it. */
   public ApiTransport.Answer stream(String path, String accept) {
     ApiTransport.Answer response = client.raw(ApiRequest.get(path).withHeader("Accept", accept));
     if (response.status() < 300) {

@@ -159,11 +159,7 @@ public final class ResourceDiscovery {
         .toList();
   }
 
-  /**
-   * Returns the resource for an apiVersion and kind.
-   *
-   * @throws IllegalArgumentException if the server does not serve it
-   */
+  /** Returns the resource, or throws IllegalArgumentException if the server does not serve it. */
   public Resource kind(String apiVersion, String kind) {
     for (Resource one : resources) {
       if (one.kind().equals(kind) && one.apiVersion().equals(apiVersion)) {

@@ -21,9 +21,7 @@ public final class SecretOutputRedactor {
     return "Secret".equals(object.string("kind"));
   }
 
-  /**
-   * Returns a copy of a Secret with sizes in place of values, and with its annotations redacted.
-   */
+  /** Copies a Secret, replacing its values with their sizes and redacting its annotations. */
   public static JsonObject summarize(JsonObject secret) {
     JsonObject copy = secret.deepCopy();
     JsonObject data = copy.ensureObject("data");

@@ -61,11 +61,7 @@ public final class ObjectHistoryCommand implements Callable<Integer> {
       description = "Print JSON.")
   private @Nullable String output;
 
-  /**
-   * One write to the object.
-   *
-   * @param manager the field manager, or an empty string if unknown
-   */
+  /** One write to the object. The field manager is an empty string if it is unknown. */
   record Entry(long revision, String time, String manager, List<ObjectDiff.Change> changes) {}
 
   @Override

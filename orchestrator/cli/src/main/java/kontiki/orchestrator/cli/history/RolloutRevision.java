@@ -65,10 +65,7 @@ record RolloutRevision(long number, JsonObject template, JsonObject annotations)
                 "unable to find specified revision " + number + " in history"));
   }
 
-  /**
-   * Returns the merge patch that rolls a workload back to this revision; empty if it already
-   * matches.
-   */
+  /** Returns the merge patch that rolls back to this revision; empty if nothing would change. */
   JsonObject rollbackPatch(CtlFetchedObject workload) {
     JsonObject changes = difference(workload.object("spec", "template"), template);
     if (changes.isEmpty()) {

@@ -8,10 +8,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A template of {@code -o jsonpath}: text, expressions in braces, and {@code {range}...{end}}.
- * Immutable.
- */
+/** A {@code -o jsonpath} template: text, expressions in braces, and range blocks. Immutable. */
 public final class JsonPathTemplate {
   private static final int MAX_RANGE_DEPTH = 32;
 

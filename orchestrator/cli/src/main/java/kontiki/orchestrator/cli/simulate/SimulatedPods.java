@@ -194,10 +194,7 @@ final class SimulatedPods {
         uid, Stage.TERMINATING, () -> api.trySend("delete pod", "DELETE", path, options));
   }
 
-  /**
-   * Retries a request while the pod stays in the stage, as a kubelet would. Returns whether it
-   * succeeded.
-   */
+  /** Retries while the pod stays in the stage, as a kubelet would. Returns true on success. */
   private boolean retryWhileInStage(
       String uid, Stage stage, Supplier<Optional<JsonObject>> request) {
     try {

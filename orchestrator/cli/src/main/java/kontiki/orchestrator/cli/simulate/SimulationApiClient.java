@@ -17,9 +17,7 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 import org.HdrHistogram.AtomicHistogram;
 
-/**
- * Sends single-object requests with bounded concurrency and records their latencies. Thread-safe.
- */
+/** Sends and times single-object requests with bounded concurrency. Thread-safe. */
 final class SimulationApiClient {
   private static final int MAX_CONCURRENCY = 64;
   private static final long MAX_MICROS = Duration.ofMinutes(10).toNanos() / 1000;

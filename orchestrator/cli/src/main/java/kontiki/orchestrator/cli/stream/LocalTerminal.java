@@ -10,10 +10,7 @@ import java.util.Objects;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The terminal on standard input. Raw mode lasts until it is closed or the process exits. Linux
- * only.
- */
+/** The terminal on stdin. Raw mode lasts until it is closed or the process exits. Linux only. */
 final class LocalTerminal implements AutoCloseable {
   private static final int STDIN = 0;
   private static final int TCSANOW = 0;
@@ -41,9 +38,7 @@ final class LocalTerminal implements AutoCloseable {
 
   private LocalTerminal() {}
 
-  /**
-   * Returns the terminal, still in its normal mode, or null if standard input is not a terminal.
-   */
+  /** Returns the terminal, still in normal mode, or null if stdin is not a terminal. */
   static @Nullable LocalTerminal find() {
     LocalTerminal terminal = new LocalTerminal();
     return Objects.equals(call(TCGETATTR, STDIN, terminal.original), 0) ? terminal : null;

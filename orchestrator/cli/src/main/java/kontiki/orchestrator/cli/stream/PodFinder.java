@@ -28,9 +28,7 @@ final class PodFinder {
         : CtlFetchedObject.get(session, session.discovery().resolve(parts[0]).getFirst(), parts[1]);
   }
 
-  /**
-   * Returns the object if it is a pod, or else one of its pods, preferring ready and newer ones.
-   */
+  /** Returns the object if it is a pod, or else one of its pods, preferring ready, newer ones. */
   static CtlFetchedObject pod(CtlApiConnection session, CtlFetchedObject object)
       throws InterruptedException {
     if (object.kind().equals("Pod")) {
@@ -70,9 +68,7 @@ final class PodFinder {
     return pod.object("spec").objects(list).stream().map(one -> one.string("name", "")).toList();
   }
 
-  /**
-   * Returns the annotated default container, or else the first, with a notice if there are several.
-   */
+  /** Returns the annotated default, or else the first, with a notice if there are several. */
   static String defaultContainer(CtlFetchedObject pod, Consumer<String> notices) {
     List<String> names = containers(pod, "containers");
     String annotated =

@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Guarded by the lock of {@link MemoryApi}.
  */
 final class FakeApiObjectStore {
-  /**
-   * The number of events kept for watches that start in the past. Older start revisions get 410.
-   */
+  /** The number of events kept for watches that start in the past. Older revisions get 410. */
   static final int MAX_HISTORY = 20_000;
 
   private record Change(

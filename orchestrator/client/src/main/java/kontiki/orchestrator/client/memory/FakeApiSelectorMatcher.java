@@ -4,10 +4,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Evaluates label and field selectors in their string form, such as {@code a=b,c!=d,e in
- * (f,g),h,!i}.
- */
+/** Evaluates label and field selector strings, such as {@code a=b,c!=d,e in (f,g),h,!i}. */
 final class FakeApiSelectorMatcher {
   private FakeApiSelectorMatcher() {}
 

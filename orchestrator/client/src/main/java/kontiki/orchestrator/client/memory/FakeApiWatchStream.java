@@ -5,10 +5,7 @@ import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/**
- * The response body of an in-memory watch. The server appends lines, and a single reader consumes
- * them.
- */
+/** The body of an in-memory watch. The server appends lines, and one reader consumes them. */
 final class FakeApiWatchStream extends InputStream {
   private final Deque<byte[]> lines = new ArrayDeque<>();
   private int position;

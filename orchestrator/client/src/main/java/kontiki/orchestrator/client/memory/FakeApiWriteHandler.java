@@ -175,9 +175,7 @@ final class FakeApiWriteHandler {
         : store.put(path.collection(), object);
   }
 
-  /**
-   * Returns whether an object is being deleted and no finalizer or grace period blocks its removal.
-   */
+  /** Returns whether an object is being deleted and no finalizer or grace period blocks that. */
   private static boolean canBeRemoved(FakeApiRequestPath path, Map<String, Object> object) {
     if (UnstructuredMaps.at(object, "metadata", "deletionTimestamp") == null) {
       return false;

@@ -31,10 +31,7 @@ public record DataSource(String group, String kind, String namespace, String nam
                 source.getName()));
   }
 
-  /**
-   * Returns whether this source is a PVC in the same namespace as the given one, which is then a
-   * clone of it.
-   */
+  /** Returns whether this source is a PVC in the claim's namespace, making the claim a clone. */
   public boolean isClaimBeside(PersistentVolumeClaim claim) {
     return group.isEmpty()
         && kind.equals("PersistentVolumeClaim")

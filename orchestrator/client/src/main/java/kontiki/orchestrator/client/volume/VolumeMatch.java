@@ -19,10 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class VolumeMatch {
   private VolumeMatch() {}
 
-  /**
-   * Returns the PV that is pre-bound or bound to a PVC. Its storage class and access modes are not
-   * checked.
-   */
+  /** Returns the PV pre-bound or bound to a PVC, ignoring its storage class and access modes. */
   public static Optional<PersistentVolume> reserved(
       PersistentVolumeClaim claim, Collection<PersistentVolume> volumes) {
     return volumes.stream()
@@ -76,10 +73,7 @@ public final class VolumeMatch {
         : Optional.of("incompatible accessMode");
   }
 
-  /**
-   * Returns whether a PV's claimRef refers to this PVC, and not to an earlier one with the same
-   * name.
-   */
+  /** Returns whether a PV's claimRef refers to this PVC, not an earlier one of the same name. */
   public static boolean isFor(PersistentVolume volume, PersistentVolumeClaim claim) {
     ObjectReference claimRef = volume.getSpec().getClaimRef();
     return claimRef != null
@@ -105,10 +99,7 @@ public final class VolumeMatch {
     return Claims.storageClass(volume.getMetadata(), volume.getSpec().getStorageClassName());
   }
 
-  /**
-   * Returns Available, Bound, Released or Failed, or Pending if the controller has not synced the
-   * PV yet.
-   */
+  /** Returns Available, Bound, Released or Failed, or Pending until the controller syncs it. */
   public static String phase(PersistentVolume volume) {
     String phase = volume.getStatus() == null ? null : volume.getStatus().getPhase();
     return phase == null ? "Pending" : phase;

@@ -1,6 +1,3 @@
-/**
- * Side-effect-free logic for PVCs and PVs, shared by the controllers, the scheduler and the
- * kubelet.
- */
+/** Pure logic for PVCs and PVs, shared by the controllers, the scheduler and the kubelet. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.client.volume;

@@ -45,9 +45,7 @@ import org.jspecify.annotations.Nullable;
  * exclusive volume is never attached to two nodes.
  */
 public final class AttachDetachController extends Controller {
-  /**
-   * How often to recheck a volume that is attached to another node, in addition to watch events.
-   */
+  /** How often to recheck a volume attached to another node, in addition to watch events. */
   private static final Duration RESYNC_PERIOD = Duration.ofSeconds(15);
 
   private final Resource<Node> nodes;

@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record HpaLimitedReplicaCount(
     int stabilized, int replicas, Cause ableToScale, Cause limit, ScalingHistory history) {
-  /**
-   * Without {@code spec.behavior}, one step scales up to at most double the replicas, or to four.
-   */
+  /** Without {@code spec.behavior}, one step at most doubles the replicas, or scales to four. */
   private static final int SCALE_UP_LIMIT_MINIMUM = 4;
 
   private static final Cause READY =

@@ -4,11 +4,7 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatus;
 
 /** The result of evaluating one metric of an HPA. */
 sealed interface MetricResult {
-  /**
-   * The metric proposes a replica count.
-   *
-   * @param metric the metric's name in messages
-   */
+  /** The metric proposes a replica count. {@code metric} is its name in messages. */
   record Proposal(int replicas, String metric, MetricStatus status) implements MetricResult {}
 
   /**

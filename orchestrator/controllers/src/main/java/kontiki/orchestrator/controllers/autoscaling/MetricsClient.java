@@ -24,9 +24,7 @@ final class MetricsClient {
   private static final List<String> RESOURCES = List.of("Resource", "ContainerResource");
   private static final String CUSTOM = "/apis/custom.metrics.k8s.io";
 
-  /**
-   * Each metric costs one request per sync period, so an HPA with more metrics gets no readings.
-   */
+  /** An HPA with more metrics gets no readings, since each costs one request per sync period. */
   static final int MAX_METRICS = 100;
 
   private final ApiClient client;
@@ -37,11 +35,7 @@ final class MetricsClient {
     this.restMapper = restMapper;
   }
 
-  /**
-   * Reads all metrics of an HPA, in order.
-   *
-   * @param selector the label selector of the workload's pods
-   */
+  /** Reads all metrics of an HPA, in order. The label selector matches the workload's pods. */
   List<MetricReading> read(List<MetricSpec> metrics, String namespace, String selector) {
     if (metrics.size() > MAX_METRICS) {
       return Collections.nCopies(
@@ -177,11 +171,7 @@ final class MetricsClient {
     return Json.parseObject(kontiki.orchestrator.client.Json.write(selector));
   }
 
-  /**
-   * Builds a query string.
-   *
-   * @param pairs alternating names and values; pairs with an empty value are omitted
-   */
+  /** Builds a query string from alternating names and values, omitting pairs with no value. */
   private static String query(@Nullable String... pairs) {
     StringBuilder query = new StringBuilder();
     for (int i = 0; i < pairs.length; i += 2) {

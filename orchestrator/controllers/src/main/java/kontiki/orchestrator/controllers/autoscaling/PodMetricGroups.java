@@ -21,11 +21,7 @@ import kontiki.orchestrator.client.Timestamps;
  * @param ignored terminating or failed pods
  */
 record PodMetricGroups(int ready, Set<String> unready, Set<String> missing, Set<String> ignored) {
-  /**
-   * Groups the pods.
-   *
-   * @param cpu whether the metric is CPU usage, which is inflated during startup
-   */
+  /** Groups the pods. {@code cpu} is true for CPU usage, which is inflated during startup. */
   static PodMetricGroups of(
       List<Pod> pods,
       Map<String, MetricReading.PodValue> values,

@@ -42,11 +42,7 @@ sealed interface PodMetricTarget {
 
   /** A target percentage of the pods' resource requests. */
   record Utilization(int target, Map<String, Long> requests) implements PodMetricTarget {
-    /**
-     * Collects the requests of the pods.
-     *
-     * @param container the container name, or null for the whole pod
-     */
+    /** Collects the requests of the named container, or of whole pods if it is null. */
     static Utilization of(int target, List<Pod> pods, String resource, @Nullable String container)
         throws InvalidMetricException {
       Map<String, Long> requests = new HashMap<>();

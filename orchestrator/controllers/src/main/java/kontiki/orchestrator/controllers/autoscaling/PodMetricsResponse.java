@@ -12,11 +12,7 @@ import kontiki.orchestrator.api.value.Quantity;
 import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The pod metrics returned by the resource metrics API.
- *
- * @param failure why there are no metrics; empty on success
- */
+/** Pod metrics from the resource metrics API, or why there are none (empty on success). */
 record PodMetricsResponse(List<JsonObject> pods, String failure) {
   static PodMetricsResponse of(JsonObject list) {
     List<JsonObject> pods = list.objects("items");

@@ -10,9 +10,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Computes the replica count that each metric of an HPA proposes. Messages match Kubernetes'. Pure.
- */
+/** Computes the replica count that each HPA metric proposes, with Kubernetes' messages. Pure. */
 final class ReplicaCalculator {
   private final ScaleTarget workload;
   private final ScalingTolerance tolerance;
@@ -27,11 +25,7 @@ final class ReplicaCalculator {
     this.now = now;
   }
 
-  /**
-   * Evaluates one metric.
-   *
-   * @param namespace the HPA's namespace
-   */
+  /** Evaluates one metric of an HPA in the given namespace. */
   MetricResult calculate(MetricSpec metric, MetricReading reading, String namespace) {
     return switch (metric.getType()) {
       case "Resource" -> {
@@ -62,11 +56,7 @@ final class ReplicaCalculator {
     };
   }
 
-  /**
-   * A resource metric and its target.
-   *
-   * @param container the container name, or null for the whole pod
-   */
+  /** A resource metric and its target. The container is null for the whole pod. */
   private record ResourceMetric(String name, @Nullable String container, MetricTarget target) {}
 
   private MetricResult resource(ResourceMetric metric, MetricReading reading, String errorPrefix) {

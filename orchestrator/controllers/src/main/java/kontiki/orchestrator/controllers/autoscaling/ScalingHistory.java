@@ -21,9 +21,7 @@ record ScalingHistory(List<Entry> recommendations, List<Entry> scaleUps, List<En
     scaleDowns = List.copyOf(scaleDowns);
   }
 
-  /**
-   * Returns a history with the current replica count as its first recommendation, if it has none.
-   */
+  /** Returns a history with the replica count as its first recommendation, if it has none. */
   ScalingHistory withInitialRecommendation(int replicas, Instant now) {
     return recommendations.isEmpty()
         ? new ScalingHistory(List.of(new Entry(replicas, now)), scaleUps, scaleDowns)

@@ -48,9 +48,7 @@ record ScalingRules(Duration window, String select, List<HPAScalingPolicy> polic
     return Duration.ofSeconds(seconds);
   }
 
-  /**
-   * Returns the highest replica count that the policies allow now; never below the current count.
-   */
+  /** Returns the highest count that the policies allow now, never below the current one. */
   int scaleUpLimit(int current, ScalingHistory history, Instant now) {
     IntStream limits =
         policies.stream()
@@ -63,9 +61,7 @@ record ScalingRules(Duration window, String select, List<HPAScalingPolicy> polic
     return Math.max(current, selectLimit(limits, select.equals("Max")).orElse(current));
   }
 
-  /**
-   * Returns the lowest replica count that the policies allow now; never above the current count.
-   */
+  /** Returns the lowest count that the policies allow now, never above the current one. */
   int scaleDownLimit(int current, ScalingHistory history, Instant now) {
     IntStream limits =
         policies.stream()

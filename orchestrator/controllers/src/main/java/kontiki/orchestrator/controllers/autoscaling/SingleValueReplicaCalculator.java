@@ -113,11 +113,7 @@ final class SingleValueReplicaCalculator {
     return target.getValue() != null && target.getAverageValue() == null;
   }
 
-  /**
-   * Computes the replica count for a target.
-   *
-   * @param kind the metric type, as named in messages
-   */
+  /** Computes the replica count for a target. {@code kind} names the metric type in messages. */
   private Estimate estimate(MetricTarget target, MetricReading reading, String kind)
       throws MetricReadException, InvalidMetricException {
     Quantity targetValue = isValueTarget(target) ? target.getValue() : target.getAverageValue();

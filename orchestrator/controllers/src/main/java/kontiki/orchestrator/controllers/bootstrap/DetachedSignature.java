@@ -16,11 +16,7 @@ public final class DetachedSignature {
 
   private DetachedSignature() {}
 
-  /**
-   * Returns the detached signature of the content.
-   *
-   * @param id the token ID; must not need JSON escaping
-   */
+  /** Returns the content's detached signature. The token ID must not need JSON escaping. */
   public static String sign(String content, String id, String secret) {
     String header = encode(("{\"alg\":\"HS256\",\"kid\":\"" + id + "\"}"));
     try {

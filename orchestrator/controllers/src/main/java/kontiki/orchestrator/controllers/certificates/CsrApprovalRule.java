@@ -99,9 +99,7 @@ enum CsrApprovalRule {
             .allMatch(each -> LOOPBACK.contains(each) || isUnclaimedAddress(each, user, nodes));
   }
 
-  /**
-   * Returns whether no other node has this address. Signing it would otherwise allow impersonation.
-   */
+  /** Returns whether no other node has this address, so signing it allows no impersonation. */
   private static boolean isUnclaimedAddress(
       String address, String user, Collection<KnownNode> nodes) {
     // Compare numerically, because an IPv6 address has many text forms.

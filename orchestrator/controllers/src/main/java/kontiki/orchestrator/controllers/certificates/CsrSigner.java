@@ -8,10 +8,7 @@ import java.util.Set;
 import kontiki.pki.ca.CertificateRequest;
 import kontiki.pki.ca.CertificateRequest.NameKind;
 
-/**
- * The built-in Kubernetes signers plus the node-to-node signer, with the validation rules of each.
- * Pure.
- */
+/** The built-in Kubernetes signers and the node-to-node one, with their validation rules. Pure. */
 public enum CsrSigner {
   /** Signs client certificates for the API server. */
   CLIENT("kube-apiserver-client"),
@@ -19,9 +16,7 @@ public enum CsrSigner {
   KUBELET_CLIENT("kube-apiserver-client-kubelet"),
   /** Signs kubelet serving certificates. */
   KUBELET_SERVING("kubelet-serving"),
-  /**
-   * Signs the client and server certificates that nodes use with each other. Specific to Kontiki.
-   */
+  /** Signs the client and server certificates used between nodes. Specific to Kontiki. */
   NODE_TO_NODE("node-to-node");
 
   /** The prefix of node user names. */
@@ -107,10 +102,7 @@ public enum CsrSigner {
         .map(kind -> kind + " subjectAltNames are not allowed");
   }
 
-  /**
-   * Requires exactly these usages. Key encipherment is optional because not all key types support
-   * it.
-   */
+  /** Requires exactly these usages. Key encipherment is optional, as some key types lack it. */
   private static Optional<String> requireUsages(Set<String> usages, String... purposes) {
     Set<String> required = new HashSet<>(List.of(purposes));
     required.add(SIGNATURE);

@@ -74,11 +74,7 @@ public final class CsrSigningFlags {
       description = "Maximum validity of signed certificates (default: 8760h, a year).")
   private Duration maxDuration = CsrSigningOptions.NONE.maxDuration();
 
-  /**
-   * Returns the signing options.
-   *
-   * @throws IllegalArgumentException naming the invalid flag
-   */
+  /** Returns the options, or throws IllegalArgumentException naming the invalid flag. */
   public CsrSigningOptions options() {
     Map<CsrSigner, RequestSigner> cas = new EnumMap<>(CsrSigner.class);
     add(cas, CsrSigner.CLIENT, CLIENT, clientCertificate, clientKey);

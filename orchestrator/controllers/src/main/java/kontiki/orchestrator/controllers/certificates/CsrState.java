@@ -9,11 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.client.Timestamps;
 
-/**
- * The lifecycle state of a CertificateSigningRequest. Pure.
- *
- * @param isIssued whether a certificate has been issued
- */
+/** The lifecycle state of a CertificateSigningRequest. Pure. */
 record CsrState(
     Optional<Instant> created,
     List<CertificateSigningRequestCondition> conditions,

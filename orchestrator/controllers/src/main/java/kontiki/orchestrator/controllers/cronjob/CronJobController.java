@@ -93,9 +93,7 @@ public final class CronJobController extends Controller {
     return plan.followUp().requeueAfter().orElse(null);
   }
 
-  /**
-   * Returns a CronJob's Jobs. Expected Jobs that are not in the cache are read from the API server.
-   */
+  /** Returns a CronJob's Jobs, reading expected but uncached ones from the API server. */
   private List<Job> jobsOf(String key, CronJob cronJob) {
     List<Job> out = new ArrayList<>(jobStore.ownedBy(cronJob));
     out.removeIf(job -> !Owners.isControlledBy(job, cronJob));
@@ -114,10 +112,7 @@ public final class CronJobController extends Controller {
     return out;
   }
 
-  /**
-   * Creates a Job, or returns it if it already exists. Returns empty if the namespace is
-   * terminating.
-   */
+  /** Creates a Job or returns the existing one. Returns empty if the namespace is terminating. */
   private Optional<Job> start(String key, CronJob cronJob, Job job) {
     String name = job.getMetadata().getName();
     started.put(key, name);

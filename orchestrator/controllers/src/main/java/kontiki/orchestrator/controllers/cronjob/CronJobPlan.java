@@ -36,11 +36,7 @@ record CronJobPlan(
    */
   record FollowUp(List<PendingEvent> events, Optional<Duration> requeueAfter) {}
 
-  /**
-   * Computes the plan.
-   *
-   * @param jobs all Jobs that the CronJob controls
-   */
+  /** Computes the plan from all Jobs that the CronJob controls. */
   static CronJobPlan decide(CronJob cronJob, List<Job> jobs, Instant now) {
     CronJobStatusUpdate running = CronJobStatusUpdate.of(cronJob, jobs);
     CronJobStartDecision next = CronJobStartDecision.decide(cronJob, running.status(), now);

@@ -18,10 +18,7 @@ import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds a CronJob's Jobs. A Job's name derives from its scheduled time, so no time runs twice.
- * Pure.
- */
+/** Builds a CronJob's Jobs, named after their scheduled time so that no time runs twice. Pure. */
 final class ScheduledJobs {
   private static final String SCHEDULED_TIMESTAMP =
       "batch.kubernetes.io/cronjob-scheduled-timestamp";

@@ -23,17 +23,13 @@ import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import kontiki.orchestrator.controllers.pod.PodTemplates;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds DaemonSet pods, pins them to their nodes, and decides which nodes should run one. Pure.
- */
+/** Builds DaemonSet pods, pins them to nodes, and decides which nodes should run one. Pure. */
 final class DaemonPods {
   private static final String NAME_FIELD = "metadata.name";
 
   private DaemonPods() {}
 
-  /**
-   * Builds the pod for a node. The scheduler binds it, and its node affinity allows only that node.
-   */
+  /** Builds a pod whose node affinity allows only this node. The scheduler binds it. */
   static Pod build(DaemonSet set, String node, String hash) {
     Pod pod = PodTemplates.pod(set.getSpec().getTemplate(), set);
     return new PodBuilder(pod)

@@ -183,10 +183,7 @@ record DaemonSetPlan(
       }
     }
 
-    /**
-     * Deletes old pods within {@code maxUnavailable}, or creates new pods next to them within
-     * {@code maxSurge}.
-     */
+    /** Deletes old pods within maxUnavailable, or creates new ones beside them within maxSurge. */
     void planRollingUpdate() {
       var strategy = set.getSpec().getUpdateStrategy();
       if (strategy != null && "OnDelete".equals(strategy.getType())) {

@@ -88,9 +88,7 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
       return sets.stream().filter(s -> RolloutCalculator.replicas(s) > 0).toList();
     }
 
-    /**
-     * Returns whether the Deployment's replica count changed since its ReplicaSets were last sized.
-     */
+    /** Returns whether the replica count changed since the ReplicaSets were last sized. */
     boolean isScalingEvent() {
       return active().stream()
           .anyMatch(set -> {

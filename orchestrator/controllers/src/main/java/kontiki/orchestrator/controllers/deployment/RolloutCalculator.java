@@ -73,9 +73,7 @@ record RolloutCalculator(int desired, int surge, int unavailable) {
     return clamp((long) desired + surge);
   }
 
-  /**
-   * Returns the next size of the new ReplicaSet, given its size and the total of all ReplicaSets.
-   */
+  /** Returns the new ReplicaSet's next size, given its size and the total of all ReplicaSets. */
   int newestSize(int newest, int total) {
     if (newest >= desired) {
       return desired;
@@ -84,10 +82,7 @@ record RolloutCalculator(int desired, int surge, int unavailable) {
     return room <= 0 ? newest : newest + Math.min(room, desired - newest);
   }
 
-  /**
-   * Returns the reduced sizes of the old ReplicaSets that can scale down now. Unchanged ones are
-   * omitted.
-   */
+  /** Returns the reduced sizes of only those old ReplicaSets that can scale down now. */
   Map<ReplicaSet, Integer> scaleDownOld(Optional<ReplicaSet> newest, List<ReplicaSet> old) {
     Map<ReplicaSet, Integer> out = new LinkedHashMap<>();
     List<ReplicaSet> all = new ArrayList<>(old);

@@ -85,9 +85,7 @@ final class WorkloadScaleFinder {
             "found no controllers for pod \"" + pod.getMetadata().getName() + "\""));
   }
 
-  /**
-   * Uses the owning Deployment if there is one, since it has several ReplicaSets during a rollout.
-   */
+  /** Uses the owning Deployment, if any, since it has several ReplicaSets during a rollout. */
   private Optional<Scale> ofReplicaSet(String namespace, OwnerReference owner) {
     Optional<OwnerReference> deployment =
         replicaSets

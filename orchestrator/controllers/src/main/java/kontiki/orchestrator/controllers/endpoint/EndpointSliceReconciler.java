@@ -26,9 +26,7 @@ final class EndpointSliceReconciler {
   private final ControllerExpectations expectations;
   private final WorkQueue<String> queue;
 
-  /**
-   * @param managedBy the value of the slices' {@code endpointslice.kubernetes.io/managed-by} label
-   */
+  /** {@code managedBy} is the slices' {@code endpointslice.kubernetes.io/managed-by} label. */
   EndpointSliceReconciler(ControllerContext context, String managedBy, WorkQueue<String> queue) {
     this.managedBy = managedBy;
     this.slices = context.client().resource(EndpointSlice.class);

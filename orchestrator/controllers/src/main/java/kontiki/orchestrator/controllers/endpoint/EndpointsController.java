@@ -20,9 +20,7 @@ import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Maintains the Endpoints object of each Service with a selector. Level-triggered by Service key.
- */
+/** Maintains the Endpoints of each Service with a selector. Level-triggered by Service key. */
 public final class EndpointsController extends Controller {
   private final Resource<Endpoints> endpoints;
   private final Store<Endpoints> endpointStore;

@@ -11,10 +11,7 @@ import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.ControllerSharedInformers;
 
-/**
- * Enqueues a Service when it, or a pod that it selects, changes in a way that may affect its
- * endpoints.
- */
+/** Enqueues a Service when a change to it, or to a pod it selects, may affect its endpoints. */
 final class ServiceEnqueuer {
   private final Store<Service> services;
   private final WorkQueue<String> queue;

@@ -31,10 +31,7 @@ final class TopologyHints {
             annotations.getOrDefault("service.kubernetes.io/topology-aware-hints", mode));
   }
 
-  /**
-   * Returns the endpoints of one IP family in the same order, with the hints that the Service
-   * requests.
-   */
+  /** Returns one IP family's endpoints in order, with the hints that the Service requests. */
   static List<Endpoint> apply(
       Service service, List<Endpoint> endpoints, Supplier<ZoneCpuDistribution> shares) {
     if (!isEnabled(service)) {

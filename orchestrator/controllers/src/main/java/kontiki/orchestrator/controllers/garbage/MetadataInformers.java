@@ -39,10 +39,7 @@ final class MetadataInformers {
     this.handlers = List.copyOf(handlers);
   }
 
-  /**
-   * Creates and returns informers for new kinds, and closes those of kinds that are no longer
-   * served.
-   */
+  /** Creates and returns informers for new kinds, and closes those of kinds no longer served. */
   List<Informer<PartialObjectMetadata>> refresh(List<Discovery.Served> served) {
     List<Informer<PartialObjectMetadata>> created = new ArrayList<>();
     Set<String> wanted = new HashSet<>();

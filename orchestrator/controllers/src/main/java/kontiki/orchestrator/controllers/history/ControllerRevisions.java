@@ -16,10 +16,7 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 
-/**
- * Builds and reads ControllerRevisions, each of which stores a patch that restores one pod
- * template. Pure.
- */
+/** Builds and reads ControllerRevisions, which store a patch to restore a pod template. Pure. */
 public final class ControllerRevisions {
   /** The label that identifies the template of a pod or revision. */
   public static final String HASH = "controller-revision-hash";
@@ -38,10 +35,7 @@ public final class ControllerRevisions {
     return Map.of("spec", Map.of("template", body));
   }
 
-  /**
-   * Finds the revision of a template by hash, because the API server may normalize the stored
-   * template.
-   */
+  /** Finds a template's revision by hash, since the API server may normalize the stored copy. */
   public static Optional<ControllerRevision> find(
       PodTemplateSpec template, List<ControllerRevision> revisions) {
     String wanted = hash(Json.text(template));

@@ -57,10 +57,7 @@ public final class RevisionHistory {
     return clientFor(orphan).mergePatch(orphan.getMetadata().getName(), Map.of("metadata", meta));
   }
 
-  /**
-   * Returns the revision of the current template, creating it or giving it the highest number if
-   * needed.
-   */
+  /** Returns the template's revision, creating it or giving it the highest number if needed. */
   public ControllerRevision ensureCurrent(HasMetadata owner, PodTemplateSpec template) {
     List<ControllerRevision> history = list(owner);
     long next = ControllerRevisions.next(history);

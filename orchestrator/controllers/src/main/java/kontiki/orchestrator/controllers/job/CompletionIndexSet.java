@@ -23,9 +23,7 @@ final class CompletionIndexSet {
     this.ranges = ranges;
   }
 
-  /**
-   * Parses the text form, ignoring malformed ranges and indexes at or above {@code completions}.
-   */
+  /** Parses the text, ignoring malformed ranges and indexes at or above {@code completions}. */
   static CompletionIndexSet parse(@Nullable String text, int completions) {
     TreeMap<Integer, Integer> out = new TreeMap<>();
     for (String part : text == null ? new String[0] : text.split(",", -1)) {
@@ -92,10 +90,7 @@ final class CompletionIndexSet {
     return size() + other.size() - with(other).size();
   }
 
-  /**
-   * Returns up to {@code count} of the lowest indexes below {@code completions} that are not in
-   * this set.
-   */
+  /** Returns up to {@code count} of the lowest missing indexes below {@code completions}. */
   List<Integer> firstMissing(int count, int completions) {
     List<Integer> out = new ArrayList<>();
     int index = 0;

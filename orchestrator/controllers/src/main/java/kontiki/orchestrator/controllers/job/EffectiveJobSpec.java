@@ -12,9 +12,7 @@ record EffectiveJobSpec(JobSpec spec) {
   private static final String THIS_CONTROLLER = "kubernetes.io/job-controller";
   private static final int DEFAULT_BACKOFF_LIMIT = 6;
 
-  /**
-   * Returns whether this controller manages the Job, rather than one named in {@code managedBy}.
-   */
+  /** Returns false if {@code managedBy} names another controller. */
   static boolean isManagedByThisController(Job job) {
     String manager = job.getSpec().getManagedBy();
     return manager == null || manager.equals(THIS_CONTROLLER);
@@ -24,10 +22,7 @@ record EffectiveJobSpec(JobSpec spec) {
     return or(spec.getParallelism(), 1);
   }
 
-  /**
-   * Returns how many pods or indexes must succeed; empty for a work queue Job, which needs one
-   * success.
-   */
+  /** Returns how many pods or indexes must succeed; empty for a work queue, which needs one. */
   OptionalInt completions() {
     if (spec.getCompletions() != null) {
       return OptionalInt.of(spec.getCompletions());

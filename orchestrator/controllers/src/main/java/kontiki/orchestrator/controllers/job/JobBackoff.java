@@ -15,10 +15,7 @@ final class JobBackoff {
 
   private JobBackoff() {}
 
-  /**
-   * Returns the remaining backoff for the failures since the last success; zero or negative if
-   * none.
-   */
+  /** Returns the backoff left for failures since the last success; zero or negative if none. */
   static Duration remaining(List<Pod> pods, Instant now) {
     Instant success =
         pods.stream()

@@ -49,10 +49,7 @@ final class JobCacheSyncGate {
     return synced;
   }
 
-  /**
-   * Marks the Job as in sync, for example after a successful status update proved the cached copy
-   * current.
-   */
+  /** Marks the Job as in sync, such as after a status update proved the cached copy current. */
   void markSynced(Job job) {
     syncedUids.put(Store.key(job), job.getMetadata().getUid());
   }

@@ -184,10 +184,7 @@ public final class JobController extends Controller {
     return Optional.empty();
   }
 
-  /**
-   * Names the pod on the client, so that the controller can check whether a creation without a
-   * response succeeded.
-   */
+  /** Names the pod on the client, so that a creation without a response can be checked later. */
   private Pod withGeneratedName(Pod pod) {
     StringBuilder name = new StringBuilder(pod.getMetadata().getGenerateName());
     for (int i = 0; i < NAME_SUFFIX_LENGTH; i++) {

@@ -12,9 +12,7 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
 
-/**
- * The outcome of a Job, with Kubernetes' reason and message. Once recorded, it never changes. Pure.
- */
+/** A Job's outcome, with Kubernetes' reason and message. It is final once recorded. Pure. */
 record JobOutcome(boolean success, String reason, String message) {
   /**
    * Returns the outcome, if there is one yet. Failure takes precedence over success.

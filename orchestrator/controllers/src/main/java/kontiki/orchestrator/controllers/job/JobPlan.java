@@ -81,10 +81,7 @@ record JobPlan(
         .build();
   }
 
-  /**
-   * Adds the interim condition that stops the Job, and the terminal condition once no pods are
-   * left.
-   */
+  /** Adds the interim condition that stops the Job, and the terminal one once no pods remain. */
   private static JobStatus withOutcome(
       JobStatus status, JobOutcome outcome, boolean allPodsFinished, Instant now) {
     String interimType =

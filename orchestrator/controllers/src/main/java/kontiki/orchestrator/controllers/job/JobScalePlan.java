@@ -78,10 +78,7 @@ record JobScalePlan(List<Pod> create, List<Pod> delete, Optional<Duration> reque
     return Math.max(0, Math.min(pending, state.rules.parallelism()));
   }
 
-  /**
-   * Selects pods to delete: first those with an invalid, finished or duplicate index, then the
-   * lowest ranked.
-   */
+  /** Selects pods with an invalid, finished or duplicate index first, then the lowest ranked. */
   private static List<Pod> surplus(JobState state, int atLeast) {
     List<Pod> out = new ArrayList<>();
     List<Pod> rest = new ArrayList<>(state.active);

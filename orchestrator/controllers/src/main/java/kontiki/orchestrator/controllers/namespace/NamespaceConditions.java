@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.Timestamps;
 
-/**
- * Builds the conditions of a terminating namespace, with Kubernetes' reasons and messages. Pure.
- */
+/** Builds a terminating namespace's conditions, with Kubernetes' reasons and messages. Pure. */
 final class NamespaceConditions {
   private NamespaceConditions() {}
 

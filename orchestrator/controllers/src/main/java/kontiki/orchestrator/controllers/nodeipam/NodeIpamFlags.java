@@ -68,10 +68,7 @@ public final class NodeIpamFlags {
     return family == IpFamily.IPV4 ? DEFAULT_MASK_V4 : DEFAULT_MASK_V6;
   }
 
-  /**
-   * Returns why {@code --cluster-cidr} is invalid with the default mask sizes; empty if it is
-   * valid.
-   */
+  /** Returns why {@code --cluster-cidr} is invalid with the default mask sizes, if it is. */
   public static Optional<String> problem(String clusterCidr) {
     try {
       var _ = PodCidrSet.parseAll(clusterCidr, NodeIpamFlags::defaultMask);

@@ -39,10 +39,7 @@ public final class NodeEvictionOptions {
   /** Creates options with the Kubernetes defaults, which command-line flags override. */
   public NodeEvictionOptions() {}
 
-  /**
-   * Returns the minimum interval between node evictions in a zone; negative if evictions are
-   * stopped.
-   */
+  /** Returns the minimum time between node evictions in a zone; negative if they are stopped. */
   Duration evictionInterval(ZoneState state, int nodes) {
     double perSecond =
         switch (state) {

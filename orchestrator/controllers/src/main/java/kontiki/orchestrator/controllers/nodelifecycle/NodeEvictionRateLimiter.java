@@ -35,9 +35,7 @@ final class NodeEvictionRateLimiter {
   private boolean allUnhealthy;
   private Instant recoveredAt = Instant.MIN;
 
-  /**
-   * @param gracePeriod how long nodes have to send a heartbeat after a full disruption ends
-   */
+  /** Nodes have the grace period to send a heartbeat after a full disruption ends. */
   NodeEvictionRateLimiter(
       NodeEvictionOptions options,
       Duration gracePeriod,
@@ -68,10 +66,7 @@ final class NodeEvictionRateLimiter {
             .isNegative();
   }
 
-  /**
-   * Returns whether an unhealthy node may be evicted now. If so, the next node in its zone has to
-   * wait.
-   */
+  /** Returns whether an unhealthy node may be evicted now. If so, the next in its zone waits. */
   synchronized boolean tryAcquire(Node node, Instant now) {
     recount(now);
     Zone zone = zones.computeIfAbsent(zoneOf(node), key -> new Zone());

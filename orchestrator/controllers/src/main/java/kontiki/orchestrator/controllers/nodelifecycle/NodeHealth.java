@@ -44,10 +44,7 @@ final class NodeHealth {
         .findFirst();
   }
 
-  /**
-   * Returns the status of the Ready condition: True, False or Unknown. A missing condition is
-   * Unknown.
-   */
+  /** Returns the Ready condition's status: True, False or Unknown (also if it is missing). */
   static String readyStatus(Node node) {
     return condition(node, "Ready").map(NodeCondition::getStatus).orElse("Unknown");
   }
@@ -119,10 +116,7 @@ final class NodeHealth {
                 .build());
   }
 
-  /**
-   * Returns the conditions of an unreachable node, with those that the kubelet reports set to
-   * Unknown.
-   */
+  /** Returns an unreachable node's conditions, with those from the kubelet set to Unknown. */
   static List<NodeCondition> unknownConditions(Node node, Instant now) {
     List<NodeCondition> out = new ArrayList<>();
     Map<String, NodeCondition> left = new LinkedHashMap<>();

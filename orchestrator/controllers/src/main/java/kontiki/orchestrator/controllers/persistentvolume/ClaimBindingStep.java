@@ -13,12 +13,7 @@ sealed interface ClaimBindingStep {
   /** Assign the default StorageClass to a PVC that has none. */
   record AssignDefaultClass(String name) implements ClaimBindingStep {}
 
-  /**
-   * Keep the PVC in, or move it to, a phase.
-   *
-   * @param phase Pending or Lost
-   * @param reason the event reason
-   */
+  /** Keep the PVC in, or move it to, Pending or Lost. The reason is that of the event. */
   record SetPhase(String phase, boolean isWarning, String reason, String message)
       implements ClaimBindingStep {}
 

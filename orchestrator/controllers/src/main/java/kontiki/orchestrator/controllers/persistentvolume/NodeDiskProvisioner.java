@@ -236,10 +236,7 @@ public final class NodeDiskProvisioner extends Controller {
     return null;
   }
 
-  /**
-   * Returns whether a container has run with the volume and the PV is not annotated accordingly
-   * yet.
-   */
+  /** Returns whether a container has used the volume and the PV is not yet annotated as used. */
   private boolean isNewlyUsed(PersistentVolume volume) {
     var claim = volume.getSpec().getClaimRef();
     String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
@@ -272,10 +269,7 @@ public final class NodeDiskProvisioner extends Controller {
     return time != null && !Instant.parse(time).isBefore(Instant.parse(other));
   }
 
-  /**
-   * Asks the node to copy a clone. The node responds with 409 until the copy is complete and synced
-   * to disk.
-   */
+  /** Asks the node to copy a clone. It returns 409 until the copy is done and synced to disk. */
   private @Nullable Duration copy(PersistentVolume volume) {
     String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
     String source = NodeDiskStep.source(volume);

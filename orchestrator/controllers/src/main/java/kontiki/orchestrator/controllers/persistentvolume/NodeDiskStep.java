@@ -59,10 +59,7 @@ enum NodeDiskStep {
     return source(volume).isEmpty() ? NOTHING : COPY;
   }
 
-  /**
-   * Returns the handle of the volume that this clone still has to be copied from, or an empty
-   * string.
-   */
+  /** Returns the handle of the volume still to be copied to this clone, or an empty string. */
   static String source(PersistentVolume volume) {
     String source = Claims.annotation(volume.getMetadata(), COPY_OF);
     return NodeDisk.isHandle(source) ? source : "";

@@ -217,10 +217,7 @@ public final class PersistentVolumeController extends Controller {
     return null;
   }
 
-  /**
-   * Finds the PV's claim. The cache may be stale, so this checks with the API server before the PV
-   * is released.
-   */
+  /** Finds the PV's claim, asking the API server before a release as the cache may be stale. */
   private Optional<PersistentVolumeClaim> claimOf(PersistentVolume volume, ObjectReference to) {
     Optional<PersistentVolumeClaim> cached =
         claimStore

@@ -55,9 +55,7 @@ public final class PodControl {
         pods, events, expectations, parallelizer, List.of(), ControllerPodEventMessages.standard());
   }
 
-  /**
-   * @param finalizers the finalizers to add to adopted pods and remove from released pods
-   */
+  /** The finalizers are added to adopted pods and removed from released pods. */
   public PodControl(
       Resource<Pod> pods,
       Events events,
@@ -89,9 +87,7 @@ public final class PodControl {
     return expectations.isSatisfied(key);
   }
 
-  /**
-   * Records a Warning event if {@link PodCreationLimit} prevents the owner from creating more pods.
-   */
+  /** Records a Warning event if {@link PodCreationLimit} stops the owner from creating pods. */
   public void warnIfLimited(HasMetadata owner, Object spec, List<Pod> owned) {
     if (!owned.isEmpty() && PodCreationLimit.allowed(spec, owned) == 0) {
       events.warning(

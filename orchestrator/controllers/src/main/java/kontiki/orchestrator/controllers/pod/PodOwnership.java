@@ -11,9 +11,7 @@ import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Classifies pods for a controller: those that it owns, those to adopt and those to release. Pure.
- */
+/** The pods that a controller owns, those to adopt and those to release. Pure. */
 public record PodOwnership(List<Pod> owned, List<Pod> adopt, List<Pod> release) {
   public PodOwnership {
     owned = List.copyOf(owned);
@@ -21,19 +19,13 @@ public record PodOwnership(List<Pod> owned, List<Pod> adopt, List<Pod> release) 
     release = List.copyOf(release);
   }
 
-  /**
-   * Classifies the pods in the owner's namespace. An owner that is being deleted adopts nothing.
-   */
+  /** Classifies the pods in the owner's namespace. An owner being deleted adopts nothing. */
   public static PodOwnership of(
       HasMetadata owner, @Nullable LabelSelector selector, List<Pod> candidates) {
     return of(owner, selector, candidates, Pods::isActive);
   }
 
-  /**
-   * Classifies pods with a custom adoption filter.
-   *
-   * @param adoptable selects the orphans that may be adopted
-   */
+  /** Classifies pods with a filter that selects the orphans that may be adopted. */
   public static PodOwnership of(
       HasMetadata owner,
       @Nullable LabelSelector selector,

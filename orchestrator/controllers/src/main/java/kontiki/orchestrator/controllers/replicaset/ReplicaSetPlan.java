@@ -9,11 +9,10 @@ import kontiki.orchestrator.controllers.pod.PodDeletionRanking;
 import kontiki.orchestrator.controllers.pod.PodOwnership;
 
 /**
- * The next actions for one ReplicaSet. Pure: the same input gives the same plan.
+ * The next actions for one ReplicaSet. Pure.
  *
  * @param claim the pods that it owns, adopts and releases
  * @param create how many pods to create
- * @param delete the pods to delete
  */
 record ReplicaSetPlan(PodOwnership claim, int create, List<Pod> delete) {
   static final int MAX_DELETIONS_PER_SYNC = 500;

@@ -91,9 +91,7 @@ public final class ResourceQuotaController extends Controller {
     }
   }
 
-  /**
-   * Returns a handler that triggers a recount when an object of this kind may have released quota.
-   */
+  /** Returns a handler that recounts when an object of this kind may have released quota. */
   public ResourceHandler<HasMetadata> observer(ResourceRef ref) {
     boolean claims = ref.qualifiedName().equals("persistentvolumeclaims");
     return new ResourceHandler<>() {
@@ -165,10 +163,7 @@ public final class ResourceQuotaController extends Controller {
     return SETTLE_TIME;
   }
 
-  /**
-   * Writes the counted usage, or the maximum of the counted and charged usage until the quota has
-   * settled.
-   */
+  /** Writes the counted usage, or the charged usage if higher until the quota has settled. */
   private void updateStatus(
       String namespace,
       JsonObject quota,

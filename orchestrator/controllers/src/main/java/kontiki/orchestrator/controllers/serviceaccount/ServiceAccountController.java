@@ -13,10 +13,7 @@ import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Ensures that every active namespace has a {@code default} ServiceAccount. Level-triggered by
- * namespace name.
- */
+/** Gives every active namespace a {@code default} ServiceAccount. Level-triggered by namespace. */
 public final class ServiceAccountController extends Controller {
   private static final String DEFAULT = "default";
 

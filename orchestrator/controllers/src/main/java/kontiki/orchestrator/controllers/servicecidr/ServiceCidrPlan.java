@@ -34,11 +34,7 @@ sealed interface ServiceCidrPlan {
   /** Remove the finalizer, which completes the deletion. */
   record RemoveFinalizer() implements ServiceCidrPlan {}
 
-  /**
-   * Decides the next action for one ServiceCIDR.
-   *
-   * @param all all ServiceCIDRs; may or may not include this one
-   */
+  /** Decides the next action for one ServiceCIDR, which {@code all} may or may not include. */
   static ServiceCidrPlan decide(
       ServiceCIDR serviceCidr,
       List<ServiceCIDR> all,
@@ -88,9 +84,7 @@ sealed interface ServiceCidrPlan {
             .findFirst();
   }
 
-  /**
-   * Returns whether a Service has an IP in this ServiceCIDR that no remaining ServiceCIDR covers.
-   */
+  /** Returns whether a Service has an IP in this ServiceCIDR that no remaining one covers. */
   private static boolean isInUse(
       ServiceCIDR serviceCidr, List<ServiceCIDR> all, Collection<IPAddress> addresses) {
     List<String> remaining =

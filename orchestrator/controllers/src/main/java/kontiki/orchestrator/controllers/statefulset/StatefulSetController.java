@@ -31,10 +31,7 @@ import kontiki.orchestrator.controllers.pod.PodControl;
 import kontiki.orchestrator.controllers.pod.PodOwnership;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Manages the pods and PVCs of each StatefulSet. Level-triggered by key; no two workers process the
- * same key.
- */
+/** Manages each StatefulSet's pods and PVCs. Level-triggered by key, with one worker per key. */
 public final class StatefulSetController extends Controller {
   private final Resource<StatefulSet> sets;
   private final RevisionHistory history;

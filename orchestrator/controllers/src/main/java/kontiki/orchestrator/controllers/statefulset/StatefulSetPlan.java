@@ -71,9 +71,7 @@ record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending
       }
     }
 
-    /**
-     * Ensures that each ordinal has a pod. Returns false if an OrderedReady set must wait for one.
-     */
+    /** Ensures that each ordinal has a pod. Returns false if an OrderedReady set must wait. */
     boolean ensureReplicas() {
       int start = StatefulSetPods.startOrdinal(set);
       int allowed =

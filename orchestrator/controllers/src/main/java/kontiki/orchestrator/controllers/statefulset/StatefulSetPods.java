@@ -77,11 +77,7 @@ final class StatefulSetPods {
     return strategy == null || !"OnDelete".equals(strategy.getType());
   }
 
-  /**
-   * Builds the pod for an ordinal.
-   *
-   * @param template the template of the pod's revision
-   */
+  /** Builds the pod for an ordinal from the template of its revision. */
   static Pod build(StatefulSet set, int ordinal, PodTemplateSpec template, String revision) {
     Pod pod = PodTemplates.pod(template, set);
     return new PodBuilder(pod)

@@ -84,10 +84,7 @@ final class StatefulSetPvcs {
     return next.equals(now) ? Optional.empty() : Optional.of(next);
   }
 
-  /**
-   * Returns whether a PVC is being deleted, or will be deleted with the previous pod of its
-   * ordinal.
-   */
+  /** Returns whether a PVC is being deleted, or will be with its ordinal's previous pod. */
   static boolean isPendingDeletion(PersistentVolumeClaim claim, String pod) {
     return claim.getMetadata().getDeletionTimestamp() != null
         || claim.getMetadata().getOwnerReferences().stream()

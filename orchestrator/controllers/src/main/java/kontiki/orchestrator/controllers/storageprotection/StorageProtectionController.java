@@ -33,10 +33,7 @@ public final class StorageProtectionController<T extends HasMetadata> extends Co
   private final Predicate<T> inUse;
   private final WorkQueue<String> queue;
 
-  /**
-   * @param name the controller name; the finalizer is this name prefixed with {@code
-   *     kubernetes.io/}
-   */
+  /** The finalizer is the controller's name prefixed with {@code kubernetes.io/}. */
   private StorageProtectionController(
       String name,
       ControllerContext context,
@@ -92,10 +89,7 @@ public final class StorageProtectionController<T extends HasMetadata> extends Co
         volume -> volume.getStatus() != null && "Bound".equals(volume.getStatus().getPhase()));
   }
 
-  /**
-   * Creates the controller for VolumeAttributesClasses, which are in use while a PVC or PV refers
-   * to them.
-   */
+  /** Protects VolumeAttributesClasses, which are in use while a PVC or PV refers to them. */
   public static Controller ofAttributesClasses(ControllerContext context) {
     ControllerSharedInformers cluster = context.cluster();
     StorageProtectionController<VolumeAttributesClass> protection =

@@ -55,9 +55,7 @@ public record ClusterSnapshot(
 
   /** Selects the other replicas of a pod. */
   public interface OwnerSelectors {
-    /**
-     * Returns the combined selector of the pod's Services and controller, or empty if it has none.
-     */
+    /** Returns the combined selector of the pod's Services and controller, if it has any. */
     Optional<LabelSelector> selectorOf(PodInfo pod);
   }
 
@@ -98,9 +96,7 @@ public record ClusterSnapshot(
       return Optional.empty();
     }
 
-    /**
-     * Returns whether the driver's reported capacity, if any, allows provisioning for this node.
-     */
+    /** Returns whether the driver's reported capacity, if any, allows provisioning for a node. */
     default boolean hasCapacity(StorageClass storageClass, long bytes, Node node) {
       return true;
     }

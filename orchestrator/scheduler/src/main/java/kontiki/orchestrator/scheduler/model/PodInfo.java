@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A pod with precomputed data for scheduling.
  *
- * @param requests the pod's resource requests
  * @param nonZeroRequests the requests with defaults for containers that have none, used for scoring
  */
 public record PodInfo(

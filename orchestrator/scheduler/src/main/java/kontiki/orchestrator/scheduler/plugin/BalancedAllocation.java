@@ -11,9 +11,6 @@ import kontiki.orchestrator.scheduler.model.ResourceAmounts;
 public final class BalancedAllocation implements ScorePlugin {
   private final Set<String> resources;
 
-  /**
-   * @param resources the resources to balance
-   */
   public BalancedAllocation(Set<String> resources) {
     this.resources = Set.copyOf(resources);
   }

@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeAffinityPlugin implements FilterPlugin, ScorePlugin {
   private final @Nullable NodeAffinity addedAffinity;
 
-  /**
-   * @param addedAffinity a node affinity applied to every pod in addition to its own, or null
-   */
+  /** The added affinity, which may be null, applies to every pod in addition to its own. */
   public NodeAffinityPlugin(@Nullable NodeAffinity addedAffinity) {
     this.addedAffinity = addedAffinity;
   }

@@ -43,11 +43,7 @@ final class NodeAggregateCache<Q, S> {
     entries.clear();
   }
 
-  /**
-   * Returns the sums over the nodes of a snapshot.
-   *
-   * @return valid only for the current scheduling attempt
-   */
+  /** Returns the sums over a snapshot's nodes, valid only for the current scheduling attempt. */
   S of(Q key, ClusterSnapshot snapshot, Supplier<S> empty, Accumulator<S> accumulator) {
     List<NodeInfo> nodes = snapshot.nodes();
     if (snapshot.hypothetical()) {

@@ -13,9 +13,7 @@ public final class NodeResourcesFit implements FilterPlugin, ScorePlugin {
   private final ResourceScoringStrategy strategy;
   private final Set<String> ignored;
 
-  /**
-   * @param ignored the names or groups of extended resources that are managed elsewhere
-   */
+  /** {@code ignored} holds the names or groups of extended resources managed elsewhere. */
   public NodeResourcesFit(ResourceScoringStrategy strategy, Set<String> ignored) {
     this.strategy = strategy;
     this.ignored = Set.copyOf(ignored);

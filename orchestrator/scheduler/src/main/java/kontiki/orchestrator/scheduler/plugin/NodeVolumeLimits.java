@@ -14,16 +14,9 @@ import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 
-/**
- * Enforces the per-driver volume limit in the node's CSINode. A volume shared by several pods
- * counts once.
- */
+/** Enforces the per-driver volume limit in a CSINode. A volume that pods share counts once. */
 public final class NodeVolumeLimits implements FilterPlugin {
-  /**
-   * A volume that counts toward the limit.
-   *
-   * @param name a unique name; the PVC's name if the volume is not provisioned yet
-   */
+  /** A volume that counts toward the limit. Its unique name is the PVC's until provisioned. */
   private record CsiVolume(String driver, String name) {}
 
   @Override

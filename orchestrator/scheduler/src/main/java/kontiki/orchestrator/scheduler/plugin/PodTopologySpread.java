@@ -33,9 +33,7 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   private final NodeAggregateCache<CacheKey, DomainTotals> cache = new NodeAggregateCache<>();
   private final @Nullable List<TopologySpreadConstraint> defaults;
 
-  /**
-   * @param defaults the constraints for pods that have none; null for the system defaults
-   */
+  /** The defaults apply to pods without constraints. Null selects the system defaults. */
   public PodTopologySpread(@Nullable List<TopologySpreadConstraint> defaults) {
     this.defaults = defaults == null ? null : List.copyOf(defaults);
   }
@@ -88,12 +86,7 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
     }
   }
 
-  /**
-   * The totals for each eligible domain.
-   *
-   * @param nodes the number of nodes
-   * @param pods the number of matching pods
-   */
+  /** The numbers of nodes and of matching pods in each eligible domain. */
   private record DomainTotals(
       NodeAggregateCache.TopologyCounts nodes, NodeAggregateCache.TopologyCounts pods) {
     static DomainTotals none() {
@@ -136,9 +129,7 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
     return node.labels().keySet().containsAll(keys);
   }
 
-  /**
-   * @param keys the topology keys that a node must have to be counted
-   */
+  /** Counts only the nodes that have all of the topology keys. */
   private DomainTotals domainTotals(
       PodInfo pod,
       TopologySpreadConstraint constraint,

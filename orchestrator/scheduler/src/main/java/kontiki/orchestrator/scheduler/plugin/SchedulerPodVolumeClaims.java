@@ -47,11 +47,7 @@ public record SchedulerPodVolumeClaims(
       List<PersistentVolume> volumes,
       Predicate<Node> hasCapacity) {}
 
-  /**
-   * The PV selected for a PVC on one node.
-   *
-   * @param volume empty if a PV must be provisioned
-   */
+  /** The PV selected for a PVC on one node, or empty if a PV must be provisioned. */
   public record ClaimBinding(PersistentVolumeClaim claim, Optional<PersistentVolume> volume) {}
 
   /** The bindings on one node, or the reason why the node is rejected. */

@@ -1,5 +1,3 @@
-/**
- * The filter and score plugins, one class per plugin of the Kubernetes scheduling framework. Pure.
- */
+/** The filter and score plugins, one class per Kubernetes scheduling framework plugin. Pure. */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.scheduler.plugin;

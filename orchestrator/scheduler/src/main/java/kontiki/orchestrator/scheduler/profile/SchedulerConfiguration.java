@@ -57,9 +57,7 @@ public record SchedulerConfiguration(
         Duration.ofSeconds(10));
   }
 
-  /**
-   * @throws IOException if the file is invalid; the message names the field
-   */
+  /** Loads a file, or throws an IOException that names the invalid field. */
   public static SchedulerConfiguration load(Path file) throws IOException {
     byte[] text = Files.readAllBytes(file);
     try {

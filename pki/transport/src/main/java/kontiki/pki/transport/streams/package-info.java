@@ -1,4 +1,2 @@
-/**
- * Blocking SPDY and WebSocket implementations for upgraded connections, built on Netty's codecs.
- */
+/** Blocking SPDY and WebSocket for upgraded connections, built on Netty's codecs. */
 package kontiki.pki.transport.streams;

@@ -32,10 +32,7 @@ final class ChaosObjectHistoryIndex {
     return value(of(key).higherEntry(revision));
   }
 
-  /**
-   * Returns the version that the change at this revision replaced, or 0 if the object did not
-   * exist.
-   */
+  /** Returns the version that this revision replaced, or 0 if the object did not exist. */
   long replacedBy(String key, long revision) {
     return version(of(key).lowerEntry(revision));
   }

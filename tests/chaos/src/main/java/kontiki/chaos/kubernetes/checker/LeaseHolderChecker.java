@@ -29,9 +29,7 @@ public final class LeaseHolderChecker implements HistoryChecker {
 
   private final long deadlineNanos;
 
-  /**
-   * @param renewDeadline the renew deadline of the clients that recorded the history
-   */
+  /** The renew deadline is that of the clients that recorded the history. */
   public LeaseHolderChecker(Duration renewDeadline) {
     this.deadlineNanos = renewDeadline.toNanos();
   }

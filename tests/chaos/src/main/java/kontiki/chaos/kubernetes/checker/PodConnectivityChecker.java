@@ -23,10 +23,7 @@ public record PodConnectivityChecker(String name, String prefix, int minRequests
   public static final PodConnectivityChecker SERVICE =
       new PodConnectivityChecker("service", "services/", 20);
 
-  /**
-   * Checks cluster DNS. Every run queries it at the end, and continuously while its upstream is
-   * down.
-   */
+  /** Checks cluster DNS, queried at the end of every run and throughout an upstream outage. */
   public static final PodConnectivityChecker DNS = new PodConnectivityChecker("names", "names/", 2);
 
   @Override

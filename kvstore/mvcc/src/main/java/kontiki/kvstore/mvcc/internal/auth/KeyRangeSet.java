@@ -71,10 +71,7 @@ public final class KeyRangeSet {
         && compareEnds(wanted.end, span.end) <= 0;
   }
 
-  /**
-   * Compares range ends, with unbounded last. A start key compares as the end of the preceding
-   * range.
-   */
+  /** Sorts an unbounded end last. A start key compares as the end of the preceding range. */
   private static int compareEnds(ByteString a, ByteString b) {
     if (a.isEmpty() || b.isEmpty()) {
       return Boolean.compare(a.isEmpty(), b.isEmpty());

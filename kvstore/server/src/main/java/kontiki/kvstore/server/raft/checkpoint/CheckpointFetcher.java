@@ -24,9 +24,7 @@ public final class CheckpointFetcher {
   private static final long CHUNK_TIMEOUT_SECONDS = 30;
   private static final long RETRY_MILLIS = 200;
 
-  /**
-   * Long enough to outlast a stall on a busy host, but short enough to give up on a dead member.
-   */
+  /** Long enough to outlast a stall on a busy host, short enough to give up on a dead member. */
   private static final long RETRY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long NOTIFY_INTERVAL_NANOS =

@@ -5,16 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The files of a checkpoint that one member offers to another.
- *
- * @param id identifies the checkpoint in later requests
- */
+/** The files of a checkpoint offered to another member. Later requests refer to it by its ID. */
 public record CheckpointManifest(long id, List<File> files) {
-  /**
-   * @param name the file name in the checkpoint directory, without separators
-   * @param size the size in bytes
-   */
+  /** A file in the checkpoint directory. The name has no separators, and the size is in bytes. */
   record File(String name, long size) {}
 
   public byte[] encode() {

@@ -31,9 +31,7 @@ public final class SnapshotCatchUpTracker {
     private long lastActiveNanos;
   }
 
-  /**
-   * @param nanoTime a monotonic clock, such as {@link System#nanoTime}
-   */
+  /** Takes a monotonic clock, such as {@link System#nanoTime}. */
   public SnapshotCatchUpTracker(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }

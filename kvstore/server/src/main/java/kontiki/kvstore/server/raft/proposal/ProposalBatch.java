@@ -8,11 +8,7 @@ import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.server.raft.RaftStatus;
 import kontiki.kvstore.server.telemetry.EtcdRequestTrace;
 
-/**
- * The proposals that share one log entry.
- *
- * @param role the leader and term at the time the entry was proposed
- */
+/** The proposals that share one log entry, with the leader and term when it was proposed. */
 record ProposalBatch(RaftStatus role, Entry entry, List<Proposal> proposals) {
   static ProposalBatch of(
       RaftStatus role, long sequence, long timeMillis, List<Proposal> proposals) {

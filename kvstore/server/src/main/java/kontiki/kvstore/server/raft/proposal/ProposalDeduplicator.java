@@ -24,10 +24,7 @@ public final class ProposalDeduplicator {
     private long lastEvicted = Long.MIN_VALUE;
   }
 
-  /**
-   * Appends the entry and returns the result. For a duplicate, returns the result of the first
-   * attempt.
-   */
+  /** Appends the entry. For a duplicate, returns the result of the first attempt. */
   public CompletableFuture<ProposalResult> accept(
       Entry.Origin origin, Supplier<CompletableFuture<ProposalResult>> append) {
     CompletableFuture<ProposalResult> pending = new CompletableFuture<>();

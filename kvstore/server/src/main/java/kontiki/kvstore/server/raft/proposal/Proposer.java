@@ -64,18 +64,12 @@ public final class Proposer implements AutoCloseable {
     thread.start();
   }
 
-  /**
-   * Proposes a command. The future always completes; cluster errors are reported as {@link
-   * Outcome.Refused}.
-   */
+  /** The future always completes. Cluster errors are reported as {@link Outcome.Refused}. */
   public CompletableFuture<Outcome> propose(Command command) {
     return enqueue(Proposal.of(command, 0, deadline()));
   }
 
-  /**
-   * Proposes a command only while this member is the leader in {@code term}. Otherwise fails with
-   * NOT_LEADER.
-   */
+  /** Fails with NOT_LEADER unless this member is the leader in {@code term}. */
   public CompletableFuture<Outcome> proposeAsLeader(Command command, long term) {
     return enqueue(Proposal.of(command, term, deadline()));
   }
@@ -94,17 +88,12 @@ public final class Proposer implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the number of accepted requests that failed, because of a timeout or a leader change.
-   */
+  /** Returns how many accepted requests failed because of a timeout or a leader change. */
   public long failedCount() {
     return failed.sum();
   }
 
-  /**
-   * Returns the already decoded entry if this member proposed it and a client is waiting, otherwise
-   * null.
-   */
+  /** Returns the already decoded entry if it was proposed here and a client waits, or else null. */
   public @Nullable Entry claim(Entry.Origin origin) {
     lock.lock();
     try {
@@ -166,10 +155,7 @@ public final class Proposer implements AutoCloseable {
     }
   }
 
-  /**
-   * Fails the in-flight requests after a snapshot was installed, because it may or may not include
-   * them.
-   */
+  /** Fails in-flight requests, because the installed snapshot may or may not include them. */
   public void stateReplaced() {
     List<ProposalBatch> lost;
     lock.lock();

@@ -19,10 +19,7 @@ public final class AppliedIndexTracker {
     return applied >= index;
   }
 
-  /**
-   * Returns a future that completes, on the apply thread, once the entry at {@code index} is
-   * applied locally.
-   */
+  /** Completes on the apply thread once the entry at {@code index} is applied locally. */
   CompletableFuture<Void> reaches(long index) {
     if (applied >= index) {
       return REACHED;

@@ -42,9 +42,7 @@ public final class ReadIndex {
     /** Fetches a member's current term. The future fails if there is no response. */
     CompletableFuture<Long> termOf(long member);
 
-    /**
-     * Fetches {@link #confirmedIndex} from the leader. The future fails if there is no response.
-     */
+    /** Fetches the leader's {@link #confirmedIndex}. The future fails if there is no response. */
     CompletableFuture<Long> fetchReadIndex(long leader);
   }
 
@@ -75,10 +73,7 @@ public final class ReadIndex {
     this.indexes = new RequestCoalescer<>(() -> withRoundTimeout(this::index));
   }
 
-  /**
-   * Completes when this member has applied every write that any member acknowledged before this
-   * call.
-   */
+  /** Completes when every write that any member acknowledged before this call is applied here. */
   public CompletableFuture<Outcome> barrier() {
     return attempt(System.nanoTime() + limits.timeout().toNanos());
   }
@@ -98,9 +93,7 @@ public final class ReadIndex {
     return failed.sum();
   }
 
-  /**
-   * Returns, on the leader, an index that covers all acknowledged writes, or {@link #UNCONFIRMED}.
-   */
+  /** On the leader, returns an index covering all acknowledged writes, or {@link #UNCONFIRMED}. */
   public CompletableFuture<Long> confirmedIndex() {
     return confirmations.join();
   }

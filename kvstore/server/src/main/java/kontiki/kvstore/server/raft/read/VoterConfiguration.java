@@ -24,9 +24,7 @@ public record VoterConfiguration(List<Long> current, List<Long> previous) {
     return all;
   }
 
-  /**
-   * Returns whether {@code ids} form a quorum, so that no decision can be made without one of them.
-   */
+  /** Returns whether the IDs form a quorum, so that every decision needs one of them. */
   boolean isQuorum(Set<Long> ids) {
     return isMajority(current, ids) && (previous.isEmpty() || isMajority(previous, ids));
   }

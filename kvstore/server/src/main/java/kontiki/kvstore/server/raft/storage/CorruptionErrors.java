@@ -14,9 +14,7 @@ public final class CorruptionErrors {
 
   private CorruptionErrors() {}
 
-  /**
-   * Returns the startup or corruption error in the failure's cause chain, or null if there is none.
-   */
+  /** Returns the startup or corruption error in the cause chain, or null if there is none. */
   public static @Nullable EtcdMemberStartException find(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof EtcdMemberStartException known) {
@@ -29,9 +27,7 @@ public final class CorruptionErrors {
     return null;
   }
 
-  /**
-   * @param problem the problem, as a sentence without a final period
-   */
+  /** Takes the problem as a sentence without a final period. */
   public static EtcdMemberStartException of(String problem) {
     return new EtcdMemberStartException(problem + ". " + ADVICE);
   }

@@ -148,10 +148,7 @@ record RaftLogSegment(Path path, long first, long last) {
     return (int) checksum.getValue() == file.getInt(end - CHECKSUM_BYTES);
   }
 
-  /**
-   * Returns the index of an entry. The term and index are its first fields, and are omitted if
-   * zero.
-   */
+  /** An entry's term and index are its first fields, and are omitted if zero. */
   private static long index(ByteBuffer file, int position, int end) throws IOException {
     CodedInputStream in =
         CodedInputStream.newInstance(file.slice(position, end - CHECKSUM_BYTES - position));
@@ -164,9 +161,7 @@ record RaftLogSegment(Path path, long first, long last) {
     return tag == INDEX_TAG ? in.readUInt64() : 0;
   }
 
-  /**
-   * Returns whether the file ends within this range, or a sector in the range was never written.
-   */
+  /** Returns whether the file ends within this range, or a sector in it was never written. */
   private static boolean isTorn(ByteBuffer file, int from, int to) {
     if (to > file.limit()) {
       return true;

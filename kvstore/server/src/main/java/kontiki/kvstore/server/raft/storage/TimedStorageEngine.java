@@ -6,11 +6,7 @@ import kontiki.kvstore.mvcc.EngineView;
 import kontiki.kvstore.mvcc.WriteSet;
 import kontiki.pki.transport.internal.metrics.Histogram;
 
-/**
- * A storage engine wrapper that measures write latency.
- *
- * @param writes records the duration of each write
- */
+/** A storage engine wrapper that records the duration of each write. */
 record TimedStorageEngine(Engine engine, Histogram writes) implements Engine {
   @Override
   public void write(WriteSet changes) {

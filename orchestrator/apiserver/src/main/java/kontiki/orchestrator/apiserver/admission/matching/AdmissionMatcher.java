@@ -19,9 +19,7 @@ public final class AdmissionMatcher {
   private final AdmissionObjectLookup namespaces;
   private final Supplier<ResourceCatalog> catalogSupplier;
 
-  /**
-   * @param catalogSupplier supplies all served resources, used to find equivalent versions
-   */
+  /** Creates a matcher that looks for equivalent versions among all served resources. */
   public AdmissionMatcher(
       AdmissionObjectLookup namespaces, Supplier<ResourceCatalog> catalogSupplier) {
     this.namespaces = namespaces;

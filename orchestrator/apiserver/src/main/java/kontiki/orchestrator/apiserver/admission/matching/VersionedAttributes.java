@@ -47,10 +47,7 @@ public record VersionedAttributes(AdmissionRequest request, ResourceType version
         : ObjectConverter.convert(object, versionedType);
   }
 
-  /**
-   * Returns whether the objects have a subresource's own kind, such as Scale, which has only one
-   * version.
-   */
+  /** Returns whether the objects have a subresource's own single-version kind, such as Scale. */
   private boolean isSubresourceKind() {
     Subresource subresourceType = versionedType.subresource(request.call().subresource());
     return subresourceType != null && !subresourceType.kind().equals(versionedType.kind());

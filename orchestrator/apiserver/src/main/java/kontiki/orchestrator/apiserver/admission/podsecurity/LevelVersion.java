@@ -1,10 +1,6 @@
 package kontiki.orchestrator.apiserver.admission.podsecurity;
 
-/**
- * A Pod Security level as defined by one Kubernetes version.
- *
- * @param minor the Kubernetes 1.x minor version, or {@link #LATEST}
- */
+/** A Pod Security level as defined by one Kubernetes 1.x minor version, or {@link #LATEST}. */
 record LevelVersion(PodSecurityLevel level, int minor) {
   static final int LATEST = Integer.MAX_VALUE;
 

@@ -94,10 +94,7 @@ public final class PodSecurityAdmission implements AdmissionPlugin {
         PodSecurityView.objectOrEmpty(podOrTemplate, "spec"));
   }
 
-  /**
-   * Returns the container names and images, the only security-relevant pod fields that an update
-   * can change.
-   */
+  /** Returns container names and images, the only security-relevant fields an update can change. */
   private static List<String> images(JsonObject pod) {
     return view(pod).containers().stream()
         .map(each -> each.string("name", "") + "=" + each.string("image", ""))
@@ -151,10 +148,7 @@ public final class PodSecurityAdmission implements AdmissionPlugin {
             + violations.stream().map(Violation::toString).collect(Collectors.joining(", "));
   }
 
-  /**
-   * Validates the labels. If the enforce level becomes stricter, warns about existing pods that
-   * violate it.
-   */
+  /** Validates the labels, and warns about existing pods that violate a stricter enforce level. */
   private void validateNamespace(
       ResourceCall call, JsonObject namespace, @Nullable JsonObject old) {
     NamespaceSecurityPolicies policies = NamespaceSecurityPolicies.of(namespace);

@@ -64,9 +64,7 @@ record PodSecurityView(JsonObject metadata, JsonObject spec) {
     return String.join(" and ", setters);
   }
 
-  /**
-   * Returns the sorted values extracted from the security contexts of the pod and its containers.
-   */
+  /** Extracts sorted values from the security contexts of the pod and its containers. */
   Set<String> values(Function<JsonObject, ? extends Collection<String>> ofContext) {
     Set<String> values = new TreeSet<>(ofContext.apply(securityContext(spec)));
     containers().forEach(container -> values.addAll(ofContext.apply(securityContext(container))));

@@ -13,10 +13,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityCheck.Violation;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The seccomp profile checks of both levels. They read annotations up to 1.18 and fields from 1.19.
- * Pure.
- */
+/** Seccomp profile checks of both levels, on annotations up to 1.18 and fields after. Pure. */
 final class SeccompChecks {
   private static final Set<String> ALLOWED = Set.of("RuntimeDefault", "Localhost");
   private static final String POD_ANNOTATION = "seccomp.security.alpha.kubernetes.io/pod";

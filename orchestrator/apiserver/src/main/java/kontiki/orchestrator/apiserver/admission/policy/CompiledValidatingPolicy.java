@@ -33,11 +33,7 @@ record CompiledValidatingPolicy(
   /** A validation that failed or could not be evaluated. */
   record Violation(int index, String message, String reason) {}
 
-  /**
-   * The result of evaluating a policy.
-   *
-   * @param annotations the audit annotations
-   */
+  /** The violations and audit annotations from evaluating a policy. */
   record Result(List<Violation> violations, Map<String, String> annotations) {
     static final Result EMPTY = new Result(List.of(), Map.of());
 

@@ -85,9 +85,7 @@ public final class PolicyTypeCheckController implements AutoCloseable {
     }
   }
 
-  /**
-   * Leaves the policy unchanged if its generation has moved on. The new generation is checked next.
-   */
+  /** Leaves the policy unchanged if it has a newer generation, which is checked next. */
   private static JsonObject withTypeChecking(
       JsonObject policy, Long generation, JsonObject result) {
     if (generation.equals(ObjectMetadataAccessor.of(policy).integer("generation"))) {

@@ -171,9 +171,7 @@ final class QuotaEvaluator {
           new IllegalStateException());
     }
 
-    /**
-     * Returns the quotas with all allowed charges applied, and marks the other charges as denied.
-     */
+    /** Returns the quotas with the allowed charges applied, and marks the others as denied. */
     private List<ResourceQuotaSnapshot> evaluate(List<ResourceQuotaSnapshot> before) {
       List<ResourceQuotaSnapshot> after = before;
       for (int i = 0; i < charges.size(); i++) {

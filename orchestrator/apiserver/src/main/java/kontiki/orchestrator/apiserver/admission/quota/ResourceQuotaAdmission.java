@@ -21,10 +21,7 @@ import kontiki.orchestrator.apiserver.storage.Storage;
  * fails, the quota controller releases the charge on its next recalculation.
  */
 public final class ResourceQuotaAdmission implements AdmissionPlugin {
-  /**
-   * Resources that are not counted, in addition to those never stored, such as bindings and
-   * reviews.
-   */
+  /** Resources that are not counted, besides those never stored, such as bindings and reviews. */
   private static final Set<String> NOT_COUNTED = Set.of("events", "events.events.k8s.io");
 
   /** Resources whose usage can increase on update. */

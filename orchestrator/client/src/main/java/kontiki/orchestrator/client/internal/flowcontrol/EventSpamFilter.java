@@ -28,9 +28,7 @@ public final class EventSpamFilter {
         }
       };
 
-  /**
-   * Returns whether another event for the object may be written now, and consumes a token if so.
-   */
+  /** Consumes a token and returns true if another event for the object may be written now. */
   public boolean tryAcquire(String object, Instant now) {
     Instant fullBucket = now.minus(FULL_REFILL_TIME);
     Instant before = consumedUntil.getOrDefault(object, fullBucket);

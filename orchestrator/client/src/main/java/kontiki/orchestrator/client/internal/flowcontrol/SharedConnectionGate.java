@@ -18,16 +18,10 @@ import org.jspecify.annotations.Nullable;
  * response. Thread-safe.
  */
 public final class SharedConnectionGate {
-  /**
-   * The time allowed for connecting. After it, other requests stop waiting for a slow first
-   * response.
-   */
+  /** After this time for connecting, other requests stop waiting for a slow first response. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-  /**
-   * Completes with the first response, or fails with the connection error. Null before the first
-   * request.
-   */
+  /** Completes with the first response or the connection error. Null before the first request. */
   private @Nullable CompletableFuture<Void> firstRequest;
 
   /** A request that blocks until the response headers arrive. */

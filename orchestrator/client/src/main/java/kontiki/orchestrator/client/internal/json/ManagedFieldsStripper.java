@@ -13,11 +13,7 @@ public final class ManagedFieldsStripper {
 
   private ManagedFieldsStripper() {}
 
-  /**
-   * Strips the fields in place, moving the remaining bytes to the front.
-   *
-   * @return the new length
-   */
+  /** Strips the fields in place, moving the rest to the front, and returns the new length. */
   public static int strip(byte[] json) {
     int kept = 0;
     int from = 0;

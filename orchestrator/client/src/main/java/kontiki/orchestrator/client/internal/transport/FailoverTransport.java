@@ -157,9 +157,7 @@ public final class FailoverTransport implements ApiTransport {
     }
   }
 
-  /**
-   * Switches to a more preferred server. Streams to the previous one stay open until they finish.
-   */
+  /** Switches to a more preferred server. Streams to the old one stay open until they end. */
   private synchronized void failBack(URI server) {
     LOG.info("event=server-changed from={} to={}", current, server);
     current = server;

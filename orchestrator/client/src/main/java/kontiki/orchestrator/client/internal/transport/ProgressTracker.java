@@ -29,9 +29,7 @@ public final class ProgressTracker implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the {@link System#nanoTime} of the last response, or of the start if there was none.
-   */
+  /** Returns the {@link System#nanoTime} of the last response, or else of the start. */
   public long lastProgressNanos() {
     return lastProgressNanos;
   }

@@ -3,9 +3,7 @@ package kontiki.pki.ca.internal.cli;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/**
- * Base class for commands that only group subcommands. Prints the usage if no subcommand is given.
- */
+/** Base class for commands that only group subcommands. Prints the usage if none is given. */
 public abstract class GroupCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 

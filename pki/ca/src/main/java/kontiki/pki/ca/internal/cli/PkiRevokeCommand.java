@@ -114,10 +114,7 @@ public final class PkiRevokeCommand implements Callable<Integer> {
     return new Target(set.get(), new BigInteger(serial, 16), "certificate");
   }
 
-  /**
-   * Adds the certificates that an argument refers to, and records those that the cluster itself
-   * uses.
-   */
+  /** Adds the certificates that an argument refers to, and records those the cluster uses. */
   private void addTargets(
       String argument,
       PkiDirectory directory,

@@ -76,11 +76,7 @@ public final class CaStore {
     return Files.exists(directory.authority(set)) ? load(set, now) : create(set, now);
   }
 
-  /**
-   * Loads the set's existing CA.
-   *
-   * @throws PkiException if the CA cannot sign; the message says why
-   */
+  /** Loads the set's existing CA, or throws a PkiException that says why it cannot sign. */
   public CertificateAuthority load(CertificateSet set, Instant now) throws IOException {
     Path certificateFile = directory.authority(set);
     Path keyFile = directory.authorityKey(set);

@@ -14,12 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Extracts the certificates and keys from a kubeconfig, and generates kubeconfigs. Immutable. */
 public record KubeconfigCertificates(List<Section> sections) {
-  /**
-   * A cluster or user entry.
-   *
-   * @param title the heading to display
-   * @param pem its certificates and keys; empty if it has none
-   */
+  /** A cluster or user entry: its heading, and its certificates and keys, which may be empty. */
   public record Section(String title, String pem) {}
 
   /**

@@ -17,9 +17,7 @@ import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.internal.x509.CertificateChecks;
 import org.bouncycastle.asn1.pkcs.Pfx;
 
-/**
- * Reads and writes PKCS #12 files (RFC 7292), the key store format of browsers and Java. Stateless.
- */
+/** Reads and writes PKCS #12 (RFC 7292), the key store format of browsers and Java. Stateless. */
 public final class Pkcs12Codec {
   private static final String KEY_ALIAS = "kontiki";
 

@@ -33,11 +33,7 @@ public final class PkiFiles {
     DurableFiles.write(file, content, DurableFiles.OWNER_ONLY);
   }
 
-  /**
-   * Prevents overwriting a file at a path that the user specified.
-   *
-   * @throws PkiException if the file exists
-   */
+  /** Throws PkiException if a file exists at a user's path, so that it is not overwritten. */
   public static void requireAbsent(Path file) {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       throw new PkiException(file + ": already exists: move it away, or choose another name");
@@ -52,9 +48,7 @@ public final class PkiFiles {
     return TextFiles.readPem(file);
   }
 
-  /**
-   * Returns a message for the user. For these two exceptions, the JDK's message is only the path.
-   */
+  /** Returns a message for the user. For these two exceptions, the JDK gives only the path. */
   public static String errorMessage(IOException e) {
     return switch (e) {
       case AccessDeniedException denied -> denied.getFile() + ": permission denied";

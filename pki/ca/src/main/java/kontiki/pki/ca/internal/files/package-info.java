@@ -1,6 +1,4 @@
-/**
- * Reads and changes the files of a PKI directory, PKCS #12 and kubeconfig files. Not public API.
- */
+/** Reads and changes PKI directories, PKCS #12 files and kubeconfig files. Not public API. */
 @NullMarked
 package kontiki.pki.ca.internal.files;
 

@@ -12,10 +12,7 @@ import kontiki.pki.ca.internal.cli.PkiCliFormats;
 import kontiki.pki.ca.internal.inspect.ListedCertificate.Kind;
 import kontiki.pki.ca.internal.x509.CertificateSubject;
 
-/**
- * Formats certificates as a table with the columns of {@code kubeadm certs check-expiration}.
- * Stateless.
- */
+/** Formats certificates with the columns of {@code kubeadm certs check-expiration}. Stateless. */
 public final class CertificateTablePrinter {
   private CertificateTablePrinter() {}
 

@@ -18,10 +18,7 @@ import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.ParsedCsr;
 import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
-/**
- * Builds the text that describes the certificates, CSRs, CRLs and keys in a file. Single-use; not
- * thread-safe.
- */
+/** Describes the certificates, CSRs, CRLs and keys in a file. Single-use; not thread-safe. */
 public final class InspectionReport {
   private static final int MAX_REVOKED_ENTRIES = 20;
 

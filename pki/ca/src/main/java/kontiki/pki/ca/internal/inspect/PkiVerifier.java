@@ -28,10 +28,7 @@ import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks a whole PKI directory and reports its problems, without changing it. Single-use; not
- * thread-safe.
- */
+/** Reports the problems of a PKI directory without changing it. Single-use; not thread-safe. */
 public final class PkiVerifier {
   /** The name suffix of a kubelet's client certificate for the API server. */
   private static final String CLIENT_SUFFIX = "-client";

@@ -12,28 +12,19 @@ import java.util.Objects;
 import java.util.Optional;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
 import kontiki.pki.ca.internal.files.CaStore;
 import kontiki.pki.ca.internal.files.CrlStore;
 import kontiki.pki.ca.internal.x509.CertificateChecks;
 
-/**
- * The CAs and CRLs of each set in a PKI directory, for checking certificates against. Immutable.
- *
- * @param sets the sets that have a CA
- */
+/** The CAs and CRLs of each set that has a CA, for checking certificates against. Immutable. */
 public record TrustedCaSets(Map<CertificateSet, CaBundle> sets) {
   public static final TrustedCaSets NONE = new TrustedCaSets(Map.of());
 
   /** The CA certificates and CRLs of one set. */
   public record CaBundle(List<X509Certificate> cas, List<X509CRL> crls) {}
 
-  /**
-   * Loads the CAs and CRLs of a directory.
-   *
-   * @throws PkiException if a file cannot be parsed
-   */
+  /** Loads a directory's CAs and CRLs, or throws PkiException if a file cannot be parsed. */
   public static TrustedCaSets of(PkiDirectory directory) throws IOException {
     Map<CertificateSet, CaBundle> sets = new EnumMap<>(CertificateSet.class);
     for (CertificateSet set : CertificateSet.values()) {

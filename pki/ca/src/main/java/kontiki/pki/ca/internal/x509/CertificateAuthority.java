@@ -231,10 +231,7 @@ public final class CertificateAuthority {
     return Duration.ofSeconds(seconds > 5 * skew ? seconds - skew : Math.ceilDiv(4 * seconds, 5));
   }
 
-  /**
-   * Returns a positive 128-bit serial number. RFC 5280 allows 20 octets, and 64 random bits are
-   * required.
-   */
+  /** Returns a positive 128-bit number. RFC 5280 allows 20 octets; 64 random bits are required. */
   private static BigInteger newSerial() {
     return new BigInteger(127, RANDOM).setBit(127);
   }

@@ -62,10 +62,7 @@ public final class CertificateChecks {
         : mismatchReason(certificate, key, leaf, now);
   }
 
-  /**
-   * Returns why a leaf certificate does not match its spec, ignoring the issuer and extra subject
-   * attributes.
-   */
+  /** Returns why a leaf differs from its spec, ignoring the issuer and extra subject attributes. */
   public static Optional<String> mismatchReason(
       X509Certificate certificate, PrivateKey key, LeafCertificateSpec leaf, Instant now) {
     if (certificate.getNotAfter().toInstant().isBefore(now)) {
@@ -172,10 +169,7 @@ public final class CertificateChecks {
     return purposes;
   }
 
-  /**
-   * Derives the public key of an RSA private key. For an EC key, it is available only from the
-   * certificate.
-   */
+  /** Derives an RSA key's public key. An EC key's is available only from the certificate. */
   public static PublicKey publicKeyOf(PrivateKey key, String origin) {
     if (key instanceof RSAPrivateCrtKey rsa) {
       try {

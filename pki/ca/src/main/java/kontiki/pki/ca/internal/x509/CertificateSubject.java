@@ -36,11 +36,7 @@ public record CertificateSubject(
     organizations = List.copyOf(organizations);
   }
 
-  /**
-   * Reads the subject of a certificate.
-   *
-   * @throws PkiException if a common name or an organization is not text
-   */
+  /** Reads the subject, or throws PkiException if a common name or organization is not text. */
   public static CertificateSubject of(X509Certificate certificate) {
     return of(certificate.getSubjectX500Principal());
   }

@@ -20,9 +20,7 @@ public final class KeyCodec {
   /** DER of the AlgorithmIdentifier {rsaEncryption, NULL}. */
   private static final byte[] RSA = hex("300d06092a864886f70d0101010500");
 
-  /**
-   * DER of the OIDs of P-256, P-384 and P-521, for the AlgorithmIdentifier {ecPublicKey, curve}.
-   */
+  /** The DER OIDs of P-256, P-384 and P-521, for the AlgorithmIdentifier {ecPublicKey, curve}. */
   private static final List<byte[]> CURVES =
       List.of(hex("06082a8648ce3d030107"), hex("06052b81040022"), hex("06052b81040023"));
 

@@ -96,10 +96,7 @@ public record LeafCertificateSpec(
     return leaves;
   }
 
-  /**
-   * Returns the spec for a name, independent of the rest of the cluster; empty if the set cannot
-   * have that name.
-   */
+  /** Returns the spec regardless of the rest of the cluster; empty if the set forbids the name. */
   public static Optional<LeafCertificateSpec> forName(CertificateSet set, String name) {
     String node = name.endsWith("-client") ? name.substring(0, name.length() - 7) : name;
     ClusterPlan plan =
@@ -112,10 +109,7 @@ public record LeafCertificateSpec(
     return of(plan).stream().filter(leaf -> leaf.set == set && leaf.name.equals(name)).findFirst();
   }
 
-  /**
-   * Derives the usage from the set and name only, since the original cluster plan may be
-   * unavailable.
-   */
+  /** Derives the usage from the set and name only, as the cluster plan may be unavailable. */
   public static Use use(CertificateSet set, String name) {
     return switch (set) {
       case STORE_PEER, NODE -> Use.PEER;
@@ -176,10 +170,7 @@ public record LeafCertificateSpec(
         .toList();
   }
 
-  /**
-   * Rejects file name collisions, such as a member named {@code kv} or a node named {@code
-   * apiserver}.
-   */
+  /** Rejects file name collisions, such as a member {@code kv} or a node {@code apiserver}. */
   private static void checkNames(List<LeafCertificateSpec> leaves) {
     Map<String, LeafCertificateSpec> files = new LinkedHashMap<>();
     for (LeafCertificateSpec leaf : leaves) {

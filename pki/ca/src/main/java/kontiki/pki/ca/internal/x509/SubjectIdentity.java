@@ -2,7 +2,6 @@ package kontiki.pki.ca.internal.x509;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
-import kontiki.pki.ca.PkiException;
 
 /**
  * The user and groups of a certificate, as the cluster's servers read them.
@@ -13,11 +12,7 @@ import kontiki.pki.ca.PkiException;
  *     one common name
  */
 public record SubjectIdentity(String name, List<String> groups, boolean hasExtraAttributes) {
-  /**
-   * Reads a certificate's subject.
-   *
-   * @throws PkiException if a name is not a valid string
-   */
+  /** Reads the subject, or throws PkiException if a name is not a valid string. */
   public static SubjectIdentity of(X509Certificate certificate) {
     return of(CertificateSubject.of(certificate));
   }

@@ -38,11 +38,7 @@ public final class EndpointListResolverProvider extends NameResolverProvider {
     }
   }
 
-  /**
-   * Returns whether all endpoints use {@code http://}.
-   *
-   * @throws IllegalArgumentException if only some do
-   */
+  /** Returns whether all use {@code http://}. Throws IllegalArgumentException if only some do. */
   public static boolean arePlaintext(List<URI> endpoints) {
     long plain = endpoints.stream().filter(one -> "http".equals(one.getScheme())).count();
     if (plain > 0 && plain < endpoints.size()) {
@@ -103,10 +99,7 @@ public final class EndpointListResolverProvider extends NameResolverProvider {
     return Set.of(InetSocketAddress.class);
   }
 
-  /**
-   * Re-resolves the host names, since a name, such as a pod's, can change its address or briefly
-   * have none.
-   */
+  /** Re-resolves host names, since one, such as a pod's, can change or briefly lose its address. */
   private static final class EndpointListResolver extends NameResolver {
     private final List<String> hostPorts;
     private final Executor lookupExecutor;

@@ -58,9 +58,7 @@ public final class GrpcServerStream extends AbstractServerStream {
     return inbound;
   }
 
-  /**
-   * Registers the call with grpc-java, after which its events may start. Called on the event loop.
-   */
+  /** Registers the call with grpc-java, after which events may start. Runs on the event loop. */
   public void begin(ServerTransportListener core, String method, Metadata metadata) {
     events.execute(() -> {
       core.streamCreated(this, method, metadata);
@@ -144,10 +142,7 @@ public final class GrpcServerStream extends AbstractServerStream {
       return true;
     }
 
-    /**
-     * Returns a command that writes this message, and any others added before the event loop runs
-     * it.
-     */
+    /** Returns a command that writes this message and any added before the event loop runs it. */
     private Runnable startBatch(ByteBuf data) {
       int size = data.readableBytes();
       if (size > MAX_BATCH_BYTES / 2) {
@@ -198,10 +193,7 @@ public final class GrpcServerStream extends AbstractServerStream {
       connection.queue().add(() -> state.fail(status));
     }
 
-    /**
-     * Sends the status if no headers were sent yet, or else resets the stream. Called on the event
-     * loop.
-     */
+    /** Sends the status, or resets the stream if headers were sent. Called on the event loop. */
     private void abort(Status status) {
       if (headersWritten) {
         connection.reset(stream, Http2Error.CANCEL);

@@ -8,11 +8,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 public interface Http2StreamAcceptor {
   /** Receives the events of one stream after its headers. All calls are on the event loop. */
   interface StreamHandler {
-    /**
-     * Called with body data.
-     *
-     * @param data borrowed; retain it to use it after the call
-     */
+    /** Called with body data, which is borrowed: retain it to use it after the call. */
     void data(ByteBuf data, boolean end);
 
     /** Called when the request ends with a HEADERS frame (trailers, or no body). */

@@ -23,10 +23,7 @@ public record RequestTarget(
     return new RequestTarget(decode(rawPath, false), rawPath, rawQuery, parameters(rawQuery));
   }
 
-  /**
-   * Strips the scheme and host from the absolute form, {@code https://host/path}, which proxy
-   * clients send.
-   */
+  /** Strips the scheme and host from {@code https://host/path}, which proxy clients send. */
   private static String withoutAuthority(String target) {
     int scheme = target.indexOf("://");
     if (scheme < 0 || target.startsWith("/")) {

@@ -67,9 +67,7 @@ public final class SpdyPingResponder {
       return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
-    /**
-     * Returns a frame's header together with its payload, so that they are forwarded in one write.
-     */
+    /** Returns a frame's header with its payload, so that they are forwarded in one write. */
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
       if (!header.hasRemaining() && payloadRemaining == 0 && !readNextHeader()) {

@@ -6,10 +6,7 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * A base class for client-side trust managers that verify a server by its certificate only,
- * ignoring its address.
- */
+/** A base for trust managers that verify a server by its certificate only, not its address. */
 abstract class ClientSideTrustManager extends X509ExtendedTrustManager {
   @Override
   public final void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)

@@ -24,10 +24,7 @@ public final class DiagnosticTrustManager extends ForwardingTrustManager {
     this.admission = admission;
   }
 
-  /**
-   * Thrown for a certificate that no trusted CA has signed, such as one from another set or
-   * cluster.
-   */
+  /** Thrown if no trusted CA signed a certificate, such as one from another set or cluster. */
   static final class UnknownAuthorityException extends CertificateException {
     private static final long serialVersionUID = 1L;
 

@@ -5,10 +5,7 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * Trusts every peer. Used only when verification was explicitly disabled. Immutable and
- * thread-safe.
- */
+/** Trusts every peer, only when verification is explicitly disabled. Immutable and thread-safe. */
 public final class TrustAllManager extends X509ExtendedTrustManager {
   private static final X509Certificate[] NONE = {};
 

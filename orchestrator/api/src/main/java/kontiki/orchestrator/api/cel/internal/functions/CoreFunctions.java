@@ -99,10 +99,7 @@ final class CoreFunctions {
     };
   }
 
-  /**
-   * Adds entries to a macro's accumulator map in place, which is safe because nothing else
-   * references it.
-   */
+  /** Adds entries in place to a macro's accumulator map, which nothing else references. */
   private static Object insert(Object accumulator, Object entries) {
     if (!(accumulator instanceof CelValues.MutableMap map)) {
       throw CelValues.noSuchOverload();

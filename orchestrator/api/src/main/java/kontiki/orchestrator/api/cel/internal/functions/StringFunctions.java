@@ -22,9 +22,7 @@ import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The CEL string functions that Kubernetes adds: regular expressions, URLs and {@code format()}.
- */
+/** The CEL string functions that Kubernetes adds: regexes, URLs and {@code format()}. */
 final class StringFunctions {
   private static final CelValueType STRINGS = CelValueType.listOf(STRING);
   private static final CelValueType URL = CelValueType.opaque("kubernetes.URL", URI.class);

@@ -2,9 +2,7 @@ package kontiki.orchestrator.api.cel.internal.runtime;
 
 /** Tracks the runtime cost of one evaluation and aborts it at the limit. Not thread-safe. */
 public final class CelCostTracker {
-  /**
-   * Aborts the evaluation. Unlike other errors, it is not absorbed by logical operators or macros.
-   */
+  /** Aborts the evaluation. Unlike other errors, no logical operator or macro absorbs it. */
   public static final class LimitException extends RuntimeException {
     LimitException() {
       super("operation cancelled: actual cost limit exceeded", null, false, false);

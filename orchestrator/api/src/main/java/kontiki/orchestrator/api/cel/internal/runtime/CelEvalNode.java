@@ -6,11 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An executable node of a compiled expression. Immutable and thread-safe. */
 public interface CelEvalNode {
-  /**
-   * Evaluates this node.
-   *
-   * @throws EvaluationException if evaluation fails
-   */
+  /** Evaluates this node, or throws EvaluationException if that fails. */
   Object run(Frame frame);
 
   /** The variables and accumulated cost of one evaluation. Not thread-safe. */
@@ -37,9 +33,7 @@ public interface CelEvalNode {
       return value;
     }
 
-    /**
-     * Returns a macro's local variable. If computing it failed, the deferred error is thrown here.
-     */
+    /** Returns a macro's local variable, or throws the deferred error from computing it. */
     Object local(int slot) {
       Object value = locals[slot];
       if (value instanceof EvaluationException failed) {

@@ -68,10 +68,7 @@ public final class CelFunctionRegistry {
     standard.put(binding.getOverloadId(), binding.getDefinition());
   }
 
-  /**
-   * Collects the function bindings that an extension library would register with the cel-java
-   * runtime.
-   */
+  /** Collects the function bindings that an extension would register with the cel-java runtime. */
   private void include(CelRuntimeLibrary library) {
     InvocationHandler collector =
         (builder, method, arguments) -> {

@@ -19,10 +19,7 @@ import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.cel.internal.schema.CelIdentifierEscaper;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Compiles a type-checked AST into a tree of executable nodes. An instance handles one expression
- * on one thread.
- */
+/** Compiles one type-checked AST into a tree of executable nodes. Confined to one thread. */
 public final class CelPlanner {
   private final CelAbstractSyntaxTree tree;
   private final CelFunctionRegistry functions;
@@ -216,9 +213,7 @@ public final class CelPlanner {
     return result;
   }
 
-  /**
-   * Plans an object literal, {@code Type{field: value}}, which evaluates to a map of its fields.
-   */
+  /** Plans an object literal, {@code Type{field: value}}, which yields a map of its fields. */
   private CelEvalNode struct(CelExpr expr) {
     String type = tree.getTypeOrThrow(expr.id()).name();
     List<Entry> entries = new ArrayList<>();

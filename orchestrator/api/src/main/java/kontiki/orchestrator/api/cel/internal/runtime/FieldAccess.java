@@ -65,9 +65,7 @@ public final class FieldAccess {
     throw CelValues.noSuchOverload();
   }
 
-  /**
-   * Implements {@code or} and {@code orValue}. The alternative is evaluated only if it is needed.
-   */
+  /** Implements {@code or} and {@code orValue}, evaluating the alternative only if needed. */
   static Object orElse(Object value, String function, CelEvalNode other, CelEvalNode.Frame frame) {
     Optional<?> optional = asOptional(value);
     if (optional.isEmpty()) {

@@ -14,9 +14,7 @@ import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts JSON values to the CEL types that their schema declares, such as strings to timestamps.
- */
+/** Converts JSON values to their schema's CEL types, such as strings to timestamps. */
 final class SchemaValueConverter {
   private SchemaValueConverter() {}
 

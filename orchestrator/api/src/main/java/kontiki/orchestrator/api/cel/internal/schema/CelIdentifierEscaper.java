@@ -34,10 +34,7 @@ public final class CelIdentifierEscaper {
 
   private CelIdentifierEscaper() {}
 
-  /**
-   * Returns the identifier for a property, or null if the name cannot be escaped and so is not
-   * accessible from CEL.
-   */
+  /** Returns a property's identifier, or null if it cannot be escaped for access from CEL. */
   public static @Nullable String escape(String name) {
     if (!NAME.matches(name)) {
       return null;

@@ -9,11 +9,7 @@ import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.value.IpAddresses;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The value of CEL's IP and CIDR types.
- *
- * @param prefixLength the prefix length, or -1 for a plain IP address
- */
+/** The value of CEL's IP and CIDR types. The prefix length is -1 for a plain IP address. */
 public record Address(InetAddress address, int prefixLength) {
   /** Parses an IP address. IPv4-mapped IPv6 addresses are rejected. */
   public static Address ip(String text) {

@@ -11,12 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The type of a function's parameter or result.
- *
- * @param type the CEL type, for the type checker
- * @param javaClass the Java class of its runtime values
- */
+/** The type of a function's parameter or result, for the type checker and at runtime. */
 public record CelValueType(CelType type, Class<?> javaClass) {
   public static final CelValueType ANY = new CelValueType(SimpleType.DYN, Object.class);
   public static final CelValueType BOOL = new CelValueType(SimpleType.BOOL, Boolean.class);
@@ -26,10 +21,7 @@ public record CelValueType(CelType type, Class<?> javaClass) {
   public static final CelValueType STRING = new CelValueType(SimpleType.STRING, String.class);
   public static final CelValueType DURATION = new CelValueType(SimpleType.DURATION, Duration.class);
 
-  /**
-   * The type parameter for list elements. It binds to the same type throughout one function
-   * signature.
-   */
+  /** The type parameter for list elements. It binds to one type within a function signature. */
   public static final CelValueType ITEM = new CelValueType(TypeParamType.create("T"), Object.class);
 
   /** Creates an opaque type that is specific to Kubernetes. */
