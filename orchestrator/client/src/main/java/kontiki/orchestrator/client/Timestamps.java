@@ -1,6 +1,8 @@
 package kontiki.orchestrator.client;
 
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,10 @@ public final class Timestamps {
 
   /** Parses a timestamp. Returns empty if it is absent or invalid. */
   public static Optional<Instant> parse(@Nullable String text) {
-    return Optional.ofNullable(text).map(kontiki.orchestrator.api.value.Timestamps::parse);
+    try {
+      return Optional.ofNullable(text).map(OffsetDateTime::parse).map(OffsetDateTime::toInstant);
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
   }
 }

@@ -130,7 +130,7 @@ record DaemonSetPlan(
       RollingUpdateDaemonSet rolling = rolling();
       return rolling != null
           && rolling.getMaxSurge() != null
-          && IntOrPercent.of(rolling.getMaxSurge(), 1, true) > 0;
+          && IntOrPercent.scaled(rolling.getMaxSurge(), 1, true) > 0;
     }
 
     private boolean isUpdated(Pod pod) {
@@ -191,7 +191,7 @@ record DaemonSetPlan(
       }
       RollingUpdateDaemonSet rolling = rolling();
       if (rolling != null && allowsSurge()) {
-        int surgeBudget = IntOrPercent.of(rolling.getMaxSurge(), desired, true) - surging;
+        int surgeBudget = IntOrPercent.scaled(rolling.getMaxSurge(), desired, true) - surging;
         create.addAll(
             surgeCandidates.subList(0, Math.clamp(surgeBudget, 0, surgeCandidates.size())));
         return;
@@ -201,7 +201,7 @@ record DaemonSetPlan(
       int allowed =
           Math.max(
               0,
-              (maxUnavailable == null ? 1 : IntOrPercent.of(maxUnavailable, desired, true))
+              (maxUnavailable == null ? 1 : IntOrPercent.scaled(maxUnavailable, desired, true))
                   - unavailable);
       delete.addAll(oldAvailable.subList(0, Math.min(allowed, oldAvailable.size())));
     }

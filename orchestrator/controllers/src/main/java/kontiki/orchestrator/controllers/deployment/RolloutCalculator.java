@@ -33,9 +33,10 @@ record RolloutCalculator(int desired, int surge, int unavailable) {
     RollingUpdateDeployment rolling = strategy == null ? null : strategy.getRollingUpdate();
     IntOrString maxSurge = rolling == null ? null : rolling.getMaxSurge();
     IntOrString maxUnavailable = rolling == null ? null : rolling.getMaxUnavailable();
-    int surge = IntOrPercent.of(maxSurge == null ? DEFAULT_LIMIT : maxSurge, desired, true);
+    int surge = IntOrPercent.scaled(maxSurge == null ? DEFAULT_LIMIT : maxSurge, desired, true);
     int missing =
-        IntOrPercent.of(maxUnavailable == null ? DEFAULT_LIMIT : maxUnavailable, desired, false);
+        IntOrPercent.scaled(
+            maxUnavailable == null ? DEFAULT_LIMIT : maxUnavailable, desired, false);
     if (surge == 0 && missing == 0) {
       missing = 1;
     }

@@ -97,10 +97,10 @@ record DisruptionBudgetPlan(
   private static int desired(PodDisruptionBudget budget, int expected) {
     IntOrString maxUnavailable = budget.getSpec().getMaxUnavailable();
     if (maxUnavailable != null) {
-      return Math.max(0, expected - IntOrPercent.of(maxUnavailable, expected, true));
+      return Math.max(0, expected - IntOrPercent.scaled(maxUnavailable, expected, true));
     }
     IntOrString minAvailable = budget.getSpec().getMinAvailable();
-    return minAvailable == null ? 0 : IntOrPercent.of(minAvailable, expected, true);
+    return minAvailable == null ? 0 : IntOrPercent.scaled(minAvailable, expected, true);
   }
 
   /** Returns the DisruptionAllowed condition and the conditions set by other clients. */

@@ -147,7 +147,7 @@ record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending
       int replicas = StatefulSetPods.replicas(set);
       return rolling == null || rolling.getMaxUnavailable() == null
           ? 1
-          : Math.max(1, IntOrPercent.of(rolling.getMaxUnavailable(), replicas, false));
+          : Math.max(1, IntOrPercent.scaled(rolling.getMaxUnavailable(), replicas, false));
     }
 
     private boolean isHealthy(Pod pod) {

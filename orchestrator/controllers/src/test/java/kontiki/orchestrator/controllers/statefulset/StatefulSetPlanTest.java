@@ -38,7 +38,8 @@ class StatefulSetPlanTest {
         .withType("RollingUpdate")
         .withNewRollingUpdate()
         .withPartition(partition)
-        .withMaxUnavailable(new IntOrString(most))
+        .withMaxUnavailable(
+            most.endsWith("%") ? new IntOrString(most) : new IntOrString(Integer.valueOf(most)))
         .endRollingUpdate()
         .endUpdateStrategy()
         .endSpec()
