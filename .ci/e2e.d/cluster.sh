@@ -9,6 +9,7 @@ cluster() {
   check 'kontiki ctl shows the nodes' says 'kn2 +Ready' "$kontiki" ctl get nodes
   check 'a request without credentials is rejected' anonymous_is_refused
   check 'the datastore holds the cluster state' says '^/registry/' "$kontiki" kv get --prefix --keys-only --limit=1 /registry --data-dir "$data"
+  check 'a key may have the name of a command' "$kontiki" kv get bench check --data-dir "$data"
   another_cluster
   wrong_certificates
   for one in "${kubectls[@]}"; do session "$one"; done
