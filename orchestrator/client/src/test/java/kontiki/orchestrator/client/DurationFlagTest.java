@@ -22,4 +22,9 @@ class DurationFlagTest {
   void rejectsInvalidDurations(String text) {
     assertThatThrownBy(() -> flag.convert(text)).hasMessageContaining("is not a valid duration");
   }
+
+  @Test
+  void acceptsHoursBeyondGoLimit() {
+    assertThat(new DurationFlag().convert("8760000h")).isEqualTo(Duration.ofHours(8_760_000));
+  }
 }
