@@ -46,7 +46,7 @@ final class ConfigMapSecretValidation {
     }
     size += checkEncodedData(map, "binaryData");
     if (size > MAX_BYTES) {
-      map.tooLong("[]", MAX_BYTES);
+      map.tooLarge("[]", size, MAX_BYTES);
     }
   }
 
@@ -91,8 +91,9 @@ final class ConfigMapSecretValidation {
       secret.checkImmutable("type", old);
       checkImmutable(secret, old, List.of("data"));
     }
-    if (checkEncodedData(secret, "data") > MAX_BYTES) {
-      secret.tooLong("data", MAX_BYTES);
+    long size = checkEncodedData(secret, "data");
+    if (size > MAX_BYTES) {
+      secret.tooLarge("data", size, MAX_BYTES);
     }
     JsonObject data = secret.child("data").fields();
     String type = secret.string("type");

@@ -108,7 +108,7 @@ final class MetadataValidation {
               : 0;
     }
     if (size > ANNOTATIONS_MAX) {
-      metadata.tooLong(name, ANNOTATIONS_MAX);
+      metadata.tooLarge(name, size, ANNOTATIONS_MAX);
     }
   }
 

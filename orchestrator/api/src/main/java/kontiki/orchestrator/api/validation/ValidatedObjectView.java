@@ -172,6 +172,11 @@ final class ValidatedObjectView {
     error(FieldError.Type.TOO_LONG, name, null, "may not be more than " + max + " bytes");
   }
 
+  /** Reports a total size over its limit. A stored object may stay over it, but may not grow. */
+  void tooLarge(String name, long size, int max) {
+    error(FieldError.Type.TOO_LONG, name, size, "may not be more than " + max + " bytes");
+  }
+
   /** Reports an error if a list has more than the maximum number of items. */
   void tooMany(String name, int size, int max) {
     if (size > max) {

@@ -149,10 +149,18 @@ public final class Validation {
       ValidatedObjectView stored = ValidatedObjectView.root(old);
       rules.check(stored, old);
       root.errors()
-          .removeIf(
-              error -> error.type() == FieldError.Type.TOO_LONG && stored.errors().contains(error));
+          .removeIf(error -> stored.errors().stream().anyMatch(was -> isNoLarger(error, was)));
     }
     return root.errors();
+  }
+
+  private static boolean isNoLarger(FieldError error, FieldError stored) {
+    return error.type() == FieldError.Type.TOO_LONG
+        && stored.type() == FieldError.Type.TOO_LONG
+        && error.field().equals(stored.field())
+        && error.value() instanceof Long size
+        && stored.value() instanceof Long storedSize
+        && size <= storedSize;
   }
 
   /** Validates an update of a pod's {@code ephemeralcontainers} subresource. */

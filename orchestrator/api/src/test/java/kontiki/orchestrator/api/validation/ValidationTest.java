@@ -171,6 +171,11 @@ class ValidationTest {
         .containsExactly("metadata.annotations: Too long: may not be more than 262144 bytes");
     assertThat(Validation.update(type(large), large, large)).isEmpty();
     assertThat(Validation.metadata(resource, large, large)).isEmpty();
+
+    JsonObject larger = large.deepCopy();
+    larger.ensureObject("data").put("b", "more");
+    assertThat(Validation.update(type(large), larger, large)).hasSize(1);
+    assertThat(Validation.update(type(large), large, larger)).isEmpty();
   }
 
   @ParameterizedTest
