@@ -26,7 +26,8 @@ class InjectedFaultsTest {
 
   @Test
   void findsChangeToOtherNamespace() {
-    assertFinds("the bystander's result", spec -> spec.getExternalIPs().contains("10.96.0.2"));
+    assertFinds(
+        "the other namespace's result", spec -> spec.getExternalIPs().contains("10.96.0.2"));
   }
 
   /**

@@ -15,7 +15,7 @@ class NetworkSchemaTest {
     SchemaCoverage coverage =
         new SchemaCoverage("v1", "Service")
             .readBy("node/proxy", "node/gateway", "orchestrator/controllers")
-            .implementedIn(REGISTRY + "ServiceFamilies.java", "ServiceSpec.ipFamilyPolicy")
+            .implementedIn(REGISTRY + "ServiceIpFamilies.java", "ServiceSpec.ipFamilyPolicy")
             .implementedIn(
                 REGISTRY + "ServiceStrategy.java", "ServiceSpec.allocateLoadBalancerNodePorts");
     assertThat(coverage.ignoredFields()).isEmpty();

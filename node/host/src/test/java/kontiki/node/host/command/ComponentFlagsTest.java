@@ -101,7 +101,7 @@ class ComponentFlagsTest {
           --etcd-arg=no-such=1                            | unknown flag --no-such
           --controllers-arg=concurrent-syncs=many         | is not an int
           --scheduler-arg=config=/no/such                 | there is no file
-          --kubelet-arg=eviction-hard=memory              | write NAME<VALUE
+          --kubelet-arg=eviction-hard=memory              | expected NAME<VALUE
           --proxy-arg=@/etc/passwd                        | use NAME=VALUE
           --proxy-arg=cleanup                             | Kontiki sets --cleanup itself
           """)

@@ -79,7 +79,7 @@ class HealthProberTest {
   @Test
   void liveButNotReadyServerIsUnready() throws IOException {
     assertThat(probeServer(CertificateSet.NODE, 500, 200))
-        .isEqualTo(new Outcome.Unready("/readyz answers 500: sync failed: pods"));
+        .isEqualTo(new Outcome.Unready("/readyz returned 500: sync failed: pods"));
   }
 
   @Test
@@ -98,7 +98,7 @@ class HealthProberTest {
   void serverThatNeverRespondsIsUnresponsive() throws IOException {
     try (ServerSocket hung = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertThat(probe(hung.getLocalPort()))
-          .isEqualTo(new Outcome.Unresponsive("/readyz: no answer within 3 s"));
+          .isEqualTo(new Outcome.Unresponsive("/readyz: no response within 3 s"));
     }
   }
 

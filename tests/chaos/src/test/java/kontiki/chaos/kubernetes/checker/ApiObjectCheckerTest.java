@@ -101,7 +101,7 @@ class ApiObjectCheckerTest {
   void detectsRejectedOrUnrequestedChange() {
     logged(validHistory().call(new ApiStep.Create("configmaps/b", "4"), REFUSED))
         .put(9, "configmaps/b", "4")
-        .isInvalidFor(new ApiObjectChecker(), "never asked for");
+        .isInvalidFor(new ApiObjectChecker(), "never requested");
     validHistory()
         .put(5, KEY, "1")
         .put(6, KEY, "2")
