@@ -318,6 +318,7 @@ public final class Kubelet implements AutoCloseable {
     staticPods.ifPresent(StaticPodSource::close);
     mirrors.close();
     pods.close();
+    checkpoints.close();
     drivers.close();
     statuses.close();
     events.close();

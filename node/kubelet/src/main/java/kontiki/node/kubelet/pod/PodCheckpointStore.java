@@ -33,6 +33,8 @@ public final class PodCheckpointStore {
   /** Cached, because checking requires reading the host's whole mount table. Guarded by this. */
   private boolean mounted;
 
+  private boolean closed;
+
   public PodCheckpointStore(Path directory, Mounter mounts) {
     this.directory = directory;
     this.mounts = mounts;
@@ -60,8 +62,16 @@ public final class PodCheckpointStore {
     }
   }
 
+  /** Ignores later writes, which a watch event in flight could otherwise make after shutdown. */
+  public synchronized void close() {
+    closed = true;
+  }
+
   /** Stores the latest value. If the write fails, the next kubelet must fetch the value again. */
   synchronized void put(String kind, String key, Object value) {
+    if (closed) {
+      return;
+    }
     try {
       Path file = file(kind, key);
       if (!mounted || Files.notExists(file.getParent())) {

@@ -51,6 +51,10 @@ public final class PodWorkers implements AutoCloseable {
   private Map<PodIdentity, String> states = Map.of();
   private Instant sweptAt = Instant.MIN;
   private volatile boolean sourcesComplete;
+
+  /** Guarded by {@link #workers}. */
+  private boolean closed;
+
   private final Thread relist;
 
   public PodWorkers(KubeletConfig config, PodWorkerDependencies deps) {
@@ -68,6 +72,9 @@ public final class PodWorkers implements AutoCloseable {
   public void put(Pod pod) {
     String uid = pod.getMetadata().getUid();
     synchronized (workers) {
+      if (closed) {
+        return;
+      }
       PodWorker worker = workers.get(uid);
       if (worker != null) {
         worker.update(pod);
@@ -155,6 +162,7 @@ public final class PodWorkers implements AutoCloseable {
     relist.interrupt();
     List<PodWorker> closing;
     synchronized (workers) {
+      closed = true;
       closing = List.copyOf(workers.values());
     }
     closing.forEach(PodWorker::close);
