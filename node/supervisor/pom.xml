@@ -4,6 +4,8 @@
   <parent><groupId>kontiki</groupId><artifactId>node</artifactId><version>0.1.0</version></parent>
   <artifactId>node-supervisor</artifactId>
   <name>Node: process supervisor</name>
+  <!-- Other modules wait for these tests, so they use both cores. -->
+  <properties><forkCount>2</forkCount></properties>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>

@@ -4,6 +4,8 @@
   <parent><groupId>kontiki</groupId><artifactId>pki</artifactId><version>0.1.0</version></parent>
   <artifactId>pki-ca</artifactId>
   <name>PKI: certificate authorities</name>
+  <!-- Other modules wait for these tests, so they use both cores. -->
+  <properties><forkCount>2</forkCount></properties>
   <dependencies>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>

@@ -4,6 +4,8 @@
   <parent><groupId>kontiki</groupId><artifactId>pki</artifactId><version>0.1.0</version></parent>
   <artifactId>pki-transport</artifactId>
   <name>PKI: mutual TLS transport</name>
+  <!-- Other modules wait for these tests, so they use both cores. -->
+  <properties><forkCount>2</forkCount></properties>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>

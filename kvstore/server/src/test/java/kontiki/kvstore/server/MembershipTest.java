@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests adding and removing members while the store is in use. */
+@Tag("long")
 class MembershipTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
@@ -96,7 +97,6 @@ class MembershipTest {
   }
 
   @Test
-  @Tag("long")
   void memberWithLostDiskExplainsRecoveryAndRejoins() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 3);
         KvClient client = cluster.client(1)) {
@@ -270,7 +270,6 @@ class MembershipTest {
   }
 
   @Test
-  @Tag("long")
   void autoPromotesCaughtUpLearnerWhenEnabled() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1).withLearnerPromotion()) {
       cluster.startAll();

@@ -24,6 +24,7 @@ import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * access review and as a real request; {@code -Dmatrix.all=true} does that for all served
  * resources.
  */
+@Tag("long")
 class PermissionMatrixTest {
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
   private static final String NODE = "kn1";

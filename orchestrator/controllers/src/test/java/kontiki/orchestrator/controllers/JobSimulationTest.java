@@ -28,11 +28,13 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that Jobs finish under faults, without excess pods and without counting a pod twice. */
+@Tag("long")
 class JobSimulationTest {
   private static Job job(UnaryOperator<JobSpecBuilder> spec) {
     JobSpec made =

@@ -22,6 +22,7 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.controllers.history.ControllerRevisions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests StatefulSets with all controllers running: ordering at each step, and convergence at the
  * end.
  */
+@Tag("long")
 class StatefulSetSimulationTest {
   private final Set<String> seen = new HashSet<>();
 

@@ -34,6 +34,7 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.Renewal;
 import kontiki.pki.ca.Revocations;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(SharedControlPlaneExtension.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("long")
 class CaSyncTest {
   /** A set that no component of the test control plane uses. */
   private static final CertificateSet SET = CertificateSet.NODE;

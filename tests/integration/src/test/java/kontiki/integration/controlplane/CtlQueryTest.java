@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import kontiki.orchestrator.apiserver.KubectlRunner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(SharedControlPlaneExtension.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("long")
 class CtlQueryTest {
   private static final String SERVICES =
       """

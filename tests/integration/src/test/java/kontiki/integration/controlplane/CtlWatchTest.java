@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests {@code kontiki ctl get -w} in a separate process, as users run it. */
 @ExtendWith(SharedControlPlaneExtension.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("long")
 class CtlWatchTest {
   private static final String NAMESPACE = "watched";
 

@@ -13,9 +13,11 @@ import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the API server's storage contract tests against Kontiki's own datastore. */
+@Tag("long")
 class EmbeddedStoreContractTest extends StorageContract {
   @TempDir static Path directory;
 

@@ -16,6 +16,7 @@ import kontiki.node.host.registry.RegistrySync;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that registry settings reach every host through a real API server. */
 @ExtendWith(SharedControlPlaneExtension.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("long")
 class RegistrySyncTest {
   private static final RegistrySettings NONE = RegistrySettings.NONE;
 

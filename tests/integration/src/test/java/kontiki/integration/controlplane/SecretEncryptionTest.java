@@ -13,6 +13,7 @@ import kontiki.node.host.secrets.EncryptionKeyRotation;
 import kontiki.node.host.secrets.SecretEncryptionScanner;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(SharedControlPlaneExtension.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("long")
 class SecretEncryptionTest {
   private static final Map<String, String> DATA = Map.of("a", "aHVudGVyMg==");
 

@@ -10,9 +10,11 @@ import kontiki.node.proxy.rules.IptablesProxy;
 import kontiki.node.proxy.rules.IpvsVirtualServers;
 import kontiki.node.proxy.rules.NftablesProxy;
 import kontiki.node.proxy.rules.ServiceProxyModeBackend;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the Service contract in iptables mode, and tests switching between modes. */
+@Tag("long")
 class IptablesPacketTest extends ServiceProxyContract {
   IptablesPacketTest() {
     super(ProxyMode.IPTABLES);

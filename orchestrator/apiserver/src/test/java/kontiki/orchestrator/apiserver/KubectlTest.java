@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the oldest and newest kubectl on the PATH against an API server on a real etcd. Skipped if
  * either is missing. No controllers run, so only the API server's own behavior is checked.
  */
-class KubectlRunnerTest {
+class KubectlTest {
   @TempDir static Path directory;
 
   private static EtcdProcess etcd;
