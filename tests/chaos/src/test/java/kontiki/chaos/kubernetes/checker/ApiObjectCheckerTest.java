@@ -109,7 +109,7 @@ class ApiObjectCheckerTest {
         .deleted(8, KEY)
         .put(9, KEY, "1")
         .end(9)
-        .isInvalidFor(new ApiObjectChecker(), "done twice");
+        .isInvalidFor(new ApiObjectChecker(), "applied twice");
   }
 
   @Test
