@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLHandshakeException;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,20 +110,18 @@ class TlsServerToolsTest {
   @ValueSource(strings = {"--http1.1", "--http2"})
   void supportsExpectContinue(String option) throws Exception {
     Path body = Files.write(tempDir.resolve("body"), new byte[3 << 20]);
+    // Without 100 Continue, curl reaches its time limit before it sends the body.
     ExternalCommand sent =
         curl(
             option,
             "-H",
             "Expect: 100-continue",
+            "--expect100-timeout",
+            "60",
             "--data-binary",
             "@" + body,
-            url("/size"),
-            "-w",
-            "%{time_total}");
+            url("/size"));
     assertThat(sent.output()).startsWith((3 << 20) + " HTTP/");
-    // curl waits one second for 100 Continue.
-    double seconds = Double.parseDouble(sent.output().lines().toList().getLast());
-    assertThat(seconds).isLessThan(0.9);
   }
 
   @ParameterizedTest
@@ -137,6 +136,17 @@ class TlsServerToolsTest {
   /** Common clients recognize a wrong CA by this alert; {@code internal_error} gives no hint. */
   @Test
   void sendsUnknownCaAlertToUntrustedClient() throws Exception {
+    assertUnknownCa(pki.directory(), CertificateSet.STORE_CLIENT, "kv");
+  }
+
+  @Test
+  void sendsUnknownCaAlertForOtherCaWithSameName() throws Exception {
+    assertUnknownCa(
+        TestPki.create(tempDir.resolve("old")).directory(), CertificateSet.API_SERVER, "admin");
+  }
+
+  private void assertUnknownCa(PkiDirectory client, CertificateSet set, String name)
+      throws Exception {
     int port = server.addresses().getFirst().getPort();
     ExternalCommand refused =
         ExternalCommand.run(
@@ -146,9 +156,9 @@ class TlsServerToolsTest {
             "--cacert",
             pki.directory().authority(CertificateSet.API_SERVER).toString(),
             "--cert",
-            pki.directory().certificate(CertificateSet.STORE_CLIENT, "kv").toString(),
+            client.certificate(set, name).toString(),
             "--key",
-            pki.directory().key(CertificateSet.STORE_CLIENT, "kv").toString(),
+            client.key(set, name).toString(),
             "https://127.0.0.1:" + port + "/size");
     assertThat(refused.exitCode()).isNotZero();
     assertThat(refused.output()).contains("unknown ca");

@@ -2,9 +2,11 @@ package kontiki.pki.transport.internal.tls;
 
 import com.google.common.base.Throwables;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -50,12 +52,17 @@ public final class DiagnosticTrustManager extends ForwardingTrustManager {
       }
     }
     Throwable root = Throwables.getRootCause(rejection);
-    if (root instanceof CertPathBuilderException) {
+    // After a rotation, the old CA has the same name as the trusted one.
+    boolean sameName =
+        root instanceof CertPathValidatorException invalid
+            && invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR;
+    if (sameName || root instanceof CertPathBuilderException) {
       return new UnknownAuthorityException(
           describe(chain[0])
               + " is signed by "
               + chain[chain.length - 1].getIssuerX500Principal().getName()
-              + ", which is not trusted here");
+              + ", which is not trusted here"
+              + (sameName ? ": the trusted CA has the same name, but another key" : ""));
     }
     CertificateException wrapped =
         new CertificateException(describe(chain[0]) + " is rejected: " + root.getMessage());
