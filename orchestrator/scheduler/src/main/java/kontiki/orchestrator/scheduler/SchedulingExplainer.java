@@ -9,14 +9,18 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
@@ -152,13 +156,16 @@ public final class SchedulingExplainer {
           "add a toleration to the pod, or remove the taint: kubectl taint nodes NODE KEY-";
       case "NodeUnschedulable" -> "make the node schedulable again: kubectl uncordon NODE";
       case "NodeAffinity" ->
-          "label a node to match the pod's nodeSelector and node affinity, or relax them";
+          "label a node to match the pod's nodeSelector"
+              + describeSelector(pod.pod().getSpec().getNodeSelector())
+              + " and node affinity, or relax them";
       case "NodePorts" -> "remove hostPort and use a Service, or choose another port";
       case "NodeVolumeLimits" ->
           "add nodes: the CSI driver's volume limit is reached (kubectl get csinode -o yaml)";
       case "VolumeBinding" ->
-          "check the PVCs: kubectl describe pvc; each needs a provisioner, or a PV of its class,"
-              + " size and access mode that this node can access";
+          describeMissingClasses(pod, snapshot.storage())
+              + "check the PVCs: kubectl describe pvc; each needs a provisioner, or a PV of its"
+              + " class, size and access mode that this node can access";
       case "VolumeRestrictions" ->
           "delete the pod that uses the PVC, or create a PVC that pods can share: ReadWriteOnce";
       case "VolumeZone" -> "add nodes in the zone of the pod's volumes";
@@ -169,6 +176,25 @@ public final class SchedulingExplainer {
               + " instead of required terms";
       default -> "see the reasons it reported";
     };
+  }
+
+  private static String describeSelector(Map<String, String> labels) {
+    return labels.isEmpty()
+        ? ""
+        : new TreeMap<>(labels)
+            .entrySet().stream().map(Object::toString).collect(Collectors.joining(",", " (", ")"));
+  }
+
+  /** Names each unbound PVC whose StorageClass does not exist. */
+  private static String describeMissingClasses(PodInfo pod, ClusterSnapshot.StorageLister storage) {
+    return Claims.of(pod.pod()).stream()
+        .flatMap(name -> storage.claim(pod.namespace(), name).stream())
+        .filter(claim -> !Claims.isBound(claim) && !Claims.storageClass(claim).isEmpty())
+        .filter(claim -> storage.storageClass(Claims.storageClass(claim)).isEmpty())
+        .map(claim ->
+            "the PVC %s has the StorageClass %s, which does not exist; "
+                .formatted(claim.getMetadata().getName(), Claims.storageClass(claim)))
+        .collect(Collectors.joining());
   }
 
   /** Describes each insufficient resource, with the requested and the available amount. */

@@ -95,6 +95,13 @@ class SchedulingExplainerTest {
   }
 
   @Test
+  void namesLabelsOfNodeSelector() {
+    Pod pod =
+        new PodBuilder(pod("1m")).editSpec().addToNodeSelector("disk", "ssd").endSpec().build();
+    assertThat(explain(pod).help()).anyMatch(help -> help.contains("nodeSelector (disk=ssd) and"));
+  }
+
+  @Test
   void listsBestNodeFirst() {
     SchedulingExplanation why = explain(pod("500m"));
     assertThat(why.fitting())

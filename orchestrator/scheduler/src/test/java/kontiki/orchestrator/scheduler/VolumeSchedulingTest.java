@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Supplier;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeMatch;
@@ -96,20 +97,22 @@ class VolumeSchedulingTest {
     return PodInfo.of(StorageFixtures.with(pod, claim));
   }
 
+  private ClusterSnapshot snapshot() {
+    return new ClusterSnapshot(
+        List.of(node("a", "east"), node("b", "west")),
+        Map.of(),
+        _ -> Optional.empty(),
+        List.of(),
+        List.of(),
+        new FakeStorageLister());
+  }
+
   /** Returns the node selected for a pod with the PVC "data", or the rejection message. */
   private String decide() {
-    ClusterSnapshot snapshot =
-        new ClusterSnapshot(
-            List.of(node("a", "east"), node("b", "west")),
-            Map.of(),
-            _ -> Optional.empty(),
-            List.of(),
-            List.of(),
-            new FakeStorageLister());
-    return switch (new SchedulingAlgorithm().decide(pod("p", "data"), snapshot, new Random(1))) {
+    return switch (new SchedulingAlgorithm().decide(pod("p", "data"), snapshot(), new Random(1))) {
       case ScheduleResult.Scheduled placed -> placed.node();
       case ScheduleResult.Unschedulable no -> no.message().replaceAll(" preemption:.*", "");
-      case ScheduleResult.Preempting _ -> "somebody must leave";
+      case ScheduleResult.Preempting _ -> "preempting";
     };
   }
 
@@ -299,5 +302,18 @@ class VolumeSchedulingTest {
             .build());
     claims.add(StorageFixtures.claim("data", "made"));
     assertThat(decide()).matches(decision);
+  }
+
+  @Test
+  void explanationNamesMissingStorageClass() {
+    claims.add(StorageFixtures.claim("data", "gp2"));
+    Supplier<String> help =
+        () ->
+            SchedulingExplainer.explain(pod("p", "data").pod(), snapshot(), List.of())
+                .help()
+                .getFirst();
+    assertThat(help.get()).contains("the PVC data has the StorageClass gp2, which does not exist");
+    classes.add(StorageFixtures.waitForFirstConsumerClass("gp2"));
+    assertThat(help.get()).startsWith("VolumeBinding: check the PVCs");
   }
 }
