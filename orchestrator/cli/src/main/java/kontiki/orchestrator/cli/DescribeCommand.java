@@ -3,18 +3,19 @@ package kontiki.orchestrator.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ManifestReader;
-import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectDescriber;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -27,6 +28,7 @@ import picocli.CommandLine.Spec;
       "",
       "Examples:",
       "  kontiki ctl describe pod web-0",
+      "  kontiki ctl describe pods -l app=web",
       "  kontiki ctl describe node/kn1"
     })
 final class DescribeCommand implements Callable<Integer> {
@@ -39,43 +41,31 @@ final class DescribeCommand implements Callable<Integer> {
       description = "The objects to describe.")
   private List<String> arguments = List.of();
 
+  @Option(
+      names = {"-l", "--selector"},
+      paramLabel = "LABELS",
+      description = "Filter by label, for example app=web,tier!=test.")
+  private @Nullable String selector;
+
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     try (CtlApiConnection session = cluster.open()) {
       boolean first = true;
-      for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
-        for (JsonObject object : objects(session, target)) {
-          out.print(first ? "" : "\n\n");
-          out.print(ObjectDescriber.describe(object, events(session, object), Instant.now()));
-          first = false;
-        }
+      for (CtlFetchedObject object : CtlFetchedObject.find(session, arguments, selector)) {
+        out.print(first ? "" : "\n\n");
+        out.print(
+            ObjectDescriber.describe(object.json(), events(session, object.json()), Instant.now()));
+        first = false;
       }
       out.flush();
       return 0;
     }
   }
 
-  private static List<JsonObject> objects(CtlApiConnection session, ResourceArgument target) {
-    if (target.name().isPresent()) {
-      return List.of(
-          session.get(
-              target.resource().path(session.namespace(), target.name().get()),
-              "application/json"));
-    }
-    List<JsonObject> out = new ArrayList<>();
-    for (JsonObject item :
-        session
-            .get(target.resource().path(session.namespace()), "application/json")
-            .objects("items")) {
-      out.add(item.put("kind", target.resource().kind()));
-    }
-    return out;
-  }
-
   private static List<JsonObject> events(CtlApiConnection session, JsonObject object) {
     String namespace = object.stringAt("metadata", "namespace");
-    String selector =
+    String fields =
         "involvedObject.name="
             + ManifestReader.name(object)
             + ",involvedObject.kind="
@@ -85,7 +75,7 @@ final class DescribeCommand implements Callable<Integer> {
         .get(
             events.path(namespace == null ? "default" : namespace)
                 + "?fieldSelector="
-                + CtlApiConnection.urlEncode(selector),
+                + CtlApiConnection.urlEncode(fields),
             "application/json")
         .objects("items");
   }

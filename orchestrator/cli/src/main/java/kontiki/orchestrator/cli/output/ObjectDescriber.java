@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -17,6 +18,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ObjectDescriber {
   private static final int WIDTH = 18;
+
+  /** Fields whose keys are chosen by users. Such keys are case-sensitive and are not titles. */
+  private static final Set<String> MAP_FIELDS =
+      Set.of(
+          "annotations",
+          "binaryData",
+          "data",
+          "labels",
+          "matchLabels",
+          "nodeSelector",
+          "options",
+          "parameters",
+          "selector",
+          "stringData",
+          "volumeAttributes");
 
   private final StringBuilder out = new StringBuilder();
 
@@ -78,13 +94,22 @@ public final class ObjectDescriber {
   }
 
   private void appendField(int depth, String key, @Nullable Object value) {
-    String title = title(key);
+    appendField(depth, title(key), MAP_FIELDS.contains(key), value);
+  }
+
+  private void appendField(int depth, String title, boolean keepKeys, @Nullable Object value) {
     switch (value) {
       case null -> appendLine(depth, title, "<none>");
       case JsonObject object -> {
         if (!object.isEmpty()) {
           out.append("  ".repeat(depth)).append(title).append(":\n");
-          object.forEach((name, inner) -> appendField(depth + 1, name, inner));
+          object.forEach((name, inner) -> {
+            if (keepKeys && inner instanceof String text) {
+              appendLine(depth + 1, name, text);
+            } else {
+              appendField(depth + 1, name, inner);
+            }
+          });
         }
       }
       case JsonArray list -> appendList(depth, title, list);

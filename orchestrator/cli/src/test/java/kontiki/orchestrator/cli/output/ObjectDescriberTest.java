@@ -30,6 +30,18 @@ class ObjectDescriberTest {
         .containsSubsequence("Pulled", "50s", "Started", "30s", "told by a test");
   }
 
+  @Test
+  void keepsCaseOfUserKeys() {
+    JsonObject deployment =
+        Json.parseObject(
+            """
+            {"metadata":{"name":"d"},"spec":{"selector":{"matchLabels":{"appName":"x"}},
+             "template":{"spec":{"nodeSelector":{"disk":"ssd"}}}}}
+            """);
+    assertThat(ObjectDescriber.describe(deployment, List.of(), Instant.EPOCH))
+        .containsSubsequence("Match Labels:", " appName:", "Node Selector:", " disk:");
+  }
+
   private static JsonObject event(String reason, String time) {
     return Json.parseObject(
         """
