@@ -2,7 +2,9 @@ package kontiki.node.host.plane;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import kontiki.kvstore.api.pb.Member;
@@ -13,6 +15,7 @@ import kontiki.node.host.cluster.SavedApiServerAddresses;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.KubeConfig;
+import kontiki.orchestrator.client.ListOptions;
 import kontiki.pki.ca.PkiDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,25 +75,20 @@ public final class ControlPlaneRemover {
   /**
    * Removes the etcd member and the Node of a control plane whose host is lost.
    *
-   * @param name the node name, or the member name if the Node no longer exists
+   * @param name the node name or the member name
+   * @return the node name
    * @throws IOException if the member still responds or does not exist
    */
-  public void remove(String name) throws IOException, InterruptedException {
+  public String remove(String name) throws IOException, InterruptedException {
     try (ApiClient api =
             ApiClient.connect(KubeConfig.load(KubeconfigGenerator.hostKubeconfig(spec)));
         EtcdMembership members = EtcdMembership.connect(etcdEndpoints(), pki())) {
-      Optional<Node> node = api.resource(Node.class).find(name);
-      Optional<String> address = node.flatMap(ControlPlaneRemover::address);
+      List<Node> nodes = api.resource(Node.class).list(ListOptions.ALL).items();
       List<Member> lost =
           members.all().stream()
               .filter(member ->
                   member.getName().equals(name)
-                      || address
-                          .filter(hostAddress ->
-                              member
-                                  .getPeerURLsList()
-                                  .contains(EtcdMembership.peerUrl(hostAddress)))
-                          .isPresent())
+                      || nodeName(member, nodes, name).filter(name::equals).isPresent())
               .toList();
       if (lost.isEmpty()) {
         throw new IOException(
@@ -108,11 +106,30 @@ public final class ControlPlaneRemover {
                 + " reset' there instead; nothing was changed");
       }
       members.leave(lost.getFirst().getPeerURLs(0));
-      if (node.isPresent()) {
-        boolean deleted = api.resource(Node.class).deleteIfPresent(name, DeleteOptions.DEFAULT);
-        LOG.debug("node={} deleted={}", name, deleted);
-      }
+      String node = nodeName(lost.getFirst(), nodes, name).orElse(name);
+      boolean deleted = api.resource(Node.class).deleteIfPresent(node, DeleteOptions.DEFAULT);
+      LOG.debug("node={} deleted={}", node, deleted);
+      return node;
     }
+  }
+
+  /**
+   * Returns the name of the Node at a member's address. A worker may have taken over the address,
+   * so only control plane nodes and the node that the user named are considered.
+   */
+  static Optional<String> nodeName(Member member, List<Node> nodes, String named) {
+    return nodes.stream()
+        .filter(node ->
+            address(node)
+                .map(EtcdMembership::peerUrl)
+                .filter(member.getPeerURLsList()::contains)
+                .isPresent())
+        .map(Node::getMetadata)
+        .filter(node ->
+            node.getName().equals(named)
+                || node.getLabels().containsKey("node-role.kubernetes.io/control-plane"))
+        .map(ObjectMeta::getName)
+        .min(Comparator.comparing(node -> !node.equals(named)));
   }
 
   /** Returns the node's InternalIP. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -186,8 +187,11 @@ public final class EtcdMembership implements AutoCloseable {
 
   private static IOException toIoException(String context, StatusRuntimeException e) {
     Status status = e.getStatus();
+    // For a timeout, gRPC's description is only the internal state of the channel.
     String reason =
-        status.getDescription() == null ? status.getCode().name() : status.getDescription();
+        status.getCode() == Status.Code.DEADLINE_EXCEEDED
+            ? "the request timed out"
+            : Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
     return new IOException(context + ": " + reason, e);
   }
 

@@ -2,9 +2,12 @@ package kontiki.node.host.plane;
 
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import kontiki.kvstore.api.pb.Member;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
  * Reports the etcd members and how many more failures the cluster tolerates. Does no I/O.
@@ -34,6 +37,31 @@ public record EtcdQuorumStatus(List<Member> members, Set<Long> responding) {
     return members.stream().filter(EtcdMembership::isVoter).count() == 1
         ? failureTolerance() >= 0
         : failureTolerance() > 0;
+  }
+
+  public JsonObject toJson() {
+    List<JsonObject> rows =
+        members.stream()
+            .map(member ->
+                JsonObject.of(
+                    "name", member.getName(),
+                    "peerURLs", member.getPeerURLsList(),
+                    "voter", EtcdMembership.isVoter(member),
+                    "reachable", responding.contains(member.getID())))
+            .toList();
+    return JsonObject.of("members", rows, "failureTolerance", failureTolerance());
+  }
+
+  /** Returns what to do about unreachable members, if the cluster still has a quorum. */
+  public Optional<String> advice() {
+    return members.stream()
+        .filter(member -> EtcdMembership.isVoter(member) && failureTolerance() >= 0)
+        .filter(member ->
+            !responding.contains(member.getID()) && !name(member).equals(member.getName()))
+        .findFirst()
+        .map(member ->
+            "Start the host of %s. If it is permanently lost, run '%s reset --lost %s' and join a new control plane."
+                .formatted(name(member), ProgramName.NAME, member.getName()));
   }
 
   /** Returns a one-line summary. */

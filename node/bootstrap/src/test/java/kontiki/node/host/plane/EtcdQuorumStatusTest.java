@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Set;
 import kontiki.kvstore.api.pb.Member;
+import kontiki.orchestrator.api.tree.Json;
 import org.junit.jupiter.api.Test;
 
 class EtcdQuorumStatusTest {
@@ -47,5 +48,27 @@ class EtcdQuorumStatusTest {
     Member expected = Member.newBuilder().setID(4).addPeerURLs("https://10.0.0.4:2380").build();
     assertThat(text(Set.of(1L, 2L, 3L), ONE, TWO, THREE, expected))
         .endsWith("It survives the loss of 1. 10.0.0.4 is a learner (non-voting).");
+  }
+
+  @Test
+  void advisesOnUnreachableMemberOnlyWithQuorum() {
+    List<Member> members = List.of(ONE, TWO, THREE);
+    assertThat(new EtcdQuorumStatus(members, Set.of(1L, 2L)).advice().orElseThrow())
+        .contains("Start the host of n3 (10.0.0.3)", "reset --lost n3'");
+    assertThat(new EtcdQuorumStatus(members, Set.of(1L, 2L, 3L)).advice()).isEmpty();
+    assertThat(new EtcdQuorumStatus(members, Set.of(1L)).advice()).isEmpty();
+  }
+
+  @Test
+  void reportsMembersAsJson() {
+    assertThat(new EtcdQuorumStatus(List.of(ONE, member(2, true)), Set.of(1L)).toJson())
+        .isEqualTo(
+            Json.parseObject(
+                """
+                {"members": [
+                   {"name": "n1", "peerURLs": ["https://10.0.0.1:2380"], "voter": true, "reachable": true},
+                   {"name": "n2", "peerURLs": ["https://10.0.0.2:2380"], "voter": false, "reachable": false}],
+                 "failureTolerance": 0}
+                """));
   }
 }

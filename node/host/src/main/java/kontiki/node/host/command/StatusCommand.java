@@ -24,6 +24,7 @@ import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.network.ConnectivityCollector;
 import kontiki.node.host.network.ConnectivityReport;
 import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.plane.EtcdQuorumStatus;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.supervise.ComponentLogFile;
 import kontiki.node.host.supervise.ComponentPhase;
@@ -50,6 +51,7 @@ import picocli.CommandLine.Spec;
       "Prints the last error of any unhealthy component, and then exits with code 1.",
       "Warns before a disk is full.",
       "On a control plane, also lists the etcd members and how many failures they tolerate.",
+      "An unreachable member on another host does not change the exit code.",
       "With --network, shows the connectivity between nodes and the cause of any failure."
     },
     footer = {
@@ -126,16 +128,33 @@ public final class StatusCommand implements Callable<Integer> {
       return outlook.isHealthy() ? 0 : Main.FAILED;
     }
     List<Row> rows = rows(cluster);
+    boolean hasMember =
+        rows.stream().anyMatch(row -> row.name().startsWith("store-") && row.isHealthy());
     if (output != null) {
-      printText(json(JsonObject.of("components", rows.stream().map(Row::toJson).toList())));
-      return rows.stream().allMatch(Row::isHealthy) ? 0 : Main.FAILED;
+      JsonObject status = JsonObject.of("components", rows.stream().map(Row::toJson).toList());
+      printText(json(hasMember ? status.put("datastore", etcdStatusJson(cluster)) : status));
+    } else {
+      print(rows);
+      if (hasMember) {
+        printEtcdStatus(cluster);
+      }
+      printDisks(cluster);
     }
-    print(rows);
-    if (rows.stream().anyMatch(row -> row.name().startsWith("store-") && row.isHealthy())) {
-      printEtcdStatus(cluster);
-    }
-    printDisks(cluster);
     return rows.stream().allMatch(Row::isHealthy) ? 0 : Main.FAILED;
+  }
+
+  private static EtcdQuorumStatus etcdStatus(ClusterSpec cluster) throws IOException {
+    return EtcdMembership.quorumStatus(
+        ClusterNetworkDefaults.etcdEndpoints(cluster.members()),
+        PkiDirectory.open(cluster.layout().pki()));
+  }
+
+  private static JsonObject etcdStatusJson(ClusterSpec cluster) {
+    try {
+      return etcdStatus(cluster).toJson();
+    } catch (IOException | PkiException failure) {
+      return JsonObject.of("error", failure.getMessage());
+    }
   }
 
   private static String json(JsonObject object) {
@@ -152,11 +171,9 @@ public final class StatusCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     out.println();
     try {
-      out.println(
-          EtcdMembership.quorumStatus(
-                  ClusterNetworkDefaults.etcdEndpoints(cluster.members()),
-                  PkiDirectory.open(cluster.layout().pki()))
-              .text());
+      EtcdQuorumStatus status = etcdStatus(cluster);
+      out.println(status.text());
+      status.advice().ifPresent(out::println);
       if (SecretEncryptionKeys.isEncryptionOff(cluster.layout().pki())) {
         out.println("Warning: " + SecretEncryptionKeys.UNENCRYPTED_HINT + ".");
       }

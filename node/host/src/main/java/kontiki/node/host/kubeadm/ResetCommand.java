@@ -167,8 +167,8 @@ public final class ResetCommand implements Callable<Integer> {
     if (!cluster.hasControlPlane() || node.equals(cluster.network().node())) {
       throw new IOException("--lost must be run on a control plane and name a different one");
     }
-    new ControlPlaneRemover(cluster).remove(node);
-    out.println("Removed " + node + " from the cluster: its etcd member and its Node object.");
+    String removed = new ControlPlaneRemover(cluster).remove(node);
+    out.println("Removed " + removed + " from the cluster: its etcd member and its Node object.");
     return 0;
   }
 
