@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.server;
 
+import com.google.common.io.ByteStreams;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +20,7 @@ final class ContainerLogFile implements AutoCloseable {
   private final long inode;
   private final boolean compressed;
   private long linesToSkip;
+  private long limit = Long.MAX_VALUE;
 
   private ContainerLogFile(FileChannel channel, long inode, boolean compressed) {
     this.channel = channel;
@@ -43,6 +45,11 @@ final class ContainerLogFile implements AutoCloseable {
     return inode == other.inode;
   }
 
+  /** Ignores everything that is appended to the file from now on. */
+  void limitToCurrentSize() throws IOException {
+    limit = channel.size();
+  }
+
   /** Seeks to the start of the last {@code lines} lines, and returns how many the file has. */
   long seekToLast(long lines) throws IOException {
     if (compressed) {
@@ -52,7 +59,7 @@ final class ContainerLogFile implements AutoCloseable {
     }
     ByteBuffer buffer = ByteBuffer.allocate(CriLogDecoder.BUFFER_BYTES);
     long newlines = 0;
-    for (long end = channel.size(); end > 0; end -= buffer.capacity()) {
+    for (long end = Math.min(limit, channel.size()); end > 0; end -= buffer.capacity()) {
       long start = Math.max(0, end - buffer.capacity());
       int length = channel.read(buffer.clear().limit((int) (end - start)), start);
       for (int i = length - 1; i >= 0; i--) {
@@ -87,7 +94,8 @@ final class ContainerLogFile implements AutoCloseable {
   /** Returns the content from the current position. Closing the stream leaves this file open. */
   InputStream stream() throws IOException {
     InputStream raw =
-        new FilterInputStream(Channels.newInputStream(channel)) {
+        new FilterInputStream(
+            ByteStreams.limit(Channels.newInputStream(channel), limit - channel.position())) {
           @Override
           public int read(byte[] bytes, int offset, int length) throws IOException {
             VirtualThreadYielder.maybeYield();

@@ -77,6 +77,9 @@ final class ContainerLogStreamer {
       ContainerLogFile file = ContainerLogFile.open(path);
       if (file != null) {
         files.addFirst(file);
+        if (!options.follow()) {
+          file.limitToCurrentSize();
+        }
         if (options.tailLines() >= 0) {
           missing -= file.seekToLast(missing);
           if (missing == 0) {

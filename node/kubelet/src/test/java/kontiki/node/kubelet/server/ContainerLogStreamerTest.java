@@ -158,4 +158,22 @@ class ContainerLogStreamerTest {
     requests.release("a");
     requests.acquire("a");
   }
+
+  @Test
+  void tailIgnoresLinesWrittenDuringRequest() throws IOException {
+    Files.writeString(directory.resolve("0.log.1"), lines(0, 2, TIME + "F "));
+    Path current = Files.writeString(directory.resolve("0.log"), lines(2, 4, TIME + "F "));
+    ByteArrayOutputStream out =
+        new ByteArrayOutputStream() {
+          @Override
+          public void flush() throws IOException {
+            if (size() < 100) {
+              Files.writeString(current, TIME + "F late\n", StandardOpenOption.APPEND);
+            }
+          }
+        };
+    ContainerLogStreamer.write(
+        current, new ContainerLogStreamer.Options(false, false, 3, -1, null), () -> true, out);
+    assertThat(out.toByteArray()).asString().isEqualTo("1\n2\n3\n");
+  }
 }
