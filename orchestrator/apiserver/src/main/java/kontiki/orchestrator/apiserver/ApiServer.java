@@ -184,14 +184,6 @@ public final class ApiServer implements AutoCloseable {
     return core.feed.foreignStoreDetected();
   }
 
-  /** Returns whether the server is ready to serve requests. */
-  public boolean isReady() {
-    return core.feed.hasSynced()
-        && core.feed.problem() == null
-        && bootstrapProblem == null
-        && core.crdController.isFollowing();
-  }
-
   /** Returns the authorizer, for tests that make many authorization checks. */
   Authorizer authorizer() {
     return core.authorizer;

@@ -52,12 +52,7 @@ public record ApiServerConfiguration(
       Path caFile,
       Path certificate,
       Path privateKey,
-      Duration historyRetention) {
-    /** Uses Kubernetes' default compaction interval. */
-    public Store(List<URI> endpoints, Path caFile, Path certificate, Path privateKey) {
-      this(endpoints, caFile, certificate, privateKey, Duration.ofMinutes(5));
-    }
-  }
+      Duration historyRetention) {}
 
   /**
    * Service account token settings.

@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver;
 import java.time.Duration;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
-import kontiki.pki.transport.TransportLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,21 +17,10 @@ public record AuthnAuditLimitSettings(
     Duration requestTimeout,
     AuthenticationSettings authentication,
     @Nullable AuditConfiguration audit) {
-  /** The settings when no flags are given. */
-  public static final AuthnAuditLimitSettings DEFAULT =
-      new AuthnAuditLimitSettings(600, AuthenticationSettings.DEFAULT, null);
 
   public AuthnAuditLimitSettings {
     if (!requestTimeout.isPositive()) {
       throw new IllegalArgumentException("--request-timeout: must be greater than 0");
     }
-  }
-
-  /** Uses the default request timeout. */
-  public AuthnAuditLimitSettings(
-      int requestsInFlight,
-      AuthenticationSettings authentication,
-      @Nullable AuditConfiguration audit) {
-    this(requestsInFlight, TransportLimits.DEFAULT.reading(), authentication, audit);
   }
 }

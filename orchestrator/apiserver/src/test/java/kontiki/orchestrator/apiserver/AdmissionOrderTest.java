@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.InstantSource;
 import java.util.List;
-import java.util.stream.Stream;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
-import kontiki.orchestrator.apiserver.admission.AdmissionPlugin;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
@@ -19,7 +17,8 @@ import org.junit.jupiter.api.Test;
 
 class AdmissionOrderTest {
   /** Checks that Kubernetes performs in the registry, after admission. */
-  private static final List<String> KONTIKI_ONLY = List.of("CreationRights", "RBACEscalation");
+  private static final List<String> KONTIKI_ONLY =
+      List.of("CreateOnUpdateAdmission", "RbacEscalationAdmission");
 
   /**
    * The default plugins of 1.36, plus NodeRestriction as in kubeadm. Omits those for kinds that are
@@ -29,27 +28,25 @@ class AdmissionOrderTest {
       List.of(
           "NamespaceLifecycle",
           "LimitRanger",
-          "ServiceAccount",
+          "ServiceAccountAdmission",
           "NodeRestriction",
           "TaintNodesByCondition",
-          "PodSecurity",
-          "Priority",
+          "PodSecurityAdmission",
+          "PriorityAdmission",
           "DefaultTolerationSeconds",
-          "DefaultStorageClass",
+          "DefaultClassAdmission", // DefaultStorageClass
           "StorageObjectInUseProtection",
-          "PersistentVolumeClaimResize",
-          "RuntimeClass",
-          "CertificateApproval",
-          "CertificateSigning",
-          "CertificateSubjectRestriction",
-          "DefaultIngressClass",
+          "PvcResizeAdmission",
+          "RuntimeClassAdmission",
+          "CertificateSigningAdmission",
+          "DefaultClassAdmission", // DefaultIngressClass
           "PodTopologyLabels",
           "NodeDeclaredFeatureValidator",
-          "MutatingAdmissionPolicy",
-          "MutatingAdmissionWebhook",
-          "ValidatingAdmissionPolicy",
-          "ValidatingAdmissionWebhook",
-          "ResourceQuota");
+          "MutatingPolicyAdmission",
+          "MutatingWebhookAdmission",
+          "ValidatingPolicyAdmission",
+          "ValidatingWebhookAdmission",
+          "ResourceQuotaAdmission");
 
   @Test
   void pluginsRunInKubernetesOrder() {
@@ -71,8 +68,7 @@ class AdmissionOrderTest {
               InstantSource.system());
       assertThat(
               admission.plugins().stream()
-                  .map(AdmissionPlugin::name)
-                  .flatMap(name -> Stream.of(name.split(",")))
+                  .map(plugin -> plugin.getClass().getSimpleName())
                   .filter(name -> !KONTIKI_ONLY.contains(name))
                   .toList())
           .isEqualTo(EXPECTED);

@@ -45,7 +45,7 @@ class ApiServerCommandFlagsTest {
 
   @Test
   void defaultsMatchKubernetes() {
-    assertThat(parse().access()).isEqualTo(AuthnAuditLimitSettings.DEFAULT);
+    assertThat(parse().access()).isEqualTo(TestApiServer.DEFAULT_ACCESS);
   }
 
   @Test

@@ -42,7 +42,7 @@ class AuditTest {
         directory,
         EtcdProcess.createPki(directory),
         new MemoryStorage(),
-        new AuthnAuditLimitSettings(600, AuthenticationSettings.DEFAULT, audit));
+        TestApiServer.access(600, AuthenticationSettings.DEFAULT, audit));
   }
 
   /** Returns the logged events for one kind of request, in order. */

@@ -99,7 +99,7 @@ class AuthConfigFilesTest {
             pki,
             new MemoryStorage(),
             authorization.authorizers(),
-            new AuthnAuditLimitSettings(600, authentication.settings(), audit.audit()));
+            TestApiServer.access(600, authentication.settings(), audit.audit()));
     client = HttpsClient.create(TlsIdentity.trusting(authority));
   }
 

@@ -55,7 +55,7 @@ class AuthConfigReloadTest {
     new CommandLine(who).parseArgs("--authentication-config=" + authentication);
     AuthorizationOptions what = new AuthorizationOptions();
     new CommandLine(what).parseArgs("--authorization-config=" + authorization);
-    AuthnAuditLimitSettings access = new AuthnAuditLimitSettings(600, who.settings(), null);
+    AuthnAuditLimitSettings access = TestApiServer.access(600, who.settings(), null);
     server = TestApiServer.start(directory, pki, new MemoryStorage(), what.authorizers(), access);
     admin = new TestClient(server);
     bearer = HttpsClient.create(TlsIdentity.trusting(pki.authority(CertificateSet.API_SERVER)));

@@ -79,7 +79,7 @@ class AuthenticationTest {
             null);
     server =
         TestApiServer.start(
-            directory, pki, new MemoryStorage(), new AuthnAuditLimitSettings(600, settings, null));
+            directory, pki, new MemoryStorage(), TestApiServer.access(600, settings, null));
     admin = new TestClient(server);
   }
 
@@ -234,7 +234,7 @@ class AuthenticationTest {
             new AuthenticationSettings.Proxy(pki.authority(CertificateSet.API_SERVER), anybody),
             ReloadableConfig.fixed(List.of()),
             null);
-    AuthnAuditLimitSettings access = new AuthnAuditLimitSettings(600, settings, null);
+    AuthnAuditLimitSettings access = TestApiServer.access(600, settings, null);
     assertThatThrownBy(
             () -> TestApiServer.start(directory, pki, new MemoryStorage(), access).close())
         .isInstanceOf(PkiException.class)

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -220,15 +221,15 @@ class DataLossTest {
 
   /** Stores a CRD as an earlier release could have written it. */
   private static void rewriteStored(String plural, Consumer<JsonObject> change) {
-    STORAGE.guaranteedUpdate(
-        "/registry/apiextensions.k8s.io/customresourcedefinitions/" + plural + ".example.com",
-        null,
-        Storage.NO_TTL,
-        entry -> {
-          JsonObject crd = Json.parseObject(entry.value());
-          change.accept(crd);
-          return new Storage.Entry(entry.key(), Json.write(crd), entry.revision());
-        });
+    String key =
+        "/registry/apiextensions.k8s.io/customresourcedefinitions/" + plural + ".example.com";
+    Storage.WriteResult result;
+    do {
+      Storage.Entry entry = Objects.requireNonNull(STORAGE.get(key).entry());
+      JsonObject crd = Json.parseObject(entry.value());
+      change.accept(crd);
+      result = STORAGE.replace(key, Json.write(crd), entry.revision(), Storage.NO_TTL);
+    } while (result instanceof Storage.WriteResult.Conflict);
   }
 
   @Test
@@ -238,7 +239,7 @@ class DataLossTest {
     long revision = foreign.currentRevision();
     try (TestApiServer refusing =
             TestApiServer.startWithoutWaiting(
-                directory, server.pki(), foreign, AuthnAuditLimitSettings.DEFAULT);
+                directory, server.pki(), foreign, TestApiServer.DEFAULT_ACCESS);
         TestClient other = new TestClient(refusing)) {
       assertThat(refusing.server().foreignStoreDetected().toCompletableFuture().get())
           .hasMessageContaining("holds a kube-apiserver cluster");

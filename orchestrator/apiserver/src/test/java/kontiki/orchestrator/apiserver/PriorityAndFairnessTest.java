@@ -36,8 +36,7 @@ class PriorityAndFairnessTest {
   static void start() throws Exception {
     PkiDirectory pki = EtcdProcess.createPki(directory);
     // Uses few seats, so that a small burst overloads the server.
-    AuthnAuditLimitSettings access =
-        new AuthnAuditLimitSettings(60, AuthenticationSettings.DEFAULT, null);
+    AuthnAuditLimitSettings access = TestApiServer.access(60, AuthenticationSettings.DEFAULT, null);
     server = TestApiServer.start(directory, pki, new MemoryStorage(), access);
     client = new TestClient(server);
   }

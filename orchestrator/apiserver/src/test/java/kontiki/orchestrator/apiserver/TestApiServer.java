@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationMode;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizerConfig;
+import kontiki.orchestrator.apiserver.audit.AuditConfiguration;
 import kontiki.orchestrator.apiserver.authentication.AnonymousAccess;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.Proxy;
@@ -23,10 +24,16 @@ import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.transport.TransportLimits;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** An API server on loopback with its own certificates, on any storage. */
 public final class TestApiServer implements AutoCloseable {
+  /** The settings when no flags are given. */
+  static final AuthnAuditLimitSettings DEFAULT_ACCESS =
+      access(600, AuthenticationSettings.DEFAULT, null);
+
   /** An address from the documentation range, advertised to pods. The tests run no pods. */
   private static final String ADVERTISED = "192.0.2.1";
 
@@ -63,7 +70,7 @@ public final class TestApiServer implements AutoCloseable {
     AuthenticationSettings settings =
         new AuthenticationSettings(
             AnonymousAccess.ENABLED, null, false, proxy, ReloadableConfig.fixed(List.of()), null);
-    AuthnAuditLimitSettings access = new AuthnAuditLimitSettings(600, settings, null);
+    AuthnAuditLimitSettings access = access(600, settings, null);
     return start(
         directory, pki, storage, ReloadableConfig.fixed(List.copyOf(authorization)), access);
   }
@@ -117,7 +124,7 @@ public final class TestApiServer implements AutoCloseable {
             services,
             ReloadableConfig.fixed(EncryptionSettings.NONE),
             ReloadableConfig.fixed(authorization),
-            AuthnAuditLimitSettings.DEFAULT)
+            DEFAULT_ACCESS)
         .ready();
   }
 
@@ -144,7 +151,7 @@ public final class TestApiServer implements AutoCloseable {
             SERVICES,
             encryption,
             ReloadableConfig.fixed(authorization),
-            AuthnAuditLimitSettings.DEFAULT)
+            DEFAULT_ACCESS)
         .ready();
   }
 
@@ -172,7 +179,7 @@ public final class TestApiServer implements AutoCloseable {
             SERVICES,
             ReloadableConfig.fixed(EncryptionSettings.NONE),
             ReloadableConfig.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
-            AuthnAuditLimitSettings.DEFAULT);
+            DEFAULT_ACCESS);
     return new TestApiServer(ApiServerCommand.start(configuration, Duration.ZERO), pki, directory);
   }
 
@@ -198,7 +205,7 @@ public final class TestApiServer implements AutoCloseable {
             List.of(pki.serviceAccountPublicKey()),
             pki.serviceAccountKey()),
         ServiceCidr.parseAll(services),
-        PortRange.DEFAULT,
+        new PortRange(30_000, 32_767),
         new ApiServerConfiguration.Kubelets(
             pki.authority(CertificateSet.API_SERVER_NODE),
             pki.certificate(CertificateSet.API_SERVER_NODE, "apiserver"),
@@ -216,7 +223,8 @@ public final class TestApiServer implements AutoCloseable {
         endpoints,
         pki.authority(CertificateSet.STORE_CLIENT),
         pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"),
-        pki.key(CertificateSet.STORE_CLIENT, "apiserver"));
+        pki.key(CertificateSet.STORE_CLIENT, "apiserver"),
+        Duration.ofMinutes(5));
   }
 
   private TestApiServer ready() {
@@ -283,5 +291,14 @@ public final class TestApiServer implements AutoCloseable {
   @Override
   public void close() {
     server.close();
+  }
+
+  /** Returns settings with the default request timeout. */
+  public static AuthnAuditLimitSettings access(
+      int requestsInFlight,
+      AuthenticationSettings authentication,
+      @Nullable AuditConfiguration audit) {
+    return new AuthnAuditLimitSettings(
+        requestsInFlight, TransportLimits.DEFAULT.reading(), authentication, audit);
   }
 }

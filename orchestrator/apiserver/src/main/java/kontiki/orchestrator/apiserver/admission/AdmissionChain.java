@@ -4,7 +4,6 @@ import java.util.List;
 
 /** The admission plugins, in execution order. Immutable. */
 public record AdmissionChain(List<AdmissionPlugin> plugins) {
-  public static final AdmissionChain NONE = new AdmissionChain(List.of());
 
   public AdmissionChain {
     plugins = List.copyOf(plugins);

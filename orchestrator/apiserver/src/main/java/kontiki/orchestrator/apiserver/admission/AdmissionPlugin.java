@@ -5,7 +5,6 @@ package kontiki.orchestrator.apiserver.admission;
  * kontiki.orchestrator.apiserver.status.StatusException}. Thread-safe.
  */
 public interface AdmissionPlugin {
-  String name();
 
   /** May mutate the object. Runs before validation. */
   default void admit(AdmissionRequest request) {}

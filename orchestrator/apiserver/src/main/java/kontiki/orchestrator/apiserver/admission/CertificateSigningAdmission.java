@@ -30,11 +30,6 @@ public final class CertificateSigningAdmission implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "CertificateApproval,CertificateSigning,CertificateSubjectRestriction";
-  }
-
-  @Override
   public void validate(AdmissionRequest request) {
     JsonObject object = request.object();
     if (object == null || !request.isForResource(GROUP, "certificatesigningrequests")) {

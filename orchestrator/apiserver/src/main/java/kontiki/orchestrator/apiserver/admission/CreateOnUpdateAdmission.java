@@ -15,11 +15,6 @@ public final class CreateOnUpdateAdmission implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "CreationRights";
-  }
-
-  @Override
   public void admit(AdmissionRequest request) {
     ResourceCall call = request.call();
     if (request.operation() != Operation.CREATE || !call.options().createOnUpdate()) {

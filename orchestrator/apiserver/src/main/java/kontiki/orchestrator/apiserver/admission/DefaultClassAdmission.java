@@ -11,7 +11,6 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
  * defaults, the newest wins. An empty class name means that the object wants no class.
  */
 public final class DefaultClassAdmission implements AdmissionPlugin {
-  private final String name;
   private final String resource;
   private final ClassKeys keys;
   private final StoredResource classes;
@@ -25,18 +24,15 @@ public final class DefaultClassAdmission implements AdmissionPlugin {
    */
   private record ClassKeys(String field, String annotation, List<String> defaultAnnotations) {}
 
-  private DefaultClassAdmission(
-      String name, String resource, ClassKeys keys, StoredResource classes) {
-    this.name = name;
+  private DefaultClassAdmission(String resource, ClassKeys keys, StoredResource classes) {
     this.resource = resource;
     this.keys = keys;
     this.classes = classes;
   }
 
-  /** Creates the plugin for PVCs. */
+  /** Creates the DefaultStorageClass plugin. */
   public static DefaultClassAdmission ofStorage(StoredResource classes) {
     return new DefaultClassAdmission(
-        "DefaultStorageClass",
         "persistentvolumeclaims",
         new ClassKeys(
             "storageClassName",
@@ -47,20 +43,15 @@ public final class DefaultClassAdmission implements AdmissionPlugin {
         classes);
   }
 
+  /** Creates the DefaultIngressClass plugin. */
   public static DefaultClassAdmission ofIngress(StoredResource classes) {
     return new DefaultClassAdmission(
-        "DefaultIngressClass",
         "ingresses.networking.k8s.io",
         new ClassKeys(
             "ingressClassName",
             "kubernetes.io/ingress.class",
             List.of("ingressclass.kubernetes.io/is-default-class")),
         classes);
-  }
-
-  @Override
-  public String name() {
-    return name;
   }
 
   @Override

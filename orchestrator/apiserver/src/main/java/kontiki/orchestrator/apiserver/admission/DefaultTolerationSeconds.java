@@ -14,11 +14,6 @@ public final class DefaultTolerationSeconds implements AdmissionPlugin {
       List.of("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable");
 
   @Override
-  public String name() {
-    return "DefaultTolerationSeconds";
-  }
-
-  @Override
   public void admit(AdmissionRequest request) {
     JsonObject pod = request.object();
     if (pod == null || !request.isMainResource("", "pods")) {

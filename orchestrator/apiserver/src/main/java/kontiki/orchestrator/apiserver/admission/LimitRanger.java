@@ -30,11 +30,6 @@ public final class LimitRanger implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "LimitRanger";
-  }
-
-  @Override
   public void admit(AdmissionRequest request) {
     JsonObject pod = request.object();
     if (pod != null && setsPodResources(request)) {

@@ -21,11 +21,6 @@ public final class NamespaceLifecycle implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "NamespaceLifecycle";
-  }
-
-  @Override
   public void admit(AdmissionRequest request) {
     ResourceCall call = request.call();
     if (request.operation() != AdmissionRequest.Operation.CREATE

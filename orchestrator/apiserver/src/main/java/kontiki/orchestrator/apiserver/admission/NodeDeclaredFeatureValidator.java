@@ -18,11 +18,6 @@ public final class NodeDeclaredFeatureValidator implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "NodeDeclaredFeatureValidator";
-  }
-
-  @Override
   public void validate(AdmissionRequest request) {
     JsonObject pod = request.object();
     JsonObject old = request.old();

@@ -65,11 +65,6 @@ public final class NodeRestriction implements AdmissionPlugin {
     this.authorizer = authorizer;
   }
 
-  @Override
-  public String name() {
-    return "NodeRestriction";
-  }
-
   /** Checks token requests before the default audience is applied. */
   @Override
   public void admit(AdmissionRequest request) {

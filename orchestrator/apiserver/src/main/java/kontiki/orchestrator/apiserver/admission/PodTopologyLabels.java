@@ -20,11 +20,6 @@ public final class PodTopologyLabels implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "PodTopologyLabels";
-  }
-
-  @Override
   public void admit(AdmissionRequest request) {
     JsonObject object = request.object();
     if (object == null

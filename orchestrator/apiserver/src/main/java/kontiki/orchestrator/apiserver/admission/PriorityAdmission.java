@@ -15,11 +15,6 @@ public final class PriorityAdmission implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "Priority";
-  }
-
-  @Override
   public void admit(AdmissionRequest request) {
     JsonObject pod = request.object();
     if (pod == null || !request.isMainResource("", "pods")) {

@@ -15,11 +15,6 @@ public final class PvcResizeAdmission implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "PersistentVolumeClaimResize";
-  }
-
-  @Override
   public void validate(AdmissionRequest request) {
     JsonObject claim = request.object();
     JsonObject old = request.old();

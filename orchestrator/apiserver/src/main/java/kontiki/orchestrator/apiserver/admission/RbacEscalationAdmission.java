@@ -7,8 +7,8 @@ import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
+import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.RbacRule;
-import kontiki.orchestrator.apiserver.authorization.RuleResolver;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 
@@ -27,24 +27,19 @@ public final class RbacEscalationAdmission implements AdmissionPlugin {
           new RbacRule(ALL, List.of(), List.of(), List.of(), ALL));
 
   private final Authorizer authorizer;
-  private final RuleResolver rules;
+  private final RbacAuthorizer rules;
   private final AdmissionObjectLookup roles;
   private final AdmissionObjectLookup clusterRoles;
 
   public RbacEscalationAdmission(
       Authorizer authorizer,
-      RuleResolver rules,
+      RbacAuthorizer rules,
       AdmissionObjectLookup roles,
       AdmissionObjectLookup clusterRoles) {
     this.authorizer = authorizer;
     this.rules = rules;
     this.roles = roles;
     this.clusterRoles = clusterRoles;
-  }
-
-  @Override
-  public String name() {
-    return "RBACEscalation";
   }
 
   @Override

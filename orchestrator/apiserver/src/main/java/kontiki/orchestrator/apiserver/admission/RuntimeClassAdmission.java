@@ -18,11 +18,6 @@ public final class RuntimeClassAdmission implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "RuntimeClass";
-  }
-
-  @Override
   public void admit(AdmissionRequest request) {
     JsonObject pod = request.newPod();
     if (pod == null) {

@@ -33,11 +33,6 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "ServiceAccount";
-  }
-
-  @Override
   public void admit(AdmissionRequest request) {
     JsonObject pod = request.newPod();
     if (pod == null) {

@@ -17,11 +17,6 @@ public final class StorageObjectInUseProtection implements AdmissionPlugin {
           "volumeattributesclasses.storage.k8s.io", "kubernetes.io/vac-protection");
 
   @Override
-  public String name() {
-    return "StorageObjectInUseProtection";
-  }
-
-  @Override
   public void admit(AdmissionRequest request) {
     JsonObject object = request.object();
     String finalizer = FINALIZERS.get(request.call().type().groupResource());

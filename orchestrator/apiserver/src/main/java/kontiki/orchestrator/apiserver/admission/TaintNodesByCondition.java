@@ -7,11 +7,6 @@ public final class TaintNodesByCondition implements AdmissionPlugin {
   private static final String NOT_READY = "node.kubernetes.io/not-ready";
 
   @Override
-  public String name() {
-    return "TaintNodesByCondition";
-  }
-
-  @Override
   public void admit(AdmissionRequest request) {
     JsonObject node = request.object();
     if (node == null

@@ -12,6 +12,7 @@ import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.aggregation.AggregatedBackend.Condition;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.DeleteOptions;
+import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -84,7 +85,7 @@ public final class ApiServiceRegistrar {
     try {
       registry
           .writer()
-          .create(call, registry.normalizer().normalizeInput(call, service, List.of()));
+          .create(call, ObjectPruningAndDefaulting.normalizeInput(call, service, List.of()));
     } catch (StatusException e) {
       // Another API server created it first.
       if (e.code() != 409) {
@@ -115,7 +116,6 @@ public final class ApiServiceRegistrar {
           .writer()
           .guaranteedUpdate(
               ResourceCall.internal(resource, "", name).ofSubresource("status"),
-              null,
               old -> hasCondition(old, condition) ? old : withCondition(old, condition));
     }
   }

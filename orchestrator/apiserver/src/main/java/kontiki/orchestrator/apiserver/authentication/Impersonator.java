@@ -40,13 +40,6 @@ public final class Impersonator {
     return requestedUser(headers).map(target -> impersonate(request, target));
   }
 
-  /** Returns the effective user, considering only the unconstrained impersonate verb. */
-  public ApiUserInfo apply(ApiUserInfo caller, Headers headers) {
-    return requestedUser(headers)
-        .map(target -> impersonateUnconstrained(caller, target))
-        .orElse(caller);
-  }
-
   private Result impersonate(AuthorizationAttributes request, ApiUserInfo target) {
     for (ImpersonationMode mode : ImpersonationMode.values()) {
       if (mode.appliesTo(request.user(), target)

@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.authorization;
 
 import java.util.List;
 import kontiki.orchestrator.api.selector.FieldSelector;
-import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 
 /**
  * Authorizes kubelets. A node may read itself, its pods and the objects they reference, and use its
@@ -154,10 +153,5 @@ public final class NodeAuthorizer implements Authorizer {
       String node, AuthorizationAttributes request, String reason) {
     return new AuthorizationDecision.NoOpinion(
         "node '" + node + "' " + reason + ": " + request.resource());
-  }
-
-  /** Returns whether a user is a node. Role bindings for system:nodes do not apply to nodes. */
-  public static boolean isNode(ApiUserInfo user) {
-    return !user.nodeName().isEmpty();
   }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
@@ -14,8 +13,7 @@ import kontiki.orchestrator.apiserver.cache.WatchCache;
  * Implements RBAC using the roles and bindings in the watch caches. Keeps an index that is rebuilt
  * when any of them changes. Thread-safe.
  */
-public final class RbacAuthorizer implements Authorizer, RuleResolver {
-  private static final String NO_MATCH = "";
+public final class RbacAuthorizer implements Authorizer {
 
   private final WatchCache roles;
   private final WatchCache roleBindings;
@@ -58,7 +56,7 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
         }
       }
     }
-    return new AuthorizationDecision.NoOpinion(NO_MATCH);
+    return new AuthorizationDecision.NoOpinion("");
   }
 
   private static boolean allows(Binding binding, AuthorizationAttributes request) {
@@ -70,7 +68,7 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
         "RBAC: allowed by " + kind + " \"" + binding.name() + "\" of " + binding.role());
   }
 
-  @Override
+  /** Returns a user's rules in a namespace, or only cluster-wide ones for an empty namespace. */
   public List<RbacRule> rulesFor(ApiUserInfo user, String namespace) {
     Index snapshot = current();
     List<RbacRule> rules = new ArrayList<>();
@@ -88,8 +86,7 @@ public final class RbacAuthorizer implements Authorizer, RuleResolver {
   }
 
   private static boolean appliesTo(Binding binding, String namespace, ApiUserInfo user) {
-    Predicate<JsonObject> matchesUser = subject -> isSubject(subject, namespace, user);
-    return binding.subjects().stream().anyMatch(matchesUser);
+    return binding.subjects().stream().anyMatch(subject -> isSubject(subject, namespace, user));
   }
 
   private static boolean isSubject(JsonObject subject, String namespace, ApiUserInfo user) {

@@ -112,10 +112,7 @@ public record RbacRule(
   }
 
   private boolean coversPath(String verb, String path) {
-    return has(verbs, verb)
-        && paths.stream()
-            .anyMatch(pattern ->
-                pattern.equals(path) || pattern.equals(ALL) || pathMatches(pattern, path));
+    return has(verbs, verb) && paths.stream().anyMatch(pattern -> pathMatches(pattern, path));
   }
 
   private boolean coversResource(String verb, String group, String resource, String name) {

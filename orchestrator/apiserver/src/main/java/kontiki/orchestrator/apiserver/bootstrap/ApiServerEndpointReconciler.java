@@ -14,6 +14,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -125,8 +126,7 @@ public final class ApiServerEndpointReconciler implements AutoCloseable {
             "renewTime",
             Timestamps.micros(clock.instant()));
     JsonObject labels = JsonObject.of("apiserver.kubernetes.io/identity", "kube-apiserver");
-    if (registry.writer().guaranteedUpdate(call, null, old -> old.put("spec", spec.deepCopy()))
-        == null) {
+    if (registry.writer().guaranteedUpdate(call, old -> old.put("spec", spec.deepCopy())) == null) {
       create(
           call,
           JsonObject.of(
@@ -165,16 +165,17 @@ public final class ApiServerEndpointReconciler implements AutoCloseable {
         .writer()
         .guaranteedUpdate(
             call,
-            null,
             old -> {
               writer.fill(old, liveAddresses(old));
-              return registry.normalizer().normalizeInput(call, old, List.of());
+              return ObjectPruningAndDefaulting.normalizeInput(call, old, List.of());
             });
   }
 
   private boolean create(ResourceCall call, JsonObject object) {
     try {
-      registry.writer().create(call, registry.normalizer().normalizeInput(call, object, List.of()));
+      registry
+          .writer()
+          .create(call, ObjectPruningAndDefaulting.normalizeInput(call, object, List.of()));
       return true;
     } catch (StatusException e) {
       if (e.code() == 409) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -35,7 +36,7 @@ public final class ExtensionAuthenticationPublisher {
     if (existing == null) {
       create(call, JsonObject.of("metadata", JsonObject.of("name", NAME), "data", desired));
     } else if (!desired.equals(existing.tree().object("data"))) {
-      registry.writer().guaranteedUpdate(call, null, old -> old.put("data", desired.deepCopy()));
+      registry.writer().guaranteedUpdate(call, old -> old.put("data", desired.deepCopy()));
     }
   }
 
@@ -43,7 +44,7 @@ public final class ExtensionAuthenticationPublisher {
     try {
       registry
           .writer()
-          .create(call, registry.normalizer().normalizeInput(call, configMap, List.of()));
+          .create(call, ObjectPruningAndDefaulting.normalizeInput(call, configMap, List.of()));
     } catch (StatusException e) {
       // Another API server created it first.
       if (e.code() != 409) {

@@ -8,6 +8,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
+import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator;
@@ -70,7 +71,7 @@ public final class ServiceCidrReconciler {
       }
     } else if (!ObjectMetadataAccessor.isBeingDeleted(existing)
         && ServiceCidrSource.readiness(existing).isEmpty()) {
-      registry.writer().guaranteedUpdate(call.ofSubresource("status"), null, this::markReady);
+      registry.writer().guaranteedUpdate(call.ofSubresource("status"), this::markReady);
     }
   }
 
@@ -80,7 +81,9 @@ public final class ServiceCidrReconciler {
             "metadata", JsonObject.of("name", call.name()),
             "spec", JsonObject.of("cidrs", cidrs.deepCopy()));
     try {
-      registry.writer().create(call, registry.normalizer().normalizeInput(call, object, List.of()));
+      registry
+          .writer()
+          .create(call, ObjectPruningAndDefaulting.normalizeInput(call, object, List.of()));
     } catch (StatusException e) {
       // Another API server created it first.
       if (e.code() != 409) {

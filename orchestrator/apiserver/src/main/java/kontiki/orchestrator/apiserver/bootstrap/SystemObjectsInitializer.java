@@ -13,6 +13,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authorization.BootstrapPolicy;
 import kontiki.orchestrator.apiserver.authorization.RbacRule;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
+import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator;
@@ -81,7 +82,9 @@ public final class SystemObjectsInitializer {
       return false;
     }
     try {
-      registry.writer().create(call, registry.normalizer().normalizeInput(call, object, List.of()));
+      registry
+          .writer()
+          .create(call, ObjectPruningAndDefaulting.normalizeInput(call, object, List.of()));
       return true;
     } catch (StatusException e) {
       if (e.code() == 409) {
@@ -143,7 +146,7 @@ public final class SystemObjectsInitializer {
     if (cached == null || isUpToDate(cached.tree(), desired)) {
       return;
     }
-    registry.writer().guaranteedUpdate(call, null, old -> merge(old, desired));
+    registry.writer().guaranteedUpdate(call, old -> merge(old, desired));
   }
 
   private static boolean isUpToDate(JsonObject existing, JsonObject desired) {

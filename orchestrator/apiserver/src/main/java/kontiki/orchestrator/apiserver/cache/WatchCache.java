@@ -189,15 +189,6 @@ public final class WatchCache {
     }
   }
 
-  public long revision() {
-    lock.lock();
-    try {
-      return revision;
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /** Returns the objects in one namespace, given with a trailing '/', or in all if it is empty. */
   public Snapshot snapshot(String keySuffix) {
     String from = prefix + keySuffix;

@@ -255,7 +255,6 @@ public final class CrdController implements AutoCloseable {
           .writer()
           .guaranteedUpdate(
               ResourceCall.internal(definitions, "", name).ofSubresource("status"),
-              null,
               old -> {
                 names.record(old, now);
                 return old;

@@ -53,7 +53,6 @@ final class CrdFinalizer {
         .writer()
         .guaranteedUpdate(
             ResourceCall.internal(crds, "", ObjectMetadataAccessor.name(crd)),
-            null,
             old -> {
               List<String> remaining =
                   ObjectMetadataAccessor.finalizers(old).stream()

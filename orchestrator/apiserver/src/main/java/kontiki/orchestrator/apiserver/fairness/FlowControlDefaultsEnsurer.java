@@ -10,6 +10,7 @@ import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults.DefaultObject;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
+import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -58,7 +59,7 @@ public final class FlowControlDefaultsEnsurer {
   private void maintain(StoredResource resource, DefaultObject initial) {
     ResourceCall call = ResourceCall.internal(resource, "", initial.name());
     JsonObject desired =
-        registry.normalizer().normalizeInput(call, initial.object().deepCopy(), List.of());
+        ObjectPruningAndDefaulting.normalizeInput(call, initial.object().deepCopy(), List.of());
     CachedObject cached = resource.cache().get(call.key());
     if (cached == null) {
       create(call, desired);
@@ -70,7 +71,7 @@ public final class FlowControlDefaultsEnsurer {
             .equals("false");
     JsonObject spec = specFor(existing, desired);
     if ((initial.required() || autoUpdate) && !spec.equals(existing.object("spec"))) {
-      registry.writer().guaranteedUpdate(call, null, old -> old.put("spec", specFor(old, desired)));
+      registry.writer().guaranteedUpdate(call, old -> old.put("spec", specFor(old, desired)));
     }
   }
 
@@ -122,7 +123,6 @@ public final class FlowControlDefaultsEnsurer {
         .writer()
         .guaranteedUpdate(
             call,
-            null,
             old -> {
               old.ensureObject("status").put("conditions", JsonArray.of(condition));
               return old;

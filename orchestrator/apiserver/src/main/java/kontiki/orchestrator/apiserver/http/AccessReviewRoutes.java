@@ -12,8 +12,8 @@ import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
+import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.RbacRule;
-import kontiki.orchestrator.apiserver.authorization.RuleResolver;
 import kontiki.orchestrator.apiserver.registry.AdmissionAdapter;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
@@ -24,13 +24,13 @@ final class AccessReviewRoutes {
   private final AdmissionAdapter admission;
   private final ResponseWriter responses;
   private final Authorizer authorizer;
-  private final RuleResolver rules;
+  private final RbacAuthorizer rules;
 
   AccessReviewRoutes(
       AdmissionAdapter admission,
       ResponseWriter responses,
       Authorizer authorizer,
-      RuleResolver rules) {
+      RbacAuthorizer rules) {
     this.admission = admission;
     this.responses = responses;
     this.authorizer = authorizer;

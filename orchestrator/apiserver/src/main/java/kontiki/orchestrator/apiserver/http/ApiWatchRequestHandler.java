@@ -104,11 +104,11 @@ final class ApiWatchRequestHandler {
     String match = query.get("resourceVersionMatch");
     if (initialGiven && !match.equals("NotOlderThan")) {
       throw ApiErrors.invalidListOptions(
-          "sendInitialEvents requires setting" + " resourceVersionMatch to NotOlderThan");
+          "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan");
     }
     if (!initialGiven && !match.isEmpty()) {
       throw ApiErrors.invalidListOptions(
-          "resourceVersionMatch is forbidden for watch unless" + " sendInitialEvents is provided");
+          "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided");
     }
     long revision = ResourceVersions.parse(version);
     WatchCache cache = call.resource().cache();

@@ -50,7 +50,7 @@ final class BindingRoute implements SubresourceHandlers.Handler {
         registry
             .writer()
             .guaranteedUpdate(
-                pod.ofSubresource("binding").asAdmitted(), null, old -> bind(old, binding, node));
+                pod.ofSubresource("binding").asAdmitted(), old -> bind(old, binding, node));
     if (bound == null) {
       throw pod.resource().notFound(pod.name());
     }

@@ -138,7 +138,6 @@ final class EvictionRoute implements SubresourceHandlers.Handler {
         .writer()
         .guaranteedUpdate(
             dryRun ? status.asDryRun() : status,
-            null,
             old -> DisruptionBudgetCheck.checkAndDecrement(old, call.name(), clock.instant()));
   }
 
@@ -163,8 +162,7 @@ final class EvictionRoute implements SubresourceHandlers.Handler {
                       && !version.equals(ObjectMetadataAccessor.resourceVersion(old))) {
                     throw call.resource().modified(call.name());
                   }
-                },
-                old -> {
+
                   PodConditions.set(
                       old,
                       "DisruptionTarget",

@@ -30,7 +30,6 @@ final class NamespaceFinalizeRoute implements SubresourceHandlers.Handler {
             .writer()
             .guaranteedUpdate(
                 call,
-                null,
                 old -> {
                   Object finalizers = given.at("spec", "finalizers");
                   JsonObject spec = old.ensureObject("spec");

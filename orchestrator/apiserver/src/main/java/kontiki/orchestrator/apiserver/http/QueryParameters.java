@@ -14,17 +14,14 @@ import org.jspecify.annotations.Nullable;
 /** The decoded query parameters of a request. Immutable. */
 public final class QueryParameters {
   private final Map<String, List<String>> values = new LinkedHashMap<>();
-  private final String raw;
 
-  private QueryParameters(String raw) {
-    this.raw = raw;
-  }
+  private QueryParameters() {}
 
   /**
    * @param raw the query string without the question mark, or null
    */
   public static QueryParameters parse(@Nullable String raw) {
-    QueryParameters query = new QueryParameters(raw == null ? "" : raw);
+    QueryParameters query = new QueryParameters();
     if (raw == null || raw.isEmpty()) {
       return query;
     }
@@ -43,10 +40,6 @@ public final class QueryParameters {
     } catch (IllegalArgumentException e) {
       throw ApiErrors.badRequest("invalid query string encoding: " + e.getMessage());
     }
-  }
-
-  public String raw() {
-    return raw;
   }
 
   /** Returns the first value of a key, or an empty string if it is absent. */

@@ -1,5 +1,6 @@
 package kontiki.orchestrator.apiserver.http;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -13,7 +14,6 @@ import java.util.Set;
  * @param group empty for the core group
  * @param namespace empty for cluster-wide requests
  * @param name empty for collections
- * @param rest the path segments after the subresource, as in proxy requests
  */
 public record RequestInfo(
     String path,
@@ -24,20 +24,18 @@ public record RequestInfo(
     String namespace,
     String resource,
     String subresource,
-    String name,
-    List<String> rest) {
+    String name) {
 
   private static final Set<String> NAMESPACE_SUBRESOURCES = Set.of("status", "finalize");
 
   private static RequestInfo path(String method, String path) {
-    return new RequestInfo(
-        path, false, method.toLowerCase(Locale.ROOT), "", "", "", "", "", "", List.of());
+    return new RequestInfo(path, false, method.toLowerCase(Locale.ROOT), "", "", "", "", "", "");
   }
 
   /** Parses a request as {@code k8s.io/apiserver/pkg/endpoints/request.RequestInfoFactory} does. */
   public static RequestInfo parse(String method, String path, QueryParameters query) {
-    List<String> parts = List.of(path.split("/", -1)).subList(1, path.split("/", -1).length);
-    parts = parts.stream().filter(part -> !part.isEmpty()).toList();
+    List<String> parts =
+        Arrays.stream(path.split("/", -1)).skip(1).filter(part -> !part.isEmpty()).toList();
     boolean legacy = !parts.isEmpty() && parts.getFirst().equals("api");
     boolean grouped = !parts.isEmpty() && parts.getFirst().equals("apis");
     int head = legacy ? 2 : 3;
@@ -69,12 +67,10 @@ public record RequestInfo(
         target.namespace(),
         target.resource(),
         target.subresource(),
-        name,
-        target.rest());
+        name);
   }
 
-  private record Target(
-      String namespace, String resource, String name, String subresource, List<String> rest) {}
+  private record Target(String namespace, String resource, String name, String subresource) {}
 
   private static Target target(List<String> tail) {
     String namespace = "";
@@ -88,8 +84,7 @@ public record RequestInfo(
     String resource = parts.getFirst();
     String name = parts.size() > 1 ? parts.get(1) : "";
     String subresource = parts.size() > 2 ? parts.get(2) : "";
-    List<String> rest = parts.size() > 3 ? parts.subList(3, parts.size()) : List.of();
-    return new Target(namespace, resource, name, subresource, rest);
+    return new Target(namespace, resource, name, subresource);
   }
 
   private static String verb(String method, String name, boolean watchPath, QueryParameters query) {

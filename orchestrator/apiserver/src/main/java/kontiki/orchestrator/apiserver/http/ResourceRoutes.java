@@ -16,6 +16,7 @@ import kontiki.orchestrator.apiserver.registry.DeleteOptions;
 import kontiki.orchestrator.apiserver.registry.ListOptions;
 import kontiki.orchestrator.apiserver.registry.ObjectDeleter;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
+import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ObjectReader;
 import kontiki.orchestrator.apiserver.registry.ObjectWriter;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
@@ -243,7 +244,7 @@ public final class ResourceRoutes {
       throw ApiErrors.badRequest(
           "the namespace of the provided object does not match the namespace sent on the request");
     }
-    return registry.normalizer().normalizeInput(call, object, decoded.duplicates());
+    return ObjectPruningAndDefaulting.normalizeInput(call, object, decoded.duplicates());
   }
 
   private void patch(ApiRequest request, ResourceCall call) {

@@ -108,8 +108,7 @@ final class ScaleRoute implements SubresourceHandlers.Handler {
     JsonObject changed =
         registry
             .writer()
-            .guaranteedUpdate(
-                call, null, workload -> validateReplicas(call, change.apply(workload)));
+            .guaranteedUpdate(call, workload -> validateReplicas(call, change.apply(workload)));
     if (changed == null) {
       throw call.resource().notFound(call.name());
     }

@@ -4,7 +4,7 @@ import java.time.InstantSource;
 import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer;
 import kontiki.orchestrator.apiserver.authentication.TokenAuthenticator;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
-import kontiki.orchestrator.apiserver.authorization.RuleResolver;
+import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 
 /** Registers the handlers for all operations other than plain object reads and writes. */
@@ -19,7 +19,7 @@ public final class SubresourceRoutes {
       ResourceRegistry registry,
       ResponseWriter responses,
       Authorizer authorizer,
-      RuleResolver rules,
+      RbacAuthorizer rules,
       TokenServices tokens,
       InstantSource clock) {
     BindingRoute binding = new BindingRoute(registry, responses, clock);

@@ -21,12 +21,10 @@ final class ApplyPatcher {
   private static final int ATTEMPTS = 4;
 
   private final ObjectWriter writer;
-  private final ObjectPruningAndDefaulting normalizer;
   private final InstantSource clock;
 
-  ApplyPatcher(ObjectWriter writer, ObjectPruningAndDefaulting normalizer, InstantSource clock) {
+  ApplyPatcher(ObjectWriter writer, InstantSource clock) {
     this.writer = writer;
-    this.normalizer = normalizer;
     this.clock = clock;
   }
 
@@ -41,9 +39,9 @@ final class ApplyPatcher {
     List<String> duplicates = new ArrayList<>();
     JsonObject config = Yaml.parseObject(body, JsonLimits.REQUEST, duplicates::add);
     check(call, config);
-    normalizer.checkApplied(call, config, duplicates);
+    ObjectPruningAndDefaulting.checkApplied(call, config, duplicates);
     for (int attempt = 1; ; attempt++) {
-      JsonObject changed = writer.guaranteedUpdate(call, null, live -> merge(call, live, config));
+      JsonObject changed = writer.guaranteedUpdate(call, live -> merge(call, live, config));
       if (changed != null) {
         return new ObjectWriter.Written(changed, false);
       }
@@ -135,7 +133,7 @@ final class ApplyPatcher {
         FieldManager.apply(
             call.options().fieldManager(), call.type().apiVersion(), call.subresource()),
         ignoredFields(call),
-        object -> normalizer.normalizeWithDefaults(call.type(), object),
+        object -> ObjectPruningAndDefaulting.normalizeWithDefaults(call.type(), object),
         force,
         clock.instant());
   }

@@ -12,7 +12,6 @@ import kontiki.orchestrator.apiserver.status.ApiErrors;
  */
 public record ListOptions(
     boolean hasSelector, int limit, String continueToken, String resourceVersion, String match) {
-  public static final ListOptions ALL = new ListOptions(false, 0, "", "", "");
 
   public boolean isExact() {
     return match.equals("Exact");
@@ -29,11 +28,11 @@ public record ListOptions(
     }
     if (resourceVersion.isEmpty()) {
       throw ApiErrors.invalidListOptions(
-          "resourceVersionMatch is forbidden unless" + " resourceVersion is provided");
+          "resourceVersionMatch is forbidden unless resourceVersion is provided");
     }
     if (!continueToken.isEmpty()) {
       throw ApiErrors.invalidListOptions(
-          "resourceVersionMatch is forbidden when continue is" + " provided");
+          "resourceVersionMatch is forbidden when continue is provided");
     }
     if (!isExact() && !match.equals("NotOlderThan")) {
       throw ApiErrors.invalidListOptions(
@@ -45,7 +44,7 @@ public record ListOptions(
     }
     if (isExact() && resourceVersion.equals("0")) {
       throw ApiErrors.invalidListOptions(
-          "resourceVersionMatch \"Exact\" is forbidden for" + " resourceVersion \"0\"");
+          "resourceVersionMatch \"Exact\" is forbidden for resourceVersion \"0\"");
     }
   }
 }

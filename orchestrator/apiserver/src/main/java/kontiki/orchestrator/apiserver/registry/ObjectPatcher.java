@@ -25,12 +25,10 @@ public final class ObjectPatcher {
   public static final String APPLY_PATCH = "application/apply-patch+yaml";
 
   private final ObjectWriter writer;
-  private final ObjectPruningAndDefaulting normalizer;
   private final InstantSource clock;
 
-  ObjectPatcher(ObjectWriter writer, ObjectPruningAndDefaulting normalizer, InstantSource clock) {
+  ObjectPatcher(ObjectWriter writer, InstantSource clock) {
     this.writer = writer;
-    this.normalizer = normalizer;
     this.clock = clock;
   }
 
@@ -39,7 +37,7 @@ public final class ObjectPatcher {
    */
   public ObjectWriter.Written patch(ResourceCall call, String mediaType, byte[] body) {
     if (mediaType.equals(APPLY_PATCH)) {
-      return new ApplyPatcher(writer, normalizer, clock).apply(call, body);
+      return new ApplyPatcher(writer, clock).apply(call, body);
     }
     List<String> duplicates = new ArrayList<>();
     UnaryOperator<JsonObject> change =
@@ -52,8 +50,9 @@ public final class ObjectPatcher {
     JsonObject changed =
         writer.guaranteedUpdate(
             call,
-            null,
-            old -> normalizer.normalizePatched(call, apply(call, change, old), duplicates, body));
+            old ->
+                ObjectPruningAndDefaulting.normalizePatched(
+                    call, apply(call, change, old), duplicates, body));
     if (changed == null) {
       throw call.resource().notFound(call.name());
     }

@@ -22,7 +22,7 @@ public final class ObjectPruningAndDefaulting {
   /** The maximum number of unknown and duplicate fields reported to the client. */
   static final int MAX_REPORTED_FIELDS = 64;
 
-  ObjectPruningAndDefaulting() {}
+  private ObjectPruningAndDefaulting() {}
 
   /**
    * Returns a client's object in canonical form, with defaults. Unknown and duplicate fields cause
@@ -30,7 +30,8 @@ public final class ObjectPruningAndDefaulting {
    *
    * @param duplicates a message for each duplicate field in the client's document
    */
-  public JsonObject normalizeInput(ResourceCall call, JsonObject object, List<String> duplicates) {
+  public static JsonObject normalizeInput(
+      ResourceCall call, JsonObject object, List<String> duplicates) {
     try {
       return normalizeAndReport(call, object, duplicates);
     } catch (TypeMismatchException e) {
@@ -39,7 +40,7 @@ public final class ObjectPruningAndDefaulting {
   }
 
   /** Like {@link #normalizeInput} for a patched object, but reports type errors on the patch. */
-  JsonObject normalizePatched(
+  static JsonObject normalizePatched(
       ResourceCall call, JsonObject object, List<String> duplicates, byte[] patch) {
     try {
       return normalizeAndReport(call, object, duplicates);
@@ -63,11 +64,11 @@ public final class ObjectPruningAndDefaulting {
   }
 
   private static JsonObject read(
-      ResourceCall call, ObjectSchema schema, JsonObject object, Consumer<String> unknownField) {
+      ResourceType type, JsonObject object, Consumer<String> unknownField) {
     try {
-      return schema.read(object, unknownField);
+      return ObjectSchema.of(type).read(object, unknownField);
     } catch (TypeMismatchException e) {
-      throw ApiErrors.badRequest(cannotHandle(call.type()) + e.getMessage());
+      throw ApiErrors.badRequest(cannotHandle(type) + e.getMessage());
     }
   }
 
@@ -92,13 +93,9 @@ public final class ObjectPruningAndDefaulting {
    *
    * @param duplicates a message for each duplicate field in the client's document
    */
-  void checkApplied(ResourceCall call, JsonObject config, List<String> duplicates) {
+  static void checkApplied(ResourceCall call, JsonObject config, List<String> duplicates) {
     List<String> errors = new ArrayList<>();
-    read(
-        call,
-        ObjectSchema.of(call.type()),
-        config,
-        field -> errors.add("." + field + ": field not declared in schema"));
+    read(call.type(), config, field -> errors.add("." + field + ": field not declared in schema"));
     errors.addAll(ItemKeys.problems(ObjectSchema.of(call.type()).shape(), config));
     if (!errors.isEmpty()) {
       throw ApiErrors.notMergeable(
@@ -126,7 +123,7 @@ public final class ObjectPruningAndDefaulting {
   }
 
   /** Returns the object in canonical form, with defaults. */
-  JsonObject normalizeWithDefaults(ResourceType type, JsonObject object) {
+  static JsonObject normalizeWithDefaults(ResourceType type, JsonObject object) {
     return ObjectSchema.of(type).complete(normalize(type, object));
   }
 
@@ -177,11 +174,7 @@ public final class ObjectPruningAndDefaulting {
 
   /** Returns the object in the canonical form used for storage. */
   static JsonObject normalize(ResourceType type, JsonObject object) {
-    try {
-      return ObjectSchema.of(type).read(object, field -> {});
-    } catch (TypeMismatchException e) {
-      throw ApiErrors.badRequest(cannotHandle(type) + e.getMessage());
-    }
+    return read(type, object, field -> {});
   }
 
   /**

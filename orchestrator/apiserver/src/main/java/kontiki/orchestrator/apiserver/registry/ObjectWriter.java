@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -160,7 +159,6 @@ public final class ObjectWriter {
     JsonObject changed =
         guaranteedUpdate(
             call,
-            null,
             old -> {
               if (unconditional && call.resource().strategy().requiresResourceVersion()) {
                 throw resourceVersionRequired(call);
@@ -193,15 +191,12 @@ public final class ObjectWriter {
    * Updates an object with a function, retrying on conflicts. If the function's result has a
    * resource version, only an object with that version is replaced.
    *
-   * @param precondition checks the stored object and throws if it fails; null for none
    * @param change receives a private copy in the call's version and returns an object in the same
    *     version
    * @return the updated object, or null if it does not exist
    */
   public @Nullable JsonObject guaranteedUpdate(
-      ResourceCall call,
-      @Nullable Consumer<JsonObject> precondition,
-      UnaryOperator<JsonObject> change) {
+      ResourceCall call, UnaryOperator<JsonObject> change) {
     CachedObject cached = call.resource().cache().get(call.key());
     boolean fresh = cached == null;
     Storage.Entry entry = cached == null ? storage.get(call.key()).entry() : cached.stored();
@@ -209,9 +204,6 @@ public final class ObjectWriter {
       JsonObject old = ObjectConverter.convert(StorageCodec.decode(entry), call.resource().type());
       Attempt outcome;
       try {
-        if (precondition != null) {
-          precondition.accept(old);
-        }
         outcome = tryUpdate(call, entry, old, change);
       } catch (StatusException e) {
         // The cached object may be stale, so fail only on data read from the datastore.

@@ -23,7 +23,6 @@ public final class ResourceRegistry {
   private final ObjectWriter writer;
   private final ObjectDeleter deleter;
   private final ObjectPatcher patcher;
-  private final ObjectPruningAndDefaulting normalizer = new ObjectPruningAndDefaulting();
 
   /** A snapshot of the served resources. */
   private record ServedResources(ResourceCatalog catalog, Map<String, StoredResource> custom) {}
@@ -43,7 +42,7 @@ public final class ResourceRegistry {
     this.reader = reader;
     this.writer = writer;
     this.deleter = deleter;
-    this.patcher = new ObjectPatcher(writer, normalizer, writer.clock());
+    this.patcher = new ObjectPatcher(writer, writer.clock());
   }
 
   /** Returns each stored resource of a catalog once, in its storage version. */
@@ -150,9 +149,5 @@ public final class ResourceRegistry {
 
   public ObjectPatcher patcher() {
     return patcher;
-  }
-
-  public ObjectPruningAndDefaulting normalizer() {
-    return normalizer;
   }
 }

@@ -57,7 +57,6 @@ public final class ServiceAllocator {
 
   /** An inclusive range of node ports. */
   public record PortRange(int first, int last) {
-    public static final PortRange DEFAULT = new PortRange(30_000, 32_767);
 
     /**
      * @throws IllegalArgumentException if the text is not a valid port range

@@ -6,7 +6,6 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.Definition;
 import kontiki.orchestrator.api.selector.FieldSelector;
-import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
@@ -106,9 +105,5 @@ public record StoredResource(
 
   public StatusException forbidden(String name, String message) {
     return ApiErrors.forbidden(type.group(), type.plural(), name, message);
-  }
-
-  public StatusException invalid(String name, List<FieldError> errors) {
-    return ApiErrors.invalid(type.group(), type.kind(), name, errors);
   }
 }

@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.storage;
 
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,28 +126,6 @@ public interface Storage extends AutoCloseable {
 
   /** Deletes a key if its modification revision matches. */
   WriteResult delete(String key, long expectedRevision);
-
-  /**
-   * Updates a key by applying a function to its current value, and retries on conflict. The
-   * function must have no side effects. If it throws, the update is aborted.
-   *
-   * @param known the presumed current entry, which saves a read; may be null
-   * @return the written entry, or null if the key does not exist
-   */
-  default @Nullable Entry guaranteedUpdate(
-      String key, @Nullable Entry known, int ttlSeconds, UnaryOperator<Entry> change) {
-    Entry current = known == null ? get(key).entry() : known;
-    while (current != null) {
-      byte[] next = change.apply(current).value();
-      switch (replace(key, next, current.revision(), ttlSeconds)) {
-        case WriteResult.Written written -> {
-          return new Entry(key, next, written.revision());
-        }
-        case WriteResult.Conflict conflict -> current = conflict.current();
-      }
-    }
-    return null;
-  }
 
   /**
    * Returns whether rewriting a key's value would leave its stored form current. False if it was

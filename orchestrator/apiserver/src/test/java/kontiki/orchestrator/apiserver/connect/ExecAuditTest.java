@@ -56,7 +56,7 @@ class ExecAuditTest {
             log, 1 << 20, 0, Duration.ZERO, AuditConfiguration.Mode.BLOCKING);
     AuditConfiguration audit = new AuditConfiguration(policy, file, null);
     AuthnAuditLimitSettings access =
-        new AuthnAuditLimitSettings(600, AuthenticationSettings.DEFAULT, audit);
+        TestApiServer.access(600, AuthenticationSettings.DEFAULT, audit);
     try (TestApiServer server =
             TestApiServer.start(
                 directory, EtcdProcess.createPki(directory), new MemoryStorage(), access);

@@ -41,7 +41,7 @@ class ServiceAllocatorTest {
           new ServiceCidrSource(
               ServiceCidr.parseAll("10.0.0.0/30"),
               name -> Objects.requireNonNull(caches.get(name))),
-          PortRange.DEFAULT,
+          new PortRange(30_000, 32_767),
           () -> now,
           new Random(1));
 

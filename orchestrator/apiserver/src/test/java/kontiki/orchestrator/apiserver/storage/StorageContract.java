@@ -141,30 +141,6 @@ public abstract class StorageContract {
         .isInstanceOf(FutureRevisionException.class);
   }
 
-  @Test
-  void retriesUpdateOnConflict() {
-    create("counter", "0");
-    List<Integer> attempts = new ArrayList<>();
-    Entry written =
-        storage()
-            .guaranteedUpdate(
-                prefix() + "counter",
-                null,
-                Storage.NO_TTL,
-                entry -> {
-                  attempts.add(1);
-                  if (attempts.size() == 1) {
-                    written(
-                        storage()
-                            .replace(entry.key(), bytes("5"), entry.revision(), Storage.NO_TTL));
-                  }
-                  int next = Integer.parseInt(text(entry)) + 1;
-                  return new Entry(entry.key(), bytes("" + next), entry.revision());
-                });
-    assertThat(text(written)).isEqualTo("6");
-    assertThat(attempts).hasSize(2);
-  }
-
   /** Collects the events of a watch. */
   private static final class Collector implements Storage.Listener {
     final BlockingQueue<Object> reports = new LinkedBlockingQueue<>();

@@ -61,11 +61,6 @@ public final class PodSecurityAdmission implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "PodSecurity";
-  }
-
-  @Override
   public void validate(AdmissionRequest request) {
     JsonObject object = request.object();
     ResourceCall call = request.call();

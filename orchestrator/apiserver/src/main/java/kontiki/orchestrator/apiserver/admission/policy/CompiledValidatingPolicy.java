@@ -31,16 +31,14 @@ record CompiledValidatingPolicy(
       Expression rule, @Nullable Expression messageExpression, String message, String reason) {}
 
   /** A validation that failed or could not be evaluated. */
-  record Violation(int index, String message, String reason) {}
+  record Violation(String message, String reason) {}
 
   /** The violations and audit annotations from evaluating a policy. */
   record Result(List<Violation> violations, Map<String, String> annotations) {
     static final Result EMPTY = new Result(List.of(), Map.of());
 
-    private static Result ofError(String message, boolean failsOpen) {
-      return failsOpen
-          ? EMPTY
-          : new Result(List.of(new Violation(0, message, "Invalid")), Map.of());
+    static Result ofError(String message, boolean failsOpen) {
+      return failsOpen ? EMPTY : new Result(List.of(new Violation(message, "Invalid")), Map.of());
     }
   }
 
@@ -88,8 +86,8 @@ record CompiledValidatingPolicy(
         }
       }
       List<Violation> violations = new ArrayList<>();
-      for (int i = 0; i < validations.size(); i++) {
-        Violation violation = check(i, variables, budget, failsOpen);
+      for (Validation validation : validations) {
+        Violation violation = check(validation, variables, budget, failsOpen);
         if (violation != null) {
           violations.add(violation);
         }
@@ -100,15 +98,14 @@ record CompiledValidatingPolicy(
     }
   }
 
-  private @Nullable Violation check(
-      int index, Variables variables, Budget budget, boolean failsOpen) {
-    Validation validation = validations.get(index);
+  private static @Nullable Violation check(
+      Validation validation, Variables variables, Budget budget, boolean failsOpen) {
     try {
       if (validation.rule().test(variables, budget)) {
         return null;
       }
     } catch (EvaluationException failed) {
-      return failsOpen ? null : new Violation(index, validation.rule().failure(failed), "Invalid");
+      return failsOpen ? null : new Violation(validation.rule().failure(failed), "Invalid");
     }
     Expression messageExpression = validation.messageExpression();
     String evaluated =
@@ -116,7 +113,7 @@ record CompiledValidatingPolicy(
     String given = evaluated == null ? validation.message() : evaluated;
     String message =
         given.isEmpty() ? "failed expression: " + validation.rule().text().strip() : given;
-    return new Violation(index, message, validation.reason());
+    return new Violation(message, validation.reason());
   }
 
   private Map<String, String> annotate(
@@ -130,7 +127,7 @@ record CompiledValidatingPolicy(
         }
       } catch (EvaluationException failed) {
         if (!failsOpen) {
-          violations.add(new Violation(0, expression.failure(failed), "Invalid"));
+          violations.add(new Violation(expression.failure(failed), "Invalid"));
         }
       }
     });

@@ -41,11 +41,6 @@ public final class MutatingPolicyAdmission implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "MutatingAdmissionPolicy";
-  }
-
-  @Override
   public void admit(AdmissionRequest request) {
     List<BoundPolicy<CompiledMutatingPolicy>> all = policies.all();
     if (all.isEmpty() || request.object() == null || PolicyInvocationResolver.isExempt(request)) {

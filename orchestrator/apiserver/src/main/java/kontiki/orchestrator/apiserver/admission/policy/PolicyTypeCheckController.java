@@ -73,7 +73,6 @@ public final class PolicyTypeCheckController implements AutoCloseable {
           .writer()
           .guaranteedUpdate(
               ResourceCall.internal(policies, "", policy.name()).ofSubresource("status"),
-              null,
               old -> withTypeChecking(old, generation, result));
       return true;
     } catch (StorageException | StatusException e) {

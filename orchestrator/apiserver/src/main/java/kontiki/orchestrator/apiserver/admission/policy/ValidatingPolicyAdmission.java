@@ -38,11 +38,6 @@ public final class ValidatingPolicyAdmission implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "ValidatingAdmissionPolicy";
-  }
-
-  @Override
   public void validate(AdmissionRequest request) {
     List<BoundPolicy<CompiledValidatingPolicy>> all = policies.all();
     if (all.isEmpty() || PolicyInvocationResolver.isExempt(request)) {
@@ -75,9 +70,7 @@ public final class ValidatingPolicyAdmission implements AdmissionPlugin {
     try {
       return invocation.policy().compiled().evaluate(variables, invocation.params(), failsOpen);
     } catch (CompilationException malformed) {
-      return failsOpen
-          ? Result.EMPTY
-          : new Result(List.of(new Violation(0, malformed.getMessage(), "Invalid")), Map.of());
+      return Result.ofError(malformed.getMessage(), failsOpen);
     }
   }
 

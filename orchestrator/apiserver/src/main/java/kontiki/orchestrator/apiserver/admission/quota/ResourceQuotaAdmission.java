@@ -39,11 +39,6 @@ public final class ResourceQuotaAdmission implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "ResourceQuota";
-  }
-
-  @Override
   public void validate(AdmissionRequest request) {
     ResourceCall call = request.call();
     JsonObject object = request.object();

@@ -41,11 +41,6 @@ public final class MutatingWebhookAdmission implements AdmissionPlugin {
   }
 
   @Override
-  public String name() {
-    return "MutatingAdmissionWebhook";
-  }
-
-  @Override
   public void admit(AdmissionRequest request) {
     List<AdmissionWebhook> all = webhooks.all();
     if (all.isEmpty() || AdmissionMatcher.isExempt(request)) {

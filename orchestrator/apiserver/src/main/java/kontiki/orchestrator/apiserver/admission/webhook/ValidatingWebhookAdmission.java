@@ -42,11 +42,6 @@ public final class ValidatingWebhookAdmission implements AdmissionPlugin {
   private record Invocation(AdmissionWebhook webhook, ResourceType versionedType) {}
 
   @Override
-  public String name() {
-    return "ValidatingAdmissionWebhook";
-  }
-
-  @Override
   public void validate(AdmissionRequest request) {
     List<AdmissionWebhook> all = webhooks.all();
     if (all.isEmpty() || AdmissionMatcher.isExempt(request)) {

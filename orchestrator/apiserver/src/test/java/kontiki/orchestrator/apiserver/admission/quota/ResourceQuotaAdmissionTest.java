@@ -205,7 +205,6 @@ class ResourceQuotaAdmissionTest {
         .writer()
         .guaranteedUpdate(
             call.ofSubresource("status"),
-            null,
             old -> {
               old.ensureObject("status").put("phase", "Bound");
               return old;
@@ -219,7 +218,6 @@ class ResourceQuotaAdmissionTest {
         .writer()
         .guaranteedUpdate(
             call,
-            null,
             old -> {
               old.ensureObject("spec").put("volumeAttributesClassName", "gold");
               return old;
