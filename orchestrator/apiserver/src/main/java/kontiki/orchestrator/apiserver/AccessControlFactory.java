@@ -26,10 +26,14 @@ import kontiki.orchestrator.apiserver.admission.RuntimeClassAdmission;
 import kontiki.orchestrator.apiserver.admission.ServiceAccountAdmission;
 import kontiki.orchestrator.apiserver.admission.StorageObjectInUseProtection;
 import kontiki.orchestrator.apiserver.admission.TaintNodesByCondition;
+import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
 import kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityAdmission;
-import kontiki.orchestrator.apiserver.admission.policy.PolicyPluginFactory;
+import kontiki.orchestrator.apiserver.admission.policy.MutatingPolicyAdmission;
+import kontiki.orchestrator.apiserver.admission.policy.PolicyParamResolver;
+import kontiki.orchestrator.apiserver.admission.policy.ValidatingPolicyAdmission;
 import kontiki.orchestrator.apiserver.admission.quota.ResourceQuotaAdmission;
-import kontiki.orchestrator.apiserver.admission.webhook.WebhookPluginFactory;
+import kontiki.orchestrator.apiserver.admission.webhook.MutatingWebhookAdmission;
+import kontiki.orchestrator.apiserver.admission.webhook.ValidatingWebhookAdmission;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.authorization.BootstrapPolicy;
 import kontiki.orchestrator.apiserver.authorization.NodeAuthorizer;
@@ -45,14 +49,7 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.storage.Storage;
 
 /** Builds the authorizer chain and the admission chain, each in execution order. */
-final class AccessControlFactory {
-  private final List<StoredResource> resources;
-  private final Storage storage;
-
-  AccessControlFactory(List<StoredResource> resources, Storage storage) {
-    this.resources = resources;
-    this.storage = storage;
-  }
+record AccessControlFactory(List<StoredResource> resources, Storage storage) {
 
   /** Builds the chain in Kubernetes' order, with ResourceQuota last to charge the final object. */
   AdmissionChain admission(
@@ -64,10 +61,9 @@ final class AccessControlFactory {
     AdmissionObjectLookup namespaces = lookup("namespaces");
     AdmissionObjectLookup nodes = lookup("nodes");
     AdmissionObjectLookup storageClasses = lookup("storageclasses.storage.k8s.io");
-    WebhookPluginFactory webhooks =
-        new WebhookPluginFactory(
-            namespaces, () -> registry.get().catalog(), authorizer, webhookClient);
-    PolicyPluginFactory policies = new PolicyPluginFactory(namespaces, registry, authorizer);
+    AdmissionMatcher matcher =
+        new AdmissionMatcher(namespaces, () -> registry.get().catalog(), authorizer);
+    PolicyParamResolver params = new PolicyParamResolver(registry, storage);
     return new AdmissionChain(
         List.of(
             new NamespaceLifecycle(namespaces),
@@ -100,12 +96,20 @@ final class AccessControlFactory {
             DefaultClassAdmission.ofIngress(resourceNamed("ingressclasses.networking.k8s.io")),
             new PodTopologyLabels(nodes),
             new NodeDeclaredFeatureValidator(nodes),
-            policies.mutating(
-                cache("mutatingadmissionpolicies"), cache("mutatingadmissionpolicybindings")),
-            webhooks.mutating(cache("mutatingwebhookconfigurations")),
-            policies.validating(
-                cache("validatingadmissionpolicies"), cache("validatingadmissionpolicybindings")),
-            webhooks.validating(cache("validatingwebhookconfigurations")),
+            new MutatingPolicyAdmission(
+                cache("mutatingadmissionpolicies"),
+                cache("mutatingadmissionpolicybindings"),
+                matcher,
+                params),
+            new MutatingWebhookAdmission(
+                cache("mutatingwebhookconfigurations"), matcher, webhookClient),
+            new ValidatingPolicyAdmission(
+                cache("validatingadmissionpolicies"),
+                cache("validatingadmissionpolicybindings"),
+                matcher,
+                params),
+            new ValidatingWebhookAdmission(
+                cache("validatingwebhookconfigurations"), matcher, webhookClient),
             new ResourceQuotaAdmission(resourceNamed("resourcequotas"), storage, clock)));
   }
 
@@ -137,12 +141,11 @@ final class AccessControlFactory {
 
   private NodeObjectGraph nodeGraph() {
     return new NodeObjectGraph(
-        new NodeObjectGraph.Caches(
-            resourceNamed("pods").cache(),
-            resourceNamed("persistentvolumeclaims").cache(),
-            resourceNamed("persistentvolumes").cache(),
-            resourceNamed("volumeattachments.storage.k8s.io").cache(),
-            resourceNamed("resourceslices.resource.k8s.io").cache()));
+        resourceNamed("pods").cache(),
+        resourceNamed("persistentvolumeclaims").cache(),
+        resourceNamed("persistentvolumes").cache(),
+        resourceNamed("volumeattachments.storage.k8s.io").cache(),
+        resourceNamed("resourceslices.resource.k8s.io").cache());
   }
 
   /**

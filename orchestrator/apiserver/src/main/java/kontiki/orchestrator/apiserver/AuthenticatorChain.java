@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.authentication.BootstrapTokenAuthenticator;
 import kontiki.orchestrator.apiserver.authentication.CertificateAuthenticator;
@@ -13,18 +12,19 @@ import kontiki.orchestrator.apiserver.authentication.RequestHeaderAuthenticator;
 import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer;
 import kontiki.orchestrator.apiserver.authentication.TokenAuthenticator;
 import kontiki.orchestrator.apiserver.authentication.WebhookTokenAuthenticator;
-import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
-import kontiki.orchestrator.apiserver.registry.StoredResource;
 import org.jspecify.annotations.Nullable;
 
 /** Builds and owns all of the server's authenticators. Thread-safe. */
 final class AuthenticatorChain implements AutoCloseable {
-  private final ServiceAccountTokenIssuer serviceAccounts;
-  private final ReloadableOidcAuthenticator oidc;
+  final RequestAuthenticator authentication;
+  final ServiceAccountTokenIssuer serviceAccounts;
+  final ReloadableOidcAuthenticator oidc;
+
+  /** The union of all token authenticators. */
+  final TokenAuthenticator tokens;
+
   private final @Nullable WebhookTokenAuthenticator webhookTokens;
-  private final TokenAuthenticator tokens;
-  private final RequestAuthenticator authentication;
 
   AuthenticatorChain(
       AuthenticationSettings settings,
@@ -33,7 +33,8 @@ final class AuthenticatorChain implements AutoCloseable {
       InstantSource clock) {
     this.serviceAccounts =
         identities.tokens(
-            clock, (resource, namespace, name) -> find(registry, resource, namespace, name));
+            clock,
+            (resource, namespace, name) -> registry.resource(resource).cachedTree(namespace, name));
     List<TokenAuthenticator> all = new ArrayList<>();
     if (settings.tokens() != null) {
       all.add(settings.tokens());
@@ -42,7 +43,7 @@ final class AuthenticatorChain implements AutoCloseable {
     if (settings.bootstrapTokens()) {
       all.add(
           new BootstrapTokenAuthenticator(
-              clock, name -> find(registry, "secrets", "kube-system", name)));
+              clock, name -> registry.resource("secrets").cachedTree("kube-system", name)));
     }
     this.oidc = new ReloadableOidcAuthenticator(settings.issuers().initial(), clock);
     all.add(oidc);
@@ -61,32 +62,6 @@ final class AuthenticatorChain implements AutoCloseable {
             new CertificateAuthenticator(identities::clientCas, identities::nodeCas),
             tokens,
             settings.anonymous());
-  }
-
-  private static @Nullable JsonObject find(
-      ResourceRegistry registry, String resource, String namespace, String name) {
-    StoredResource stored = registry.resource(resource);
-    CachedObject cached = stored.cache().get(stored.key(namespace, name));
-    return cached == null ? null : cached.tree();
-  }
-
-  RequestAuthenticator authentication() {
-    return authentication;
-  }
-
-  /** Returns the signer of service account tokens. */
-  ServiceAccountTokenIssuer serviceAccounts() {
-    return serviceAccounts;
-  }
-
-  /** Returns the OIDC authenticator, whose issuers can be reloaded. */
-  ReloadableOidcAuthenticator oidc() {
-    return oidc;
-  }
-
-  /** Returns the union of all token authenticators. */
-  TokenAuthenticator tokens() {
-    return tokens;
   }
 
   @Override

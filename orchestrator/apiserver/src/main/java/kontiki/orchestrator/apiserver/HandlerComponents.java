@@ -79,7 +79,7 @@ final class HandlerComponents {
             core.authorizer,
             core.rbac,
             new SubresourceRoutes.TokenServices(
-                authenticators.serviceAccounts(), authenticators.tokens()),
+                authenticators.serviceAccounts, authenticators.tokens),
             clock);
     this.connections =
         new ConnectRoutes(registry, core.admission, core.authorizer, kubeletClient, random);
@@ -110,11 +110,11 @@ final class HandlerComponents {
             new OpenApiRoutes(
                 registry::catalog, new OpenApiDownloader(core.aggregation, core.frontProxy)),
             new OidcDiscoveryRoutes(
-                authenticators.serviceAccounts(),
+                authenticators.serviceAccounts,
                 keysUri == null ? "https://" + address + OidcDiscoveryRoutes.KEYS_PATH : keysUri));
     return new HandlerChain(
         new CacheSyncGate(core.crdController.served(), configuration.access().requestTimeout()),
-        authenticators.authentication(),
+        authenticators.authentication,
         audit,
         core.authorizer,
         new ApiServerAccessLog(metrics),

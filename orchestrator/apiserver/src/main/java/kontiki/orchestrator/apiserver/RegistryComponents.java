@@ -120,7 +120,7 @@ final class RegistryComponents {
         .with(
             "authentication",
             configuration.access().authentication().issuers(),
-            authenticators.oidc()::replace)
+            authenticators.oidc::replace)
         .with(
             "authorization",
             configuration.authorization(),

@@ -1,7 +1,6 @@
 package kontiki.orchestrator.apiserver.admission;
 
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.StorageCodec;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.storage.Storage;
@@ -19,12 +18,11 @@ public record AdmissionObjectLookup(StoredResource resource, Storage storage) {
    * @param namespace empty for a cluster-scoped resource
    */
   public @Nullable JsonObject find(String namespace, String name) {
-    String key = resource.key(namespace, name);
-    CachedObject cached = resource.cache().get(key);
+    JsonObject cached = resource.cachedTree(namespace, name);
     if (cached != null) {
-      return cached.tree();
+      return cached;
     }
-    Storage.Entry entry = storage.get(key).entry();
+    Storage.Entry entry = storage.get(resource.key(namespace, name)).entry();
     return entry == null ? null : StorageCodec.decode(entry);
   }
 }

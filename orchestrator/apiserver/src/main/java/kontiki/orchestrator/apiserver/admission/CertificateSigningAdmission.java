@@ -7,7 +7,6 @@ import java.util.Objects;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
-import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.pki.ca.CertificateRequest;
@@ -41,14 +40,12 @@ public final class CertificateSigningAdmission implements AdmissionPlugin {
     switch (call.subresource()) {
       case "" -> {
         if (old == null && signer.equals(CLIENT_SIGNER) && requestsMastersGroup(call, object)) {
-          throw call.resource()
-              .forbidden(
-                  call.name(),
-                  "use of "
-                      + CLIENT_SIGNER
-                      + " signer with "
-                      + ApiUserInfo.MASTERS_GROUP
-                      + " group is not allowed");
+          throw call.forbidden(
+              "use of "
+                  + CLIENT_SIGNER
+                  + " signer with "
+                  + ApiUserInfo.MASTERS_GROUP
+                  + " group is not allowed");
         }
       }
       case "approval" -> requireSignerPermission(call, "approve", signer);
@@ -69,14 +66,12 @@ public final class CertificateSigningAdmission implements AdmissionPlugin {
     for (String name : List.of(signer, domain)) {
       AuthorizationAttributes attributes =
           AuthorizationAttributes.ofResource(call.user(), verb, GROUP, "signers", "", name);
-      if (authorizer.decide(attributes) instanceof AuthorizationDecision.Allow) {
+      if (authorizer.allows(attributes)) {
         return;
       }
     }
-    throw call.resource()
-        .forbidden(
-            call.name(),
-            "user not permitted to " + verb + " requests with signerName \"" + signer + "\"");
+    throw call.forbidden(
+        "user not permitted to " + verb + " requests with signerName \"" + signer + "\"");
   }
 
   private static boolean requestsMastersGroup(ResourceCall call, JsonObject object) {
@@ -90,7 +85,7 @@ public final class CertificateSigningAdmission implements AdmissionPlugin {
     try {
       return CertificateRequest.parse(new String(pem, StandardCharsets.US_ASCII));
     } catch (PkiException e) {
-      throw call.resource().forbidden(call.name(), "unable to parse csr: " + e.getMessage());
+      throw call.forbidden("unable to parse csr: " + e.getMessage());
     }
   }
 }

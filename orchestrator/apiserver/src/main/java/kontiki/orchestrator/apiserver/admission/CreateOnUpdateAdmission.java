@@ -31,7 +31,7 @@ public final class CreateOnUpdateAdmission implements AdmissionPlugin {
     AuthorizationDecision decision = authorizer.decide(attributes);
     if (!(decision instanceof AuthorizationDecision.Allow)) {
       String reason = decision.reason().isEmpty() ? "" : ": " + decision.reason();
-      throw call.resource().forbidden(call.name(), attributes.forbiddenMessage() + reason);
+      throw call.forbidden(attributes.forbiddenMessage() + reason);
     }
   }
 }

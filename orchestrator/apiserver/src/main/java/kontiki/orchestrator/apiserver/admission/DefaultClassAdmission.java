@@ -65,7 +65,7 @@ public final class DefaultClassAdmission implements AdmissionPlugin {
         || object.at("metadata", "annotations", keys.annotation()) != null) {
       return;
     }
-    classes.cache().snapshot("").objects().stream()
+    classes.cache().all().stream()
         .filter(this::isDefault)
         .min(
             Comparator.comparing(DefaultClassAdmission::creationTimestamp)

@@ -24,15 +24,11 @@ public final class DefaultTolerationSeconds implements AdmissionPlugin {
       if (spec.objects("tolerations").stream().noneMatch(each -> tolerates(each, taint))) {
         spec.ensureList("tolerations")
             .add(
-                JsonObject.of(
-                    "key",
-                    taint,
-                    "operator",
-                    "Exists",
-                    "effect",
-                    "NoExecute",
-                    "tolerationSeconds",
-                    SECONDS));
+                new JsonObject()
+                    .put("key", taint)
+                    .put("operator", "Exists")
+                    .put("effect", "NoExecute")
+                    .put("tolerationSeconds", SECONDS));
       }
     }
   }

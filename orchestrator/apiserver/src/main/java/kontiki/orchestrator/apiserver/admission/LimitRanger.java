@@ -5,6 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.BiFunction;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.quota.PodAmounts;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -12,7 +14,7 @@ import kontiki.orchestrator.api.value.Quantity;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.status.ApiErrors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the default requests and limits of a namespace's LimitRanges to containers, and rejects
@@ -52,8 +54,7 @@ public final class LimitRanger implements AdmissionPlugin {
       Set<String> problems = isClaim ? claimProblems(object, items) : podProblems(object, items);
       if (!problems.isEmpty()) {
         String all = String.join(", ", problems);
-        throw ApiErrors.forbidden(
-            "", call.type().plural(), call.name(), problems.size() == 1 ? all : "[" + all + "]");
+        throw call.forbidden(problems.size() == 1 ? all : "[" + all + "]");
       }
     }
   }
@@ -73,8 +74,7 @@ public final class LimitRanger implements AdmissionPlugin {
   }
 
   private static List<JsonObject> items(JsonObject range) {
-    JsonObject spec = range.object("spec");
-    return spec == null ? List.of() : spec.objects("limits");
+    return JsonFields.objectOrEmpty(range, "spec").objects("limits");
   }
 
   /** Sets missing requests and limits on each container and records them in a pod annotation. */
@@ -144,12 +144,8 @@ public final class LimitRanger implements AdmissionPlugin {
     for (JsonObject item : items) {
       if (item.string("type", "").equals("PersistentVolumeClaim")) {
         LimitCheck bound = new LimitCheck("PersistentVolumeClaim", requests, Amounts.NONE);
-        Amounts.of(item.object("min"))
-            .byName()
-            .forEach((name, min) -> add(problems, bound.checkMin(name, min)));
-        Amounts.of(item.object("max"))
-            .byName()
-            .forEach((name, max) -> add(problems, bound.checkMaxRequest(name, max)));
+        checkEach(item.object("min"), bound::checkMin, problems);
+        checkEach(item.object("max"), bound::checkMaxRequest, problems);
       }
     }
     return problems;
@@ -158,21 +154,19 @@ public final class LimitRanger implements AdmissionPlugin {
   private static void check(
       JsonObject item, Amounts requests, Amounts limits, Set<String> problems) {
     LimitCheck bound = new LimitCheck(item.string("type", ""), requests, limits);
-    Amounts.of(item.object("min"))
-        .byName()
-        .forEach((name, min) -> add(problems, bound.checkMin(name, min)));
-    Amounts.of(item.object("max"))
-        .byName()
-        .forEach((name, max) -> add(problems, bound.checkMax(name, max)));
-    Amounts.of(item.object("maxLimitRequestRatio"))
-        .byName()
-        .forEach((name, ratio) -> add(problems, bound.checkRatio(name, ratio)));
+    checkEach(item.object("min"), bound::checkMin, problems);
+    checkEach(item.object("max"), bound::checkMax, problems);
+    checkEach(item.object("maxLimitRequestRatio"), bound::checkRatio, problems);
   }
 
-  private static void add(Set<String> problems, String problem) {
-    if (!problem.isEmpty()) {
-      problems.add(problem);
-    }
+  private static void checkEach(
+      @Nullable JsonObject constraints,
+      BiFunction<String, Quantity, String> check,
+      Set<String> problems) {
+    Amounts.of(constraints)
+        .byName()
+        .forEach((name, value) -> problems.add(check.apply(name, value)));
+    problems.remove("");
   }
 
   /**

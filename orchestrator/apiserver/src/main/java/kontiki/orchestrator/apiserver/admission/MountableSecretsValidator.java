@@ -77,12 +77,10 @@ final class MountableSecretsValidator {
   }
 
   private String violation(String source, String secret) {
-    return source
-        + " secret.secretName=\""
-        + secret
-        + "\" is not allowed because service account "
-        + account
-        + " does not reference that secret";
+    return String.format(
+        "%s secret.secretName=\"%s\" is not allowed because service account %s does not reference"
+            + " that secret",
+        source, secret, account);
   }
 
   private static @Nullable String checkPullSecrets(JsonObject account, JsonObject spec) {

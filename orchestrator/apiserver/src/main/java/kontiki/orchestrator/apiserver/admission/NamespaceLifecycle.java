@@ -64,8 +64,7 @@ public final class NamespaceLifecycle implements AdmissionPlugin {
     if (request.operation() == AdmissionRequest.Operation.DELETE
         && request.isMainResource("", "namespaces")
         && IMMORTAL.contains(request.call().name())) {
-      throw ApiErrors.forbidden(
-          "", "namespaces", request.call().name(), "this namespace may not be deleted");
+      throw request.call().forbidden("this namespace may not be deleted");
     }
   }
 }

@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.admission;
 
 import java.util.Objects;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
  * Rejects pod updates that need a feature which the node does not list in {@code
@@ -36,20 +35,14 @@ public final class NodeDeclaredFeatureValidator implements AdmissionPlugin {
     }
     JsonObject node = nodes.find("", name);
     if (node == null) {
-      throw forbidden(request, "node \"" + name + "\" not found");
+      throw request.call().forbidden("node \"" + name + "\" not found");
     }
     if (!node.ensureObject("status").strings("declaredFeatures").contains(RESIZE)) {
-      throw forbidden(
-          request,
-          "pod update requires features "
-              + RESIZE
-              + " which are not available on node \""
-              + name
-              + "\"");
+      throw request
+          .call()
+          .forbidden(
+              "pod update requires features %s which are not available on node \"%s\""
+                  .formatted(RESIZE, name));
     }
-  }
-
-  private static StatusException forbidden(AdmissionRequest request, String reason) {
-    return request.call().resource().forbidden(request.call().name(), reason);
   }
 }

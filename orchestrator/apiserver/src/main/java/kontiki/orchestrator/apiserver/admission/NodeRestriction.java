@@ -8,7 +8,6 @@ import kontiki.orchestrator.api.tree.Difference;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
-import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.authorization.PodReferences;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
@@ -84,28 +83,28 @@ public final class NodeRestriction implements AdmissionPlugin {
     if (bound == null
         || !bound.string("kind", "").equals("Pod")
         || bound.string("name", "").isEmpty()) {
-      throw forbidden(call, node, "requested token not bound to a pod");
+      throw forbidden(call, "requested token not bound to a pod");
     }
     if (bound.string("uid", "").isEmpty()) {
-      throw forbidden(call, node, "requested token with a pod binding without a uid");
+      throw forbidden(call, "requested token with a pod binding without a uid");
     }
     JsonObject pod = pods.find(call.namespace(), bound.string("name", ""));
     if (pod == null) {
       throw pods.resource().notFound(bound.string("name", ""));
     }
     if (!node.equals(pod.stringAt("spec", "nodeName"))) {
-      throw forbidden(call, node, "requested token bound to a pod scheduled on a different node");
+      throw forbidden(call, "requested token bound to a pod scheduled on a different node");
     }
     List<String> audiences = requested.strings("audiences");
     if (audiences.size() > 1) {
-      throw forbidden(call, node, "may only request 0 or 1 audiences");
+      throw forbidden(call, "may only request 0 or 1 audiences");
     }
     String audience = audiences.isEmpty() ? "" : audiences.getFirst();
     if (!PodReferences.hasToken(pod, audience)
         && !drivers.includes(pod, audience)
         && !mayRequestAudience(call, audience)) {
       throw forbidden(
-          call, node, "audience \"" + audience + "\" not found in pod spec volume or by a role");
+          call, "audience \"" + audience + "\" not found in pod spec volume or by a role");
     }
   }
 
@@ -119,7 +118,7 @@ public final class NodeRestriction implements AdmissionPlugin {
             audience,
             call.namespace(),
             call.name());
-    return authorizer.decide(attributes) instanceof AuthorizationDecision.Allow;
+    return authorizer.allows(attributes);
   }
 
   @Override
@@ -128,10 +127,8 @@ public final class NodeRestriction implements AdmissionPlugin {
     String node = call.user().nodeName();
     if (call.user().name().equals(ApiUserInfo.NODE_PREFIX)
         && call.user().groups().contains(ApiUserInfo.NODES_GROUP)) {
-      throw call.resource()
-          .forbidden(
-              call.name(),
-              "could not determine node from user \"" + ApiUserInfo.NODE_PREFIX + "\"");
+      throw call.forbidden(
+          "could not determine node from user \"" + ApiUserInfo.NODE_PREFIX + "\"");
     }
     if (node.isEmpty()) {
       return;
@@ -139,19 +136,19 @@ public final class NodeRestriction implements AdmissionPlugin {
     switch (call.type().groupResource()) {
       case "nodes" -> validateNode(request, node);
       case "pods" -> validatePod(request, node);
-      case "persistentvolumeclaims" -> validatePvc(request, node);
+      case "persistentvolumeclaims" -> validatePvc(request);
       case "certificatesigningrequests.certificates.k8s.io" -> validateCsr(request, node);
       case "csinodes.storage.k8s.io" -> requireOwnName(request, node);
       case "leases.coordination.k8s.io" -> {
         if (!call.namespace().equals("kube-node-lease")) {
-          throw forbidden(call, node, "can only access leases in the namespace kube-node-lease");
+          throw forbidden(call, "can only access leases in the namespace kube-node-lease");
         }
         requireOwnName(request, node);
       }
       case "resourceslices.resource.k8s.io" -> {
         JsonObject slice = request.old() == null ? request.object() : request.old();
         if (slice != null && !node.equals(slice.stringAt("spec", "nodeName"))) {
-          throw forbidden(call, node, "can only write its own ResourceSlices");
+          throw forbidden(call, "can only write its own ResourceSlices");
         }
       }
       default -> {
@@ -163,17 +160,16 @@ public final class NodeRestriction implements AdmissionPlugin {
   private static void requireOwnName(AdmissionRequest request, String node) {
     JsonObject object = request.old() == null ? request.object() : request.old();
     if (object != null && !node.equals(ObjectMetadataAccessor.name(object))) {
-      throw forbidden(
-          request.call(), node, "can only write the object with the same name as the node");
+      throw forbidden(request.call(), "can only write the object with the same name as the node");
     }
   }
 
-  private static void validatePvc(AdmissionRequest request, String node) {
+  private static void validatePvc(AdmissionRequest request) {
     ResourceCall call = request.call();
     JsonObject claim = request.object();
     JsonObject old = request.old();
     if (claim == null || old == null || !call.subresource().equals("status")) {
-      throw forbidden(call, node, "may only update PVC status");
+      throw forbidden(call, "may only update PVC status");
     }
     List<String> forbiddenPaths =
         Stream.of("metadata", "spec", "status")
@@ -184,7 +180,6 @@ public final class NodeRestriction implements AdmissionPlugin {
     if (!forbiddenPaths.isEmpty()) {
       throw forbidden(
           call,
-          node,
           "is not allowed to update fields other than the resize status: "
               + String.join(", ", forbiddenPaths));
     }
@@ -200,7 +195,7 @@ public final class NodeRestriction implements AdmissionPlugin {
         && !CertificateSigningAdmission.parse(request.call(), requested)
             .commonName()
             .equals(prefix + node)) {
-      throw forbidden(request.call(), node, "can only create a node CSR with CN=" + prefix + node);
+      throw forbidden(request.call(), "can only create a node CSR with CN=" + prefix + node);
     }
   }
 
@@ -210,32 +205,31 @@ public final class NodeRestriction implements AdmissionPlugin {
     String name =
         object == null ? call.name() : Objects.toString(object.stringAt("metadata", "name"), "");
     if (!name.equals(node)) {
-      throw forbidden(call, node, "is not allowed to modify node \"" + name + "\"");
+      throw forbidden(call, "is not allowed to modify node \"" + name + "\"");
     }
     if (object == null) {
       return;
     }
     JsonObject old = request.old();
     if (old != null && !Objects.equals(old.at("spec", "taints"), object.at("spec", "taints"))) {
-      throw forbidden(call, node, "is not allowed to modify taints");
+      throw forbidden(call, "is not allowed to modify taints");
     }
     if (!owners(old).equals(owners(object))) {
       // With an owner reference, a node could have itself garbage collected and re-register without
       // its taints.
-      throw forbidden(call, node, "is not allowed to modify ownerReferences");
+      throw forbidden(call, "is not allowed to modify ownerReferences");
     }
     if (!podCidrs(old).equals(podCidrs(object))) {
       // Other nodes route these CIDRs to this node.
-      throw forbidden(call, node, "is not allowed to set podCIDR or podCIDRs");
+      throw forbidden(call, "is not allowed to set podCIDR or podCIDRs");
     }
     Object source = object.at("spec", "configSource");
     if (source != null && (old == null || !source.equals(old.at("spec", "configSource")))) {
-      throw forbidden(call, node, "is not allowed to set a configSource");
+      throw forbidden(call, "is not allowed to set a configSource");
     }
     List<String> forbidden = KubeletLabelPolicy.forbidden(labels(old), labels(object));
     if (!forbidden.isEmpty()) {
-      throw forbidden(
-          call, node, "is not allowed to modify labels: " + String.join(", ", forbidden));
+      throw forbidden(call, "is not allowed to modify labels: " + String.join(", ", forbidden));
     }
   }
 
@@ -263,7 +257,6 @@ public final class NodeRestriction implements AdmissionPlugin {
     if (!List.of("", "status", "eviction").contains(call.subresource())) {
       throw forbidden(
           call,
-          node,
           "requested an unexpected pod subresource \""
               + call.subresource()
               + "\", only 'status' and 'eviction' are allowed");
@@ -285,14 +278,13 @@ public final class NodeRestriction implements AdmissionPlugin {
       case UPDATE -> {
         boolean status = call.subresource().equals("status");
         if (!status || !bound.equals(node)) {
-          throw forbidden(
-              call, node, "can only update the status of pods that are bound to itself");
+          throw forbidden(call, "can only update the status of pods that are bound to itself");
         }
-        validatePodStatus(call, pod, Objects.requireNonNull(request.object()), node);
+        validatePodStatus(call, pod, Objects.requireNonNull(request.object()));
       }
       case DELETE -> {
         if (!bound.equals(node)) {
-          throw forbidden(call, node, "can only delete pods that are bound to itself");
+          throw forbidden(call, "can only delete pods that are bound to itself");
         }
       }
       case CONNECT -> {
@@ -301,14 +293,13 @@ public final class NodeRestriction implements AdmissionPlugin {
     }
   }
 
-  private static void validatePodStatus(
-      ResourceCall call, JsonObject old, JsonObject pod, String node) {
+  private static void validatePodStatus(ResourceCall call, JsonObject old, JsonObject pod) {
     if (!labels(old).equals(labels(pod))) {
-      throw forbidden(call, node, "cannot update labels through pod status");
+      throw forbidden(call, "cannot update labels through pod status");
     }
     for (String field : POD_CLAIM_STATUS_FIELDS) {
       if (!Objects.equals(old.at("status", field), pod.at("status", field))) {
-        throw forbidden(call, node, "cannot update status." + field);
+        throw forbidden(call, "cannot update status." + field);
       }
     }
   }
@@ -320,24 +311,23 @@ public final class NodeRestriction implements AdmissionPlugin {
       throw pods.resource().notFound(call.name());
     }
     if (!node.equals(pod.stringAt("spec", "nodeName"))) {
-      throw forbidden(call, node, "can only evict pods that are bound to itself");
+      throw forbidden(call, "can only evict pods that are bound to itself");
     }
   }
 
   /** A mirror pod must not reference other objects, or its node would gain read access to them. */
   private void validateMirrorPod(ResourceCall call, JsonObject pod, String bound, String node) {
     if (!PodReferences.isMirror(pod) || !bound.equals(node)) {
-      throw forbidden(call, node, "can only create mirror pods that are bound to itself");
+      throw forbidden(call, "can only create mirror pods that are bound to itself");
     }
     List<JsonObject> owners = owners(pod);
     JsonObject self = nodes.find("", node);
     if (owners.size() != 1 || self == null || !isOwner(owners.getFirst(), self)) {
-      throw forbidden(
-          call, node, "can only create pods with a controller owner reference set to itself");
+      throw forbidden(call, "can only create pods with a controller owner reference set to itself");
     }
     String reference = PodReferences.anyReference(pod);
     if (reference != null) {
-      throw forbidden(call, node, "can not create pods that reference " + reference);
+      throw forbidden(call, "can not create pods that reference " + reference);
     }
   }
 
@@ -350,7 +340,7 @@ public final class NodeRestriction implements AdmissionPlugin {
         && !owner.bool("blockOwnerDeletion");
   }
 
-  private static StatusException forbidden(ResourceCall call, String node, String reason) {
-    return call.resource().forbidden(call.name(), "node \"" + node + "\" " + reason);
+  private static StatusException forbidden(ResourceCall call, String reason) {
+    return call.forbidden("node \"" + call.user().nodeName() + "\" " + reason);
   }
 }

@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver.admission;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
 /** Sets a pod's priority from its PriorityClass or from the global default. */
@@ -28,25 +27,20 @@ public final class PriorityAdmission implements AdmissionPlugin {
       return;
     }
     String name = spec.string("priorityClassName", "");
-    JsonObject found = name.isEmpty() ? globalDefault() : find(name);
+    JsonObject found = name.isEmpty() ? globalDefault() : classes.cachedTree("", name);
     if (found == null && !name.isEmpty()) {
-      throw request
-          .call()
-          .resource()
-          .forbidden(request.call().name(), "no PriorityClass with name " + name + " was found");
+      throw request.call().forbidden("no PriorityClass with name " + name + " was found");
     }
     long priority = found == null ? 0 : found.integer("value", 0);
     Long given = spec.integer("priority");
     if (given != null && given != priority) {
-      throw ApiErrors.forbidden(
-          "",
-          "pods",
-          request.call().name(),
-          "the integer value of priority ("
-              + given
-              + ") must not be provided in pod spec; priority admission controller computed "
-              + priority
-              + " from the given PriorityClass name");
+      throw request
+          .call()
+          .forbidden(
+              String.format(
+                  "the integer value of priority (%s) must not be provided in pod spec; priority"
+                      + " admission controller computed %s from the given PriorityClass name",
+                  given, priority));
     }
     spec.put("priority", priority);
     spec.put(
@@ -71,9 +65,12 @@ public final class PriorityAdmission implements AdmissionPlugin {
     JsonObject existing = globalDefault();
     String name = existing == null ? null : existing.stringAt("metadata", "name");
     if (name != null && !name.equals(priorityClass.stringAt("metadata", "name"))) {
-      throw classes.forbidden(
-          request.call().name(),
-          "PriorityClass " + name + " is already marked as default. Only one default can exist");
+      throw request
+          .call()
+          .forbidden(
+              "PriorityClass "
+                  + name
+                  + " is already marked as default. Only one default can exist");
     }
   }
 
@@ -84,14 +81,9 @@ public final class PriorityAdmission implements AdmissionPlugin {
     }
   }
 
-  private @Nullable JsonObject find(String name) {
-    CachedObject found = classes.cache().get(classes.key("", name));
-    return found == null ? null : found.tree();
-  }
-
   private @Nullable JsonObject globalDefault() {
     JsonObject best = null;
-    for (CachedObject each : classes.cache().snapshot("").objects()) {
+    for (CachedObject each : classes.cache().all()) {
       JsonObject tree = each.tree();
       if (tree.bool("globalDefault")
           && (best == null || tree.integer("value", 0) < best.integer("value", 0))) {

@@ -25,10 +25,7 @@ public final class PvcResizeAdmission implements AdmissionPlugin {
       return;
     }
     if (!"Bound".equals(old.stringAt("status", "phase"))) {
-      throw request
-          .call()
-          .resource()
-          .forbidden(request.call().name(), "Only bound persistent volume claims can be expanded");
+      throw request.call().forbidden("Only bound persistent volume claims can be expanded");
     }
     String name = className(claim);
     JsonObject found =
@@ -36,9 +33,7 @@ public final class PvcResizeAdmission implements AdmissionPlugin {
     if (found == null || !found.bool("allowVolumeExpansion")) {
       throw request
           .call()
-          .resource()
           .forbidden(
-              request.call().name(),
               "only dynamically provisioned pvc can be resized and the storageclass that"
                   + " provisions the pvc must support resize");
     }

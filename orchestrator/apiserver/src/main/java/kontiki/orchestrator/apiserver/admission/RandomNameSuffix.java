@@ -1,18 +1,18 @@
 package kontiki.orchestrator.apiserver.admission;
 
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 
 /** Generates short random name suffixes. The alphabet has no vowels, to avoid forming words. */
-final class RandomNameSuffix {
+public final class RandomNameSuffix {
   private static final String ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
   private static final int LENGTH = 5;
 
   private RandomNameSuffix() {}
 
-  static String next() {
+  public static String next(RandomGenerator random) {
     StringBuilder suffix = new StringBuilder(LENGTH);
     for (int i = 0; i < LENGTH; i++) {
-      suffix.append(ALPHABET.charAt(ThreadLocalRandom.current().nextInt(ALPHABET.length())));
+      suffix.append(ALPHABET.charAt(random.nextInt(ALPHABET.length())));
     }
     return suffix.toString();
   }

@@ -5,7 +5,6 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
-import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.RbacRule;
@@ -19,12 +18,6 @@ import kontiki.orchestrator.apiserver.registry.ResourceCall;
  */
 public final class RbacEscalationAdmission implements AdmissionPlugin {
   private static final String GROUP = "rbac.authorization.k8s.io";
-
-  private static final List<String> ALL = List.of("*");
-  private static final List<RbacRule> FULL_ACCESS =
-      List.of(
-          new RbacRule(ALL, ALL, ALL, List.of(), List.of()),
-          new RbacRule(ALL, List.of(), List.of(), List.of(), ALL));
 
   private final Authorizer authorizer;
   private final RbacAuthorizer rules;
@@ -58,10 +51,10 @@ public final class RbacEscalationAdmission implements AdmissionPlugin {
       case "roles", "clusterroles" -> {
         if (!isAuthorized(
             call, "escalate", call.type().plural(), ObjectMetadataAccessor.name(object))) {
-          requireRulesHeld(call, rulesOf(object));
+          requireRulesHeld(call, RbacRule.ofRole(object));
           if (object.has("aggregationRule") || (old != null && old.has("aggregationRule"))) {
             // An aggregated role can pick up any future role.
-            requireRulesHeld(call, FULL_ACCESS);
+            requireRulesHeld(call, RbacRule.FULL_ACCESS);
           }
         }
       }
@@ -84,12 +77,8 @@ public final class RbacEscalationAdmission implements AdmissionPlugin {
         // The role could be created later with any permissions.
         throw lookup.resource().notFound(name);
       }
-      requireRulesHeld(call, rulesOf(role));
+      requireRulesHeld(call, RbacRule.ofRole(role));
     }
-  }
-
-  private static List<RbacRule> rulesOf(JsonObject role) {
-    return role.objects("rules").stream().map(RbacRule::of).toList();
   }
 
   /** Returns a copy without the metadata that the garbage collector's updates change. */
@@ -105,7 +94,7 @@ public final class RbacEscalationAdmission implements AdmissionPlugin {
     AuthorizationAttributes attributes =
         AuthorizationAttributes.ofResource(
             call.user(), verb, GROUP, plural, call.namespace(), name);
-    return authorizer.decide(attributes) instanceof AuthorizationDecision.Allow;
+    return authorizer.allows(attributes);
   }
 
   private void requireRulesHeld(ResourceCall call, List<RbacRule> requested) {
@@ -117,15 +106,13 @@ public final class RbacEscalationAdmission implements AdmissionPlugin {
       }
     }
     if (!missing.isEmpty()) {
-      throw call.resource()
-          .forbidden(
-              call.name(),
-              "user \""
-                  + call.user().name()
-                  + "\" (groups="
-                  + call.user().groups()
-                  + ") is attempting to grant RBAC permissions not currently held:\n"
-                  + String.join("\n", missing));
+      throw call.forbidden(
+          "user \""
+              + call.user().name()
+              + "\" (groups="
+              + call.user().groups()
+              + ") is attempting to grant RBAC permissions not currently held:\n"
+              + String.join("\n", missing));
     }
   }
 }

@@ -64,14 +64,10 @@ public final class RuntimeClassAdmission implements AdmissionPlugin {
         if (present != null && !Objects.equals(present, value)) {
           throw forbidden(
               call,
-              "conflict: runtimeClass.scheduling.nodeSelector["
-                  + key
-                  + "] = "
-                  + value
-                  + "; pod.spec.nodeSelector["
-                  + key
-                  + "] = "
-                  + present);
+              String.format(
+                  "conflict: runtimeClass.scheduling.nodeSelector[%s] = %s;"
+                      + " pod.spec.nodeSelector[%s] = %s",
+                  key, value, key, present));
         }
         selector.put(key, value);
       });
@@ -84,6 +80,6 @@ public final class RuntimeClassAdmission implements AdmissionPlugin {
   }
 
   private static StatusException forbidden(ResourceCall call, String reason) {
-    return call.resource().forbidden(call.name(), "pod rejected: " + reason);
+    return call.forbidden("pod rejected: " + reason);
   }
 }

@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.admission;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authorization.PodReferences;
@@ -51,16 +52,14 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
     ResourceCall call = request.call();
     JsonObject account = findAccount(call.namespace(), name);
     if (account == null) {
-      throw call.resource()
-          .forbidden(
-              call.name(),
-              "error looking up service account "
-                  + call.namespace()
-                  + "/"
-                  + name
-                  + ": serviceaccount \""
-                  + name
-                  + "\" not found");
+      throw call.forbidden(
+          "error looking up service account "
+              + call.namespace()
+              + "/"
+              + name
+              + ": serviceaccount \""
+              + name
+              + "\" not found");
     }
     if (shouldAutomount(spec, account)) {
       mountToken(spec);
@@ -104,7 +103,7 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
     String violation =
         pod == null || account == null ? null : MountableSecretsValidator.violation(account, pod);
     if (violation != null) {
-      throw call.resource().forbidden(call.name(), violation);
+      throw call.forbidden(violation);
     }
   }
 
@@ -119,7 +118,7 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
       violation = "use service account token volume projections";
     }
     if (!violation.isEmpty()) {
-      throw call.resource().forbidden(call.name(), "a mirror pod may not " + violation);
+      throw call.forbidden("a mirror pod may not " + violation);
     }
   }
 
@@ -138,7 +137,10 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
         volume = each.string("name", "");
       }
     }
-    String name = volume.isEmpty() ? VOLUME_PREFIX + RandomNameSuffix.next() : volume;
+    String name =
+        volume.isEmpty()
+            ? VOLUME_PREFIX + RandomNameSuffix.next(ThreadLocalRandom.current())
+            : volume;
     boolean needed = false;
     for (String list : List.of("initContainers", "containers")) {
       for (JsonObject container : spec.objects(list)) {
@@ -161,11 +163,9 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
   private static JsonObject tokenVolume(String name) {
     JsonObject token = JsonObject.of("expirationSeconds", TOKEN_SECONDS, "path", "token");
     JsonObject rootCa =
-        JsonObject.of(
-            "name",
-            "kube-root-ca.crt",
-            "items",
-            JsonArray.of(JsonObject.of("key", "ca.crt", "path", "ca.crt")));
+        new JsonObject()
+            .put("name", "kube-root-ca.crt")
+            .put("items", JsonArray.of(JsonObject.of("key", "ca.crt", "path", "ca.crt")));
     JsonObject field = JsonObject.of("apiVersion", "v1", "fieldPath", "metadata.namespace");
     JsonObject downward =
         JsonObject.of("items", JsonArray.of(JsonObject.of("path", "namespace", "fieldRef", field)));
@@ -174,10 +174,8 @@ public final class ServiceAccountAdmission implements AdmissionPlugin {
             JsonObject.of("serviceAccountToken", token),
             JsonObject.of("configMap", rootCa),
             JsonObject.of("downwardAPI", downward));
-    return JsonObject.of(
-        "name",
-        name,
-        "projected",
-        JsonObject.of("sources", sources, "defaultMode", (long) FILE_MODE));
+    return new JsonObject()
+        .put("name", name)
+        .put("projected", JsonObject.of("sources", sources, "defaultMode", (long) FILE_MODE));
   }
 }

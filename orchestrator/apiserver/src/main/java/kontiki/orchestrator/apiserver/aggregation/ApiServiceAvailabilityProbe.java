@@ -17,18 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Probes an aggregated API server's availability and discovers its resources. Thread-safe. */
-final class ApiServiceAvailabilityProbe {
+record ApiServiceAvailabilityProbe(FrontProxy proxy, StoredResource services) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_RESPONSE_BYTES = 3 << 20;
   private static final Logger LOG = LoggerFactory.getLogger(ApiServiceAvailabilityProbe.class);
-
-  private final FrontProxy proxy;
-  private final StoredResource services;
-
-  ApiServiceAvailabilityProbe(FrontProxy proxy, StoredResource services) {
-    this.proxy = proxy;
-    this.services = services;
-  }
 
   /**
    * @param spec the spec of an APIService that references a service
@@ -37,8 +29,7 @@ final class ApiServiceAvailabilityProbe {
   AggregatedBackend probe(GroupVersion version, JsonObject spec, @Nullable AggregatedBackend last)
       throws InterruptedException {
     WebhookEndpoint target = WebhookEndpoint.of(spec);
-    String key = services.key(target.namespace(), target.service());
-    if (services.cache().get(key) == null) {
+    if (services.cached(target.namespace(), target.service()) == null) {
       String message =
           "service/%s in \"%s\" is not present".formatted(target.service(), target.namespace());
       return AggregatedBackend.unavailable(

@@ -12,11 +12,9 @@ import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.aggregation.AggregatedBackend.Condition;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.DeleteOptions;
-import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
  * Registers APIServices for local groups and updates the status of aggregated ones. Safe to run in
@@ -55,7 +53,10 @@ public final class ApiServiceRegistrar {
     for (CachedObject each : existing) {
       boolean wanted = missing.remove(each.name()) != null;
       if (!wanted && each.labels().has(AUTOMANAGED_LABEL)) {
-        remove(each.name());
+        registry
+            .deleter()
+            .deleteIfPresent(
+                ResourceCall.internal(resource, "", each.name()), DeleteOptions.DEFAULT);
       }
     }
     missing.forEach((name, version) -> create(name, version, served));
@@ -72,45 +73,18 @@ public final class ApiServiceRegistrar {
         JsonObject.of(
             "metadata", JsonObject.of("name", name, "labels", labels),
             "spec",
-                JsonObject.of(
-                    "group",
-                    version.group(),
-                    "version",
-                    version.version(),
-                    "groupPriorityMinimum",
-                    priority,
-                    "versionPriority",
-                    custom ? CUSTOM_VERSION_PRIORITY : VERSION_PRIORITY));
-    ResourceCall call = ResourceCall.internal(resource, "", name);
-    try {
-      registry
-          .writer()
-          .create(call, ObjectPruningAndDefaulting.normalizeInput(call, service, List.of()));
-    } catch (StatusException e) {
-      // Another API server created it first.
-      if (e.code() != 409) {
-        throw e;
-      }
-    }
+                new JsonObject()
+                    .put("group", version.group())
+                    .put("version", version.version())
+                    .put("groupPriorityMinimum", priority)
+                    .put("versionPriority", custom ? CUSTOM_VERSION_PRIORITY : VERSION_PRIORITY));
+    registry.createIfAbsent(ResourceCall.internal(resource, "", name), service);
     updateStatus(name, Condition.LOCAL);
-  }
-
-  private void remove(String name) {
-    try {
-      registry
-          .deleter()
-          .delete(ResourceCall.internal(resource, "", name), DeleteOptions.of(new JsonObject()));
-    } catch (StatusException e) {
-      // Another API server deleted it first.
-      if (e.code() != 404) {
-        throw e;
-      }
-    }
   }
 
   /** Sets an APIService's Available condition if it has changed. */
   void updateStatus(String name, Condition condition) {
-    CachedObject cached = resource.cache().get(resource.key("", name));
+    CachedObject cached = resource.cached("", name);
     if (cached == null || !hasCondition(cached.tree(), condition)) {
       registry
           .writer()

@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -106,9 +107,7 @@ public final class AuditContext {
             "verb", request.verb(),
             "user", user(request.user()),
             "sourceIPs", JsonArray.of(origin.address()));
-    if (!origin.userAgent().isEmpty()) {
-      event.put("userAgent", origin.userAgent());
-    }
+    JsonFields.putUnlessEmpty(event, "userAgent", origin.userAgent());
     if (request.resourceRequest()) {
       event.put("objectRef", reference(request));
     }
@@ -123,33 +122,18 @@ public final class AuditContext {
 
   private static JsonObject user(ApiUserInfo user) {
     JsonObject userInfo = new JsonObject();
-    putUnlessEmpty(userInfo, "username", user.name());
-    putUnlessEmpty(userInfo, "uid", user.uid());
-    if (!user.groups().isEmpty()) {
-      userInfo.put("groups", JsonArray.copyOf(user.groups()));
-    }
-    if (!user.extra().isEmpty()) {
-      JsonObject extra = new JsonObject();
-      user.extra().forEach((key, values) -> extra.put(key, JsonArray.copyOf(values)));
-      userInfo.put("extra", extra);
-    }
-    return userInfo;
+    JsonFields.putUnlessEmpty(userInfo, "username", user.name());
+    return user.addDetailsTo(userInfo);
   }
 
   private static JsonObject reference(AuthorizationAttributes request) {
     JsonObject reference = JsonObject.of("resource", request.resource());
-    putUnlessEmpty(reference, "namespace", request.namespace());
-    putUnlessEmpty(reference, "name", request.name());
-    putUnlessEmpty(reference, "apiGroup", request.group());
+    JsonFields.putUnlessEmpty(reference, "namespace", request.namespace());
+    JsonFields.putUnlessEmpty(reference, "name", request.name());
+    JsonFields.putUnlessEmpty(reference, "apiGroup", request.group());
     reference.put("apiVersion", request.version());
-    putUnlessEmpty(reference, "subresource", request.subresource());
+    JsonFields.putUnlessEmpty(reference, "subresource", request.subresource());
     return reference;
-  }
-
-  private static void putUnlessEmpty(JsonObject object, String key, String value) {
-    if (!value.isEmpty()) {
-      object.put(key, value);
-    }
   }
 
   /** Records the impersonated user. */

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.apiserver.audit;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -182,14 +183,12 @@ public record AuditPolicy(List<Rule> rules) {
   private static List<Stage> stages(JsonObject of, String field) {
     List<Stage> stages = new ArrayList<>();
     for (String text : of.strings("omitStages")) {
-      Stage found = null;
-      for (Stage stage : Stage.values()) {
-        found = stage.text.equals(text) ? stage : found;
-      }
-      if (found == null) {
-        throw new IllegalArgumentException(field + ": \"" + text + "\" is not a valid stage");
-      }
-      stages.add(found);
+      stages.add(
+          Arrays.stream(Stage.values())
+              .filter(stage -> stage.text.equals(text))
+              .findFirst()
+              .orElseThrow(() ->
+                  new IllegalArgumentException(field + ": \"" + text + "\" is not a valid stage")));
     }
     return stages;
   }

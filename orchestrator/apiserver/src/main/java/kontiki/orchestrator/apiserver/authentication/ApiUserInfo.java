@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import kontiki.orchestrator.api.internal.JsonFields;
+import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
  * The identity of the user who sends a request.
@@ -29,6 +31,14 @@ public record ApiUserInfo(
 
   public static ApiUserInfo of(String name, String... groups) {
     return new ApiUserInfo(name, "", List.of(groups), Map.of());
+  }
+
+  /** Reads a user's {@code uid}, {@code groups} and {@code extra} from a review. */
+  public static ApiUserInfo fromJson(String name, JsonObject fields) {
+    Map<String, List<String>> extra = new TreeMap<>();
+    JsonObject given = JsonFields.objectOrEmpty(fields, "extra");
+    given.keys().forEach(key -> extra.put(key, given.strings(key)));
+    return new ApiUserInfo(name, fields.string("uid", ""), fields.strings("groups"), extra);
   }
 
   public static ApiUserInfo anonymous() {
@@ -64,5 +74,19 @@ public record ApiUserInfo(
     return name.startsWith(NODE_PREFIX) && groups.contains(NODES_GROUP)
         ? name.substring(NODE_PREFIX.length())
         : "";
+  }
+
+  /** Adds the user's {@code uid}, {@code groups} and {@code extra}, unless they are empty. */
+  public JsonObject addDetailsTo(JsonObject target) {
+    JsonFields.putUnlessEmpty(target, "uid", uid);
+    JsonFields.putUnlessEmpty(target, "groups", groups);
+    JsonFields.putUnlessEmpty(target, "extra", extraJson());
+    return target;
+  }
+
+  public JsonObject extraJson() {
+    JsonObject json = new JsonObject();
+    extra.forEach(json::put);
+    return json;
   }
 }

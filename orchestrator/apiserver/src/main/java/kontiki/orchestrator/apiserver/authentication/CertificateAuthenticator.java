@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.pki.ca.PkiException;
@@ -73,8 +72,7 @@ public final class CertificateAuthenticator {
           "Unauthorized",
           "a certificate from the node CA is only valid for users system:node:* in the group"
               + " system:nodes, not for "
-              + user.name(),
-          new JsonObject());
+              + user.name());
     }
     return new ApiUserInfo(user.name(), "", List.of(ApiUserInfo.NODES_GROUP), Map.of());
   }
@@ -106,7 +104,7 @@ public final class CertificateAuthenticator {
       return new ApiUserInfo(subject.user(), "", subject.organizations(), Map.of());
     } catch (PkiException ambiguous) {
       throw new StatusException(
-          401, "Unauthorized", "client certificate: " + ambiguous.getMessage(), new JsonObject());
+          401, "Unauthorized", "client certificate: " + ambiguous.getMessage());
     }
   }
 }

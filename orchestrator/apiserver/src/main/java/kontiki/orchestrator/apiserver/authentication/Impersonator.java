@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
-import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.pki.transport.Headers;
@@ -43,7 +42,7 @@ public final class Impersonator {
   private Result impersonate(AuthorizationAttributes request, ApiUserInfo target) {
     for (ImpersonationMode mode : ImpersonationMode.values()) {
       if (mode.appliesTo(request.user(), target)
-          && mode.requiredPermissions(request, target).stream().allMatch(this::allows)) {
+          && mode.requiredPermissions(request, target).stream().allMatch(authorizer::allows)) {
         return new Result(withImplicitGroups(mode.withImplicitGroups(target)), mode.verb());
       }
     }
@@ -53,7 +52,7 @@ public final class Impersonator {
   private ApiUserInfo impersonateUnconstrained(ApiUserInfo caller, ApiUserInfo target) {
     for (AuthorizationAttributes permission :
         new ImpersonationPermissions(caller, "impersonate", "").user(target)) {
-      if (!allows(permission)) {
+      if (!authorizer.allows(permission)) {
         throw ApiErrors.forbidden(
             permission.group(),
             permission.combinedResource(),
@@ -99,9 +98,5 @@ public final class Impersonator {
       }
     });
     return extra;
-  }
-
-  private boolean allows(AuthorizationAttributes permission) {
-    return authorizer.decide(permission) instanceof AuthorizationDecision.Allow;
   }
 }

@@ -105,8 +105,6 @@ public record OidcClaimRules(
   }
 
   private boolean isValidUser(ApiUserInfo user) {
-    JsonObject extra = new JsonObject();
-    user.extra().forEach((key, values) -> extra.put(key, JsonArray.copyOf(values)));
     JsonObject tree =
         JsonObject.of(
             "username",
@@ -116,7 +114,7 @@ public record OidcClaimRules(
             "groups",
             JsonArray.copyOf(user.groups()),
             "extra",
-            extra);
+            user.extraJson());
     return allPass(userRules, IdentityExpressions.user(tree));
   }
 }

@@ -3,10 +3,8 @@ package kontiki.orchestrator.apiserver.authentication;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.TokenWebhook;
@@ -40,17 +38,12 @@ public final class WebhookTokenAuthenticator implements TokenAuthenticator, Auto
       return cached;
     }
     JsonObject spec = JsonObject.of("token", token);
-    if (!audiences.isEmpty()) {
-      spec.put("audiences", JsonArray.copyOf(audiences));
-    }
+    JsonFields.putUnlessEmpty(spec, "audiences", audiences);
     JsonObject review =
-        JsonObject.of(
-            "kind",
-            "TokenReview",
-            "apiVersion",
-            "authentication.k8s.io/" + webhook.version(),
-            "spec",
-            spec);
+        new JsonObject()
+            .put("kind", "TokenReview")
+            .put("apiVersion", "authentication.k8s.io/" + webhook.version())
+            .put("spec", spec);
     try {
       JsonObject status = server.postReview(review, TIMEOUT).object("status");
       Optional<Result> bearer = status == null ? Optional.empty() : bearer(status, audiences);
@@ -75,16 +68,8 @@ public final class WebhookTokenAuthenticator implements TokenAuthenticator, Auto
     if (!requestedAudiences.isEmpty() && matchedAudiences.isEmpty()) {
       return Optional.empty();
     }
-    Map<String, List<String>> extra = new TreeMap<>();
-    JsonObject given = user.object("extra");
-    if (given != null) {
-      given.keys().forEach(key -> extra.put(key, given.strings(key)));
-    }
-    String name = user.string("username", "");
     return Optional.of(
-        new Result(
-            new ApiUserInfo(name, user.string("uid", ""), user.strings("groups"), extra),
-            matchedAudiences));
+        new Result(ApiUserInfo.fromJson(user.string("username", ""), user), matchedAudiences));
   }
 
   @Override

@@ -12,6 +12,10 @@ import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 public interface Authorizer {
   AuthorizationDecision decide(AuthorizationAttributes attributes);
 
+  default boolean allows(AuthorizationAttributes attributes) {
+    return decide(attributes) instanceof AuthorizationDecision.Allow;
+  }
+
   /** The first authorizer with an opinion decides. */
   static Authorizer union(List<Authorizer> authorizers) {
     List<Authorizer> all = List.copyOf(authorizers);

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.internal.ClassPathText;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
@@ -34,9 +35,7 @@ public final class BootstrapPolicy {
     }
     policy.aggregate();
     policy.rulesByRole.forEach((key, rules) ->
-        policy
-            .object(key)
-            .put("rules", JsonArray.copyOf(rules.stream().map(RbacRule::toObject).toList())));
+        policy.object(key).put("rules", rules.stream().map(RbacRule::toObject).toList()));
     return policy;
   }
 
@@ -119,9 +118,7 @@ public final class BootstrapPolicy {
             "apiGroup", GROUP,
             "kind", namespace.isEmpty() ? "ClusterRole" : "Role",
             "name", name));
-    if (!all.isEmpty()) {
-      binding.put("subjects", all);
-    }
+    JsonFields.putUnlessEmpty(binding, "subjects", all);
     objects.put(key, binding);
     return key;
   }
@@ -145,9 +142,7 @@ public final class BootstrapPolicy {
 
   private static JsonObject newObject(String kind, String namespace, String name) {
     JsonObject metadata = JsonObject.of("name", name);
-    if (!namespace.isEmpty()) {
-      metadata.put("namespace", namespace);
-    }
+    JsonFields.putUnlessEmpty(metadata, "namespace", namespace);
     metadata.put(
         "annotations", JsonObject.of("rbac.authorization.kubernetes.io/autoupdate", "true"));
     metadata.put("labels", JsonObject.of("kubernetes.io/bootstrapping", "rbac-defaults"));

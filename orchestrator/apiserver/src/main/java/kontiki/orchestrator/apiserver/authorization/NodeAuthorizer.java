@@ -10,6 +10,7 @@ import kontiki.orchestrator.api.selector.FieldSelector;
  * caches.
  */
 public final class NodeAuthorizer implements Authorizer {
+  private static final AuthorizationDecision ALLOW = new AuthorizationDecision.Allow("");
   private static final List<String> READ_VERBS = List.of("get", "list", "watch");
 
   private final NodeObjectGraph graph;
@@ -54,10 +55,10 @@ public final class NodeAuthorizer implements Authorizer {
 
   private static AuthorizationDecision authorizeNode(String node, AuthorizationAttributes request) {
     return switch (request.verb()) {
-      case "create", "update", "patch" -> new AuthorizationDecision.Allow("");
+      case "create", "update", "patch" -> ALLOW;
       case "get", "list", "watch" ->
           request.name().equals(node)
-              ? new AuthorizationDecision.Allow("")
+              ? ALLOW
               : noOpinion(node, request, "can only read its own node");
       default -> noOpinion(node, request, "cannot use this verb");
     };
@@ -65,11 +66,11 @@ public final class NodeAuthorizer implements Authorizer {
 
   private AuthorizationDecision authorizePod(String node, AuthorizationAttributes request) {
     return switch (request.verb()) {
-      case "create", "delete" -> new AuthorizationDecision.Allow("");
+      case "create", "delete" -> ALLOW;
       case "list", "watch" -> requireNodeNameSelector(node, request);
       case "get" ->
           graph.hasPod(node, request.namespace(), request.name())
-              ? new AuthorizationDecision.Allow("")
+              ? ALLOW
               : noRelation(node, request);
       default -> noOpinion(node, request, "cannot use this verb");
     };
@@ -79,12 +80,10 @@ public final class NodeAuthorizer implements Authorizer {
   private AuthorizationDecision authorizeResourceSlice(
       String node, AuthorizationAttributes request) {
     return switch (request.verb()) {
-      case "create" -> new AuthorizationDecision.Allow("");
+      case "create" -> ALLOW;
       case "list", "watch", "deletecollection" -> requireNodeNameSelector(node, request);
       case "get", "update", "patch", "delete" ->
-          graph.hasSlice(node, request.name())
-              ? new AuthorizationDecision.Allow("")
-              : noRelation(node, request);
+          graph.hasSlice(node, request.name()) ? ALLOW : noRelation(node, request);
       default -> noOpinion(node, request, "cannot use this verb");
     };
   }
@@ -92,13 +91,13 @@ public final class NodeAuthorizer implements Authorizer {
   private static AuthorizationDecision requireNodeNameSelector(
       String node, AuthorizationAttributes request) {
     return request.fields().contains(new FieldSelector.Term("spec.nodeName", true, node))
-        ? new AuthorizationDecision.Allow("")
+        ? ALLOW
         : noOpinion(node, request, "can only list and watch with the field selector spec.nodeName");
   }
 
   private AuthorizationDecision authorizeByRules(AuthorizationAttributes request) {
     return nodeRules.stream().anyMatch(rule -> rule.allows(request))
-        ? new AuthorizationDecision.Allow("")
+        ? ALLOW
         : new AuthorizationDecision.NoOpinion("");
   }
 
@@ -111,7 +110,7 @@ public final class NodeAuthorizer implements Authorizer {
       return noOpinion(node, request, "can only " + String.join(", ", verbs) + " by name");
     }
     return graph.isReferenced(node, request.resource(), request.namespace(), request.name())
-        ? new AuthorizationDecision.Allow("")
+        ? ALLOW
         : noRelation(node, request);
   }
 
@@ -120,7 +119,7 @@ public final class NodeAuthorizer implements Authorizer {
     if (!request.verb().equals("get") || request.name().isEmpty()) {
       return noOpinion(node, request, "can only get individual resources of this type");
     }
-    return related ? new AuthorizationDecision.Allow("") : noRelation(node, request);
+    return related ? ALLOW : noRelation(node, request);
   }
 
   private static AuthorizationDecision authorizeLease(
@@ -134,10 +133,10 @@ public final class NodeAuthorizer implements Authorizer {
   private static AuthorizationDecision authorizeOwnObject(
       String node, AuthorizationAttributes request) {
     return switch (request.verb()) {
-      case "create" -> new AuthorizationDecision.Allow("");
+      case "create" -> ALLOW;
       case "get", "update", "patch", "delete" ->
           request.name().equals(node)
-              ? new AuthorizationDecision.Allow("")
+              ? ALLOW
               : noOpinion(
                   node, request, "can only access the object with the same name as the node");
       default -> noOpinion(node, request, "cannot use this verb");

@@ -13,40 +13,31 @@ import org.jspecify.annotations.Nullable;
  * reference. Mirror pods are ignored because the node creates them itself. Thread-safe; only reads
  * caches.
  */
-public final class NodeObjectGraph {
+public record NodeObjectGraph(
+    WatchCache pods,
+    WatchCache claims,
+    WatchCache volumes,
+    WatchCache attachments,
+    WatchCache slices) {
   /** The volume source fields that reference secrets a kubelet needs for mounting. */
   private static final List<String> SECRET_REF_FIELDS =
       List.of("secretRef", "nodeStageSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef");
-
-  private final Caches caches;
-
-  /** The caches that the lookups read. */
-  public record Caches(
-      WatchCache pods,
-      WatchCache claims,
-      WatchCache volumes,
-      WatchCache attachments,
-      WatchCache slices) {}
-
-  public NodeObjectGraph(Caches caches) {
-    this.caches = caches;
-  }
 
   /**
    * Returns whether a pod is on the node. Also true if the pod does not exist, so that the kubelet
    * can see it was deleted.
    */
   boolean hasPod(String node, String namespace, String name) {
-    CachedObject pod = caches.pods().getByName(namespace + "/" + name);
+    CachedObject pod = pods.getByName(namespace + "/" + name);
     return pod == null || node.equals(pod.fields().get("spec.nodeName"));
   }
 
   boolean hasAttachment(String node, String name) {
-    return isOnNode(node, caches.attachments().getByName(name));
+    return isOnNode(node, attachments.getByName(name));
   }
 
   boolean hasSlice(String node, String name) {
-    return isOnNode(node, caches.slices().getByName(name));
+    return isOnNode(node, slices.getByName(name));
   }
 
   private static boolean isOnNode(String node, @Nullable CachedObject object) {
@@ -72,7 +63,7 @@ public final class NodeObjectGraph {
     return anyVolume(
         node,
         name -> {
-          CachedObject volume = caches.volumes().getByName(name);
+          CachedObject volume = volumes.getByName(name);
           return volume != null && referencesSecret(volume.tree(), namespace, secret);
         });
   }
@@ -84,7 +75,7 @@ public final class NodeObjectGraph {
         pod -> {
           String namespace = pod.stringAt("metadata", "namespace");
           return PodReferences.pvcNames(pod).stream()
-              .map(claim -> caches.claims().getByName(namespace + "/" + claim))
+              .map(claim -> claims.getByName(namespace + "/" + claim))
               .filter(Objects::nonNull)
               .map(claim -> claim.tree().stringAt("spec", "volumeName"))
               .anyMatch(volume -> volume != null && test.test(volume));
@@ -113,7 +104,7 @@ public final class NodeObjectGraph {
    * @param keyPrefix the key prefix of the pods; empty for all namespaces
    */
   private boolean anyPod(String node, String keyPrefix, Predicate<JsonObject> test) {
-    for (CachedObject pod : caches.pods().snapshot(keyPrefix).objects()) {
+    for (CachedObject pod : pods.snapshot(keyPrefix).objects()) {
       if (node.equals(pod.fields().get("spec.nodeName"))
           && !PodReferences.isMirror(pod.tree())
           && test.test(pod.tree())) {

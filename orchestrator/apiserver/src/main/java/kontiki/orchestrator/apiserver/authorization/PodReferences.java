@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -62,9 +63,7 @@ public final class PodReferences {
 
   private static boolean hasToken(JsonObject pod, Predicate<String> audience) {
     for (JsonObject volume : pod.ensureObject("spec").objects("volumes")) {
-      JsonObject projected = volume.object("projected");
-      for (JsonObject source :
-          projected == null ? List.<JsonObject>of() : projected.objects("sources")) {
+      for (JsonObject source : JsonFields.objectOrEmpty(volume, "projected").objects("sources")) {
         JsonObject token = source.object("serviceAccountToken");
         if (token != null && audience.test(token.string("audience", ""))) {
           return true;
@@ -160,10 +159,8 @@ public final class PodReferences {
   }
 
   private static boolean inProjectedVolume(JsonObject volume, String kind, Predicate<String> name) {
-    JsonObject projected = volume.object("projected");
-    return projected != null
-        && projected.objects("sources").stream()
-            .anyMatch(source -> matches(source.stringAt(kind, "name"), name));
+    return JsonFields.objectOrEmpty(volume, "projected").objects("sources").stream()
+        .anyMatch(source -> matches(source.stringAt(kind, "name"), name));
   }
 
   private static boolean inEnvironment(

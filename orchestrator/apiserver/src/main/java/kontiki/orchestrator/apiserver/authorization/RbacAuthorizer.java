@@ -121,27 +121,23 @@ public final class RbacAuthorizer implements Authorizer {
 
   private Index build(long changes) {
     Map<String, List<RbacRule>> rules = new HashMap<>();
-    for (CachedObject each : clusterRoles.snapshot("").objects()) {
-      rules.put(roleKey("ClusterRole", "", each.name()), rulesOf(each));
+    for (CachedObject each : clusterRoles.all()) {
+      rules.put(roleKey("ClusterRole", "", each.name()), RbacRule.ofRole(each.tree()));
     }
-    for (CachedObject each : roles.snapshot("").objects()) {
-      rules.put(roleKey("Role", each.namespace(), each.name()), rulesOf(each));
+    for (CachedObject each : roles.all()) {
+      rules.put(roleKey("Role", each.namespace(), each.name()), RbacRule.ofRole(each.tree()));
     }
     List<Binding> cluster = new ArrayList<>();
-    for (CachedObject each : clusterRoleBindings.snapshot("").objects()) {
+    for (CachedObject each : clusterRoleBindings.all()) {
       cluster.add(binding(each, rules));
     }
     Map<String, List<Binding>> byNamespace = new HashMap<>();
-    for (CachedObject each : roleBindings.snapshot("").objects()) {
+    for (CachedObject each : roleBindings.all()) {
       byNamespace
           .computeIfAbsent(each.namespace(), namespace -> new ArrayList<>())
           .add(binding(each, rules));
     }
     return new Index(changes, cluster, byNamespace);
-  }
-
-  private static List<RbacRule> rulesOf(CachedObject role) {
-    return role.tree().objects("rules").stream().map(RbacRule::of).toList();
   }
 
   private static Binding binding(CachedObject object, Map<String, List<RbacRule>> rules) {

@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.authorization;
 
 import java.util.List;
 import java.util.Set;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
@@ -13,6 +14,12 @@ public record RbacRule(
     List<String> resourceNames,
     List<String> paths) {
   private static final String ALL = "*";
+
+  /** The rules that allow every verb on all resources and non-resource URLs. */
+  public static final List<RbacRule> FULL_ACCESS =
+      List.of(
+          new RbacRule(List.of(ALL), List.of(ALL), List.of(ALL), List.of(), List.of()),
+          new RbacRule(List.of(ALL), List.of(), List.of(), List.of(), List.of(ALL)));
 
   public RbacRule {
     verbs = List.copyOf(verbs);
@@ -31,20 +38,19 @@ public record RbacRule(
         rule.strings("nonResourceURLs"));
   }
 
+  /** Returns the rules of a Role or ClusterRole. */
+  public static List<RbacRule> ofRole(JsonObject role) {
+    return role.objects("rules").stream().map(RbacRule::of).toList();
+  }
+
   public JsonObject toObject() {
     JsonObject rule = new JsonObject();
     rule.put("verbs", JsonArray.copyOf(verbs));
-    putUnlessEmpty(rule, "apiGroups", groups);
-    putUnlessEmpty(rule, "resources", resources);
-    putUnlessEmpty(rule, "resourceNames", resourceNames);
-    putUnlessEmpty(rule, "nonResourceURLs", paths);
+    JsonFields.putUnlessEmpty(rule, "apiGroups", groups);
+    JsonFields.putUnlessEmpty(rule, "resources", resources);
+    JsonFields.putUnlessEmpty(rule, "resourceNames", resourceNames);
+    JsonFields.putUnlessEmpty(rule, "nonResourceURLs", paths);
     return rule;
-  }
-
-  private static void putUnlessEmpty(JsonObject rule, String key, List<String> values) {
-    if (!values.isEmpty()) {
-      rule.put(key, JsonArray.copyOf(values));
-    }
   }
 
   public boolean allows(AuthorizationAttributes request) {

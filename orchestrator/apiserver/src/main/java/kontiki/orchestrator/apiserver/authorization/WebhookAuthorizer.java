@@ -8,9 +8,8 @@ import kontiki.orchestrator.api.cel.BudgetException;
 import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.cel.Expression;
 import kontiki.orchestrator.api.cel.IdentityExpressions;
-import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.outbound.KubeconfigWebhookClient;
 import kontiki.orchestrator.apiserver.outbound.TtlCache;
 import kontiki.orchestrator.apiserver.outbound.WebhookKubeconfig;
@@ -133,37 +132,21 @@ public final class WebhookAuthorizer implements Authorizer, AutoCloseable {
     JsonObject spec = new JsonObject();
     if (attributes.resourceRequest()) {
       JsonObject resource = new JsonObject();
-      put(resource, "namespace", attributes.namespace());
-      put(resource, "verb", attributes.verb());
-      put(resource, "group", attributes.group());
-      put(resource, "version", attributes.version());
-      put(resource, "resource", attributes.resource());
-      put(resource, "subresource", attributes.subresource());
-      put(resource, "name", attributes.name());
+      JsonFields.putUnlessEmpty(resource, "namespace", attributes.namespace());
+      JsonFields.putUnlessEmpty(resource, "verb", attributes.verb());
+      JsonFields.putUnlessEmpty(resource, "group", attributes.group());
+      JsonFields.putUnlessEmpty(resource, "version", attributes.version());
+      JsonFields.putUnlessEmpty(resource, "resource", attributes.resource());
+      JsonFields.putUnlessEmpty(resource, "subresource", attributes.subresource());
+      JsonFields.putUnlessEmpty(resource, "name", attributes.name());
       spec.put("resourceAttributes", resource);
     } else {
       spec.put(
           "nonResourceAttributes",
           JsonObject.of("path", attributes.path(), "verb", attributes.verb()));
     }
-    ApiUserInfo user = attributes.user();
-    put(spec, "user", user.name());
-    put(spec, "uid", user.uid());
-    if (!user.groups().isEmpty()) {
-      spec.put("groups", JsonArray.copyOf(user.groups()));
-    }
-    if (!user.extra().isEmpty()) {
-      JsonObject extra = new JsonObject();
-      user.extra().forEach((key, values) -> extra.put(key, JsonArray.copyOf(values)));
-      spec.put("extra", extra);
-    }
-    return spec;
-  }
-
-  private static void put(JsonObject object, String key, String value) {
-    if (!value.isEmpty()) {
-      object.put(key, value);
-    }
+    JsonFields.putUnlessEmpty(spec, "user", attributes.user().name());
+    return attributes.user().addDetailsTo(spec);
   }
 
   @Override

@@ -118,16 +118,13 @@ public final class ApiServerEndpointReconciler implements AutoCloseable {
     StoredResource leases = registry.resource(LEASES);
     ResourceCall call = ResourceCall.internal(leases, "kube-system", leaseName(self.address()));
     JsonObject spec =
-        JsonObject.of(
-            "holderIdentity",
-            self.address(),
-            "leaseDurationSeconds",
-            LEASE_DURATION.toSeconds(),
-            "renewTime",
-            Timestamps.micros(clock.instant()));
+        new JsonObject()
+            .put("holderIdentity", self.address())
+            .put("leaseDurationSeconds", LEASE_DURATION.toSeconds())
+            .put("renewTime", Timestamps.micros(clock.instant()));
     JsonObject labels = JsonObject.of("apiserver.kubernetes.io/identity", "kube-apiserver");
     if (registry.writer().guaranteedUpdate(call, old -> old.put("spec", spec.deepCopy())) == null) {
-      create(
+      registry.createIfAbsent(
           call,
           JsonObject.of(
               "metadata", JsonObject.of("name", call.name(), "labels", labels), "spec", spec));
@@ -155,7 +152,7 @@ public final class ApiServerEndpointReconciler implements AutoCloseable {
         created.put("addressType", IpFamily.of(self.address()).word());
       }
       writer.fill(created, List.of(self.address()));
-      if (create(call, created)) {
+      if (registry.createIfAbsent(call, created)) {
         return;
       }
     } else if (isUpToDate(cached.tree())) {
@@ -169,21 +166,6 @@ public final class ApiServerEndpointReconciler implements AutoCloseable {
               writer.fill(old, liveAddresses(old));
               return ObjectPruningAndDefaulting.normalizeInput(call, old, List.of());
             });
-  }
-
-  private boolean create(ResourceCall call, JsonObject object) {
-    try {
-      registry
-          .writer()
-          .create(call, ObjectPruningAndDefaulting.normalizeInput(call, object, List.of()));
-      return true;
-    } catch (StatusException e) {
-      if (e.code() == 409) {
-        // Another API server created it first.
-        return false;
-      }
-      throw e;
-    }
   }
 
   private JsonObject port() {
@@ -236,9 +218,7 @@ public final class ApiServerEndpointReconciler implements AutoCloseable {
 
   /** Returns 0 if the server has no Lease. */
   private long leaseRevision(String address) {
-    StoredResource leases = registry.resource(LEASES);
-    CachedObject lease =
-        leases.cache().get(ResourceCall.internal(leases, "kube-system", leaseName(address)).key());
+    CachedObject lease = registry.resource(LEASES).cached("kube-system", leaseName(address));
     return lease == null ? 0 : lease.revision();
   }
 

@@ -1,14 +1,11 @@
 package kontiki.orchestrator.apiserver.bootstrap;
 
-import java.util.List;
 import java.util.function.Supplier;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
-import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.status.StatusException;
 
 /**
  * Maintains the ConfigMap {@code extension-apiserver-authentication} in kube-system, which tells
@@ -34,22 +31,10 @@ public final class ExtensionAuthenticationPublisher {
     JsonObject desired = data.get();
     CachedObject existing = configMaps.cache().get(call.key());
     if (existing == null) {
-      create(call, JsonObject.of("metadata", JsonObject.of("name", NAME), "data", desired));
+      registry.createIfAbsent(
+          call, JsonObject.of("metadata", JsonObject.of("name", NAME), "data", desired));
     } else if (!desired.equals(existing.tree().object("data"))) {
       registry.writer().guaranteedUpdate(call, old -> old.put("data", desired.deepCopy()));
-    }
-  }
-
-  private void create(ResourceCall call, JsonObject configMap) {
-    try {
-      registry
-          .writer()
-          .create(call, ObjectPruningAndDefaulting.normalizeInput(call, configMap, List.of()));
-    } catch (StatusException e) {
-      // Another API server created it first.
-      if (e.code() != 409) {
-        throw e;
-      }
     }
   }
 }

@@ -1,21 +1,18 @@
 package kontiki.orchestrator.apiserver.bootstrap;
 
 import java.time.InstantSource;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
-import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator;
 import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import kontiki.orchestrator.apiserver.registry.ServiceCidrSource;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.status.StatusException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +37,7 @@ public final class ServiceCidrReconciler {
 
   public void maintain() {
     ensureDefaultServiceCidr();
-    allocations.repairAddresses(registry.cache("services").snapshot("").objects());
+    allocations.repairAddresses(registry.cache("services").all());
     try {
       allocations.releaseLeakedPorts(
           registry.reader().latest(registry.resource("services"), "").objects());
@@ -58,7 +55,9 @@ public final class ServiceCidrReconciler {
             allocations.configuredCidrs().stream().map(ServiceCidr::toString).toList());
     CachedObject cached = resource.cache().get(call.key());
     if (cached == null) {
-      create(call, desired);
+      JsonObject metadata = JsonObject.of("name", call.name());
+      JsonObject spec = JsonObject.of("cidrs", desired.deepCopy());
+      registry.createIfAbsent(call, JsonObject.of("metadata", metadata, "spec", spec));
     }
     JsonObject existing = cached == null ? new JsonObject() : cached.tree();
     if (cached != null && !desired.equals(existing.at("spec", "cidrs"))) {
@@ -75,37 +74,15 @@ public final class ServiceCidrReconciler {
     }
   }
 
-  private void create(ResourceCall call, JsonArray cidrs) {
-    JsonObject object =
-        JsonObject.of(
-            "metadata", JsonObject.of("name", call.name()),
-            "spec", JsonObject.of("cidrs", cidrs.deepCopy()));
-    try {
-      registry
-          .writer()
-          .create(call, ObjectPruningAndDefaulting.normalizeInput(call, object, List.of()));
-    } catch (StatusException e) {
-      // Another API server created it first.
-      if (e.code() != 409) {
-        throw e;
-      }
-    }
-  }
-
   private JsonObject markReady(JsonObject serviceCidr) {
     if (ServiceCidrSource.readiness(serviceCidr).isEmpty()) {
       JsonObject condition =
-          JsonObject.of(
-              "type",
-              "Ready",
-              "status",
-              "True",
-              "lastTransitionTime",
-              Timestamps.seconds(clock.instant()),
-              "reason",
-              "",
-              "message",
-              "Kubernetes default Service CIDR is ready");
+          new JsonObject()
+              .put("type", "Ready")
+              .put("status", "True")
+              .put("lastTransitionTime", Timestamps.seconds(clock.instant()))
+              .put("reason", "")
+              .put("message", "Kubernetes default Service CIDR is ready");
       serviceCidr.ensureObject("status").put("conditions", JsonArray.of(condition));
     }
     return serviceCidr;

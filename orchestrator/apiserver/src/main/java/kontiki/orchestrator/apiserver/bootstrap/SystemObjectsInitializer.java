@@ -13,12 +13,10 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authorization.BootstrapPolicy;
 import kontiki.orchestrator.apiserver.authorization.RbacRule;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
-import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.status.StatusException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,20 +76,7 @@ public final class SystemObjectsInitializer {
     StoredResource resource = registry.resource(groupResource);
     ResourceCall call =
         ResourceCall.internal(resource, namespace, ObjectMetadataAccessor.name(object));
-    if (resource.cache().get(call.key()) != null) {
-      return false;
-    }
-    try {
-      registry
-          .writer()
-          .create(call, ObjectPruningAndDefaulting.normalizeInput(call, object, List.of()));
-      return true;
-    } catch (StatusException e) {
-      if (e.code() == 409) {
-        return false;
-      }
-      throw e;
-    }
+    return resource.cache().get(call.key()) == null && registry.createIfAbsent(call, object);
   }
 
   /**
@@ -160,11 +145,8 @@ public final class SystemObjectsInitializer {
     if (existing.has("aggregationRule")) {
       return List.of();
     }
-    List<RbacRule> owned = existing.objects("rules").stream().map(RbacRule::of).toList();
-    return desired.objects("rules").stream()
-        .map(RbacRule::of)
-        .filter(rule -> !RbacRule.covers(owned, rule))
-        .toList();
+    List<RbacRule> owned = RbacRule.ofRole(existing);
+    return RbacRule.ofRole(desired).stream().filter(rule -> !RbacRule.covers(owned, rule)).toList();
   }
 
   private static List<JsonObject> missingSubjects(JsonObject existing, JsonObject desired) {
@@ -174,16 +156,10 @@ public final class SystemObjectsInitializer {
   }
 
   private static JsonObject merge(JsonObject existing, JsonObject desired) {
-    List<RbacRule> rules = missingRules(existing, desired);
-    if (!rules.isEmpty()) {
-      JsonArray all = existing.ensureList("rules");
-      rules.forEach(rule -> all.append(rule.toObject()));
-    }
-    List<JsonObject> subjects = missingSubjects(existing, desired);
-    if (!subjects.isEmpty()) {
-      JsonArray all = existing.ensureList("subjects");
-      subjects.forEach(all::append);
-    }
+    missingRules(existing, desired)
+        .forEach(rule -> existing.ensureList("rules").append(rule.toObject()));
+    missingSubjects(existing, desired)
+        .forEach(subject -> existing.ensureList("subjects").append(subject));
     return existing;
   }
 
@@ -191,29 +167,24 @@ public final class SystemObjectsInitializer {
     create(
         "priorityclasses.scheduling.k8s.io",
         "",
-        JsonObject.of(
-            "metadata",
-            named(name),
-            "value",
-            value,
-            "description",
-            "Used for system critical pods that must not be moved from their current "
-                + scope
-                + "."));
+        new JsonObject()
+            .put("metadata", named(name))
+            .put("value", value)
+            .put(
+                "description",
+                "Used for system critical pods that must not be moved from their current "
+                    + scope
+                    + "."));
   }
 
   private void ensureKubernetesService() {
     JsonObject labels = JsonObject.of("component", "apiserver", "provider", "kubernetes");
     JsonObject port =
-        JsonObject.of(
-            "name",
-            "https",
-            "port",
-            HTTPS_PORT,
-            "protocol",
-            "TCP",
-            "targetPort",
-            (long) endpoint.port());
+        new JsonObject()
+            .put("name", "https")
+            .put("port", HTTPS_PORT)
+            .put("protocol", "TCP")
+            .put("targetPort", (long) endpoint.port());
     JsonObject spec =
         JsonObject.of(
             "type", "ClusterIP",

@@ -1,8 +1,8 @@
 package kontiki.orchestrator.apiserver.cache;
 
 import java.time.Duration;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.StorageException;
 import org.slf4j.Logger;
@@ -19,10 +19,8 @@ public final class StorageCompactor implements AutoCloseable {
   private final Storage storage;
   private final WatchCacheUpdater feed;
   private final Duration retention;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition closing = lock.newCondition();
+  private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread;
-  private boolean closed;
 
   /**
    * @param retention the retention time; zero disables compaction
@@ -57,28 +55,15 @@ public final class StorageCompactor implements AutoCloseable {
 
   /** Waits for one interval. Returns false if the compactor was closed. */
   private boolean awaitNextRun() {
-    lock.lock();
     try {
-      long left = retention.toNanos();
-      while (left > 0 && !closed) {
-        left = closing.awaitNanos(left);
-      }
-      return !closed;
+      return !closed.await(retention.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       return false;
-    } finally {
-      lock.unlock();
     }
   }
 
   @Override
   public void close() {
-    lock.lock();
-    try {
-      closed = true;
-      closing.signalAll();
-    } finally {
-      lock.unlock();
-    }
+    closed.countDown();
   }
 }

@@ -206,6 +206,11 @@ public final class WatchCache {
     }
   }
 
+  /** Returns all objects, in key order. */
+  public List<CachedObject> all() {
+    return snapshot("").objects();
+  }
+
   /** Looks up {@code name} or {@code namespace/name}, the key without the resource's prefix. */
   public @Nullable CachedObject getByName(String keySuffix) {
     return get(prefix + keySuffix);

@@ -4,7 +4,6 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
-import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.http.ApiRequest;
 import kontiki.orchestrator.apiserver.http.RequestInfo;
@@ -13,35 +12,17 @@ import kontiki.orchestrator.apiserver.registry.WriteOptions;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 
 /** Runs the extra checks on an authorized connect request, such as exec or proxy. Thread-safe. */
-final class ConnectAdmission {
+record ConnectAdmission(AdmissionChain admission, Authorizer authorizer) {
   private static final WriteOptions OPTIONS =
       new WriteOptions(false, "", WriteOptions.FieldValidation.IGNORE, false, false, false, false);
-
-  private final AdmissionChain admission;
-  private final Authorizer authorizer;
-
-  ConnectAdmission(AdmissionChain admission, Authorizer authorizer) {
-    this.admission = admission;
-    this.authorizer = authorizer;
-  }
 
   /** Runs admission on the options, which it may mutate, as the object of a CONNECT. */
   void admit(ApiRequest request, ResourceCall call, JsonObject options) {
     if (request.query().has("dryRun")) {
       throw ApiErrors.badRequest("dryRun is not supported");
     }
-    ResourceCall connect =
-        new ResourceCall(
-            call.user(),
-            call.resource(),
-            call.type(),
-            call.namespace(),
-            call.name(),
-            call.subresource(),
-            OPTIONS,
-            call.warnings());
     AdmissionRequest admissionRequest =
-        new AdmissionRequest(AdmissionRequest.Operation.CONNECT, connect, options, null);
+        new AdmissionRequest(AdmissionRequest.Operation.CONNECT, call.with(OPTIONS), options, null);
     admission.admit(admissionRequest);
     admission.validate(admissionRequest);
   }
@@ -67,7 +48,7 @@ final class ConnectAdmission {
             info.namespace(),
             info.name(),
             info.path());
-    if (!(authorizer.decide(create) instanceof AuthorizationDecision.Allow)) {
+    if (!authorizer.allows(create)) {
       throw ApiErrors.forbidden(
           info.group(), info.resource(), info.name(), create.forbiddenMessage());
     }

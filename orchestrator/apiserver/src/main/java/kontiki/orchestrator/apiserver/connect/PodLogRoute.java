@@ -23,7 +23,8 @@ import kontiki.pki.transport.streams.WebSocketConnection;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code pods/log} by streaming the log from the kubelet. */
-final class PodLogRoute implements SubresourceHandlers.Handler {
+record PodLogRoute(ResourceRegistry registry, KubeletConnector kubelets)
+    implements SubresourceHandlers.Handler {
   private static final int ERROR_MAX_BYTES = 4 * 1024;
   private static final List<String> OPTIONS =
       List.of(
@@ -36,20 +37,10 @@ final class PodLogRoute implements SubresourceHandlers.Handler {
           "limitBytes",
           "stream");
 
-  private final ResourceRegistry registry;
-  private final KubeletConnector kubelets;
-
-  PodLogRoute(ResourceRegistry registry, KubeletConnector kubelets) {
-    this.registry = registry;
-    this.kubelets = kubelets;
-  }
-
   @Override
   public void serve(ApiRequest request, ResourceCall call, @Nullable Subresource subresource)
       throws IOException, InterruptedException {
-    if (!request.info().verb().equals("get")) {
-      throw ApiErrors.methodNotAllowed();
-    }
+    request.requireVerb("get");
     JsonObject pod = registry.reader().get(call.ofSubresource(""), "").tree();
     String container =
         PodSubresourceTargetResolver.resolveContainer(request.query().get("container"), pod);
@@ -83,7 +74,7 @@ final class PodLogRoute implements SubresourceHandlers.Handler {
     String text = new String(body.readNBytes(ERROR_MAX_BYTES), StandardCharsets.UTF_8).strip();
     return switch (code) {
       case 400 -> ApiErrors.badRequest(text);
-      case 404 -> new StatusException(404, "NotFound", text, new JsonObject());
+      case 404 -> new StatusException(404, "NotFound", text);
       default -> ApiErrors.internal("the kubelet returned status " + code + ": " + text);
     };
   }

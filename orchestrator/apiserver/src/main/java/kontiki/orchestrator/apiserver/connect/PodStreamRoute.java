@@ -27,22 +27,14 @@ import org.jspecify.annotations.Nullable;
  * client to the pod's kubelet. SPDY/3.1 and the WebSocket protocols that the kubelet supports pass
  * through unchanged. Newer WebSocket protocols are translated to SPDY.
  */
-final class PodStreamRoute implements SubresourceHandlers.Handler {
+record PodStreamRoute(
+    ResourceRegistry registry, KubeletConnector kubelets, ConnectAdmission admission)
+    implements SubresourceHandlers.Handler {
   /** The first remote command protocol that can close stdin over a WebSocket. */
   private static final String PROTOCOL_V5 = "v5.channel.k8s.io";
 
   private static final String PROTOCOL_V4 = "v4.channel.k8s.io";
   private static final String TUNNEL_PREFIX = "SPDY/3.1+";
-
-  private final ResourceRegistry registry;
-  private final KubeletConnector kubelets;
-  private final ConnectAdmission admission;
-
-  PodStreamRoute(ResourceRegistry registry, KubeletConnector kubelets, ConnectAdmission admission) {
-    this.registry = registry;
-    this.kubelets = kubelets;
-    this.admission = admission;
-  }
 
   @Override
   public void serve(ApiRequest request, ResourceCall call, @Nullable Subresource subresource)
@@ -88,11 +80,20 @@ final class PodStreamRoute implements SubresourceHandlers.Handler {
     if (tunnel.isPresent()) {
       String inner = tunnel.get().substring(TUNNEL_PREFIX.length());
       try (UpgradedConnection kubelet = dialSpdy(request, address, inner)) {
-        tunnel(request, kubelet, tunnel.get());
+        if (kubelet.isAgreed()) {
+          new WebSocketTunnel(request.upgradeToWebSocket(tunnel.get()), kubelet).run();
+        } else {
+          StreamCopier.forwardUpgradeRejection(request, kubelet);
+        }
       }
     } else if (command != null && offered.contains(PROTOCOL_V5)) {
       try (UpgradedConnection kubelet = dialSpdy(request, address, PROTOCOL_V4)) {
-        translate(request, kubelet, command);
+        if (kubelet.isAgreed()) {
+          new StreamTranslator(request.upgradeToWebSocket(PROTOCOL_V5), new SpdyConnection(kubelet))
+              .run(command);
+        } else {
+          StreamCopier.forwardUpgradeRejection(request, kubelet);
+        }
       }
     } else {
       Headers.Builder headers = Headers.builder().add("connection", "Upgrade");
@@ -122,36 +123,7 @@ final class PodStreamRoute implements SubresourceHandlers.Handler {
           .client()
           .upgrade(new UpgradedConnection.Request(method, address, headers.build()));
     } catch (IOException e) {
-      throw new StatusException(
-          500, "", "error dialing backend: " + e.getMessage(), new JsonObject());
+      throw new StatusException(500, "", "error dialing backend: " + e.getMessage());
     }
-  }
-
-  private static void translate(ApiRequest request, UpgradedConnection kubelet, JsonObject options)
-      throws IOException {
-    if (!kubelet.isAgreed()) {
-      StreamCopier.forwardUpgradeRejection(request, kubelet);
-      return;
-    }
-    Headers requestHeaders = request.exchange().headers();
-    new StreamTranslator(
-            new WebSocketConnection(
-                request.upgrade(WebSocketConnection.accept(requestHeaders, PROTOCOL_V5))),
-            new SpdyConnection(kubelet))
-        .run(options);
-  }
-
-  private static void tunnel(ApiRequest request, UpgradedConnection kubelet, String protocol)
-      throws IOException {
-    if (!kubelet.isAgreed()) {
-      StreamCopier.forwardUpgradeRejection(request, kubelet);
-      return;
-    }
-    Headers requestHeaders = request.exchange().headers();
-    new WebSocketTunnel(
-            new WebSocketConnection(
-                request.upgrade(WebSocketConnection.accept(requestHeaders, protocol))),
-            kubelet)
-        .run();
   }
 }

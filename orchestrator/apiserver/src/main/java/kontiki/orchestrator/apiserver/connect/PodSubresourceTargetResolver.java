@@ -29,11 +29,8 @@ final class PodSubresourceTargetResolver {
       return regular.getFirst().string("name", "");
     }
     throw ApiErrors.badRequest(
-        "a container name must be specified for pod "
-            + podName
-            + ", choose one of: ["
-            + String.join(" ", names)
-            + "]");
+        "a container name must be specified for pod %s, choose one of: [%s]"
+            .formatted(podName, String.join(" ", names)));
   }
 
   static String nodeName(JsonObject pod) {

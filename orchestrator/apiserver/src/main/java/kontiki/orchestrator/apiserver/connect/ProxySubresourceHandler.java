@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * to a backend in the cluster. The backend's links to itself are rewritten to go through the proxy,
  * and redirects that leave the proxy are rejected. The user's identity is not forwarded.
  */
-final class ProxySubresourceHandler implements SubresourceHandlers.Handler {
+record ProxySubresourceHandler(TargetResolver resolver, ConnectAdmission admission)
+    implements SubresourceHandlers.Handler {
   /** Larger pages are forwarded without rewriting their links. */
   private static final int PAGE_MAX_BYTES = 4 << 20;
 
@@ -42,14 +43,6 @@ final class ProxySubresourceHandler implements SubresourceHandlers.Handler {
   /** Resolves the backend of a proxy request. */
   interface TargetResolver {
     ProxyTarget find(ResourceCall call) throws InterruptedException;
-  }
-
-  private final TargetResolver resolver;
-  private final ConnectAdmission admission;
-
-  ProxySubresourceHandler(TargetResolver resolver, ConnectAdmission admission) {
-    this.resolver = resolver;
-    this.admission = admission;
   }
 
   @Override

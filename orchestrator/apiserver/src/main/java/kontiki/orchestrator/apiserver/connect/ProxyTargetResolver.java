@@ -12,30 +12,19 @@ import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
-import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.pki.transport.HttpRequester;
 
-/** Resolves the backend of a pod, service or node proxy request. Thread-safe. */
-final class ProxyTargetResolver {
-  private final ResourceRegistry registry;
-  private final KubeletConnector kubelets;
-  private final HttpRequester unverifiedClient;
-  private final RandomGenerator random;
-
-  /**
-   * @param unverifiedClient the client for all backends except kubelets
-   * @param random picks one of a service's endpoints
-   */
-  ProxyTargetResolver(
-      ResourceRegistry registry,
-      KubeletConnector kubelets,
-      HttpRequester unverifiedClient,
-      RandomGenerator random) {
-    this.registry = registry;
-    this.kubelets = kubelets;
-    this.unverifiedClient = unverifiedClient;
-    this.random = random;
-  }
+/**
+ * Resolves the backend of a pod, service or node proxy request. Thread-safe.
+ *
+ * @param unverifiedClient the client for all backends except kubelets
+ * @param random picks one of a service's endpoints
+ */
+record ProxyTargetResolver(
+    ResourceRegistry registry,
+    KubeletConnector kubelets,
+    HttpRequester unverifiedClient,
+    RandomGenerator random) {
 
   /** Resolves a pod's port. Defaults to the first port that its containers declare. */
   ProxyTarget pod(ResourceCall call) throws InterruptedException {
@@ -112,11 +101,8 @@ final class ProxyTargetResolver {
         .map(each -> each.string("name", ""))
         .orElseThrow(() ->
             ApiErrors.unavailable(
-                "no service port "
-                    + requested.port()
-                    + " found for service \""
-                    + requested.name()
-                    + "\""));
+                "no service port %s found for service \"%s\""
+                    .formatted(requested.port(), requested.name())));
   }
 
   /**
@@ -136,9 +122,9 @@ final class ProxyTargetResolver {
           || !target.string("namespace", "").equals(call.namespace())) {
         continue;
       }
-      var pods = registry.resource("pods");
-      CachedObject pod = pods.cache().get(pods.key(call.namespace(), target.string("name", "")));
-      if (pod != null && addresses(pod.tree()).contains(addresses.getFirst())) {
+      JsonObject pod =
+          registry.resource("pods").cachedTree(call.namespace(), target.string("name", ""));
+      if (pod != null && addresses(pod).contains(addresses.getFirst())) {
         found.add(addresses.getFirst());
       }
     }
@@ -161,11 +147,7 @@ final class ProxyTargetResolver {
           port,
           unverifiedClient);
     } catch (UnknownHostException e) {
-      throw new StatusException(
-          400,
-          "BadRequest",
-          "failed to resolve the node's address: " + e.getMessage(),
-          new JsonObject());
+      throw ApiErrors.badRequest("failed to resolve the node's address: " + e.getMessage());
     }
   }
 

@@ -38,8 +38,7 @@ final class WebSocketLogStreamer {
       throw ApiErrors.badRequest(
           "logs support the subprotocols " + BINARY + " and " + BASE64 + ", not " + offered);
     }
-    try (WebSocketConnection client =
-        new WebSocketConnection(request.upgrade(WebSocketConnection.accept(headers, protocol)))) {
+    try (WebSocketConnection client = request.upgradeToWebSocket(protocol)) {
       Thread.ofVirtual().name("websocket-log").start(() -> closeOnDisconnect(client, log));
       byte[] chunk = {};
       while (chunk != null) {

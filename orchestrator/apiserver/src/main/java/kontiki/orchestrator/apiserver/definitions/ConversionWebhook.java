@@ -32,15 +32,6 @@ record ConversionWebhook(WebhookEndpoint target, String reviewVersion, WebhookCl
   private static final WebhookClient.Limits LIMITS =
       new WebhookClient.Limits(Duration.ofSeconds(30), 256L << 20);
 
-  /** The webhook's response is invalid. */
-  private static final class InvalidResponseException extends Exception {
-    private static final long serialVersionUID = 1L;
-
-    InvalidResponseException(String message) {
-      super(message);
-    }
-  }
-
   /** Parses the webhook field of a CRD's {@code spec.conversion}. */
   static ConversionWebhook of(JsonObject webhook, WebhookClient client) {
     String version =
@@ -72,7 +63,7 @@ record ConversionWebhook(WebhookEndpoint target, String reviewVersion, WebhookCl
         checked.add(validateConverted(objects.get(i), converted.get(i), apiVersion, i));
       }
       return checked;
-    } catch (IOException | InvalidResponseException e) {
+    } catch (IOException e) {
       throw failure(objects.getFirst(), "failed: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -80,20 +71,20 @@ record ConversionWebhook(WebhookEndpoint target, String reviewVersion, WebhookCl
     }
   }
 
-  private List<JsonObject> read(JsonObject review, String uid) throws InvalidResponseException {
+  private List<JsonObject> read(JsonObject review, String uid) throws IOException {
     JsonObject response = review.object("response");
     if (response == null) {
-      throw new InvalidResponseException("no response provided");
+      throw new IOException("no response provided");
     }
     if (reviewVersion.equals("v1") && !response.string("uid", "").equals(uid)) {
-      throw new InvalidResponseException(
+      throw new IOException(
           "expected response.uid=\"" + uid + "\", got " + Json.writeText(response.get("uid")));
     }
     JsonObject result = response.ensureObject("result");
     String status = result.string("status", "");
     if (!status.equals("Success")) {
       String message = result.string("message", "");
-      throw new InvalidResponseException(
+      throw new IOException(
           message.isEmpty()
               ? "response.result.status was '" + status + "', not 'Success'"
               : message);
@@ -121,18 +112,12 @@ record ConversionWebhook(WebhookEndpoint target, String reviewVersion, WebhookCl
 
   private static String problem(JsonObject object, JsonObject converted, String apiVersion) {
     if (!converted.string("apiVersion", "").equals(apiVersion)) {
-      return "invalid groupVersion (expected "
-          + apiVersion
-          + ", received "
-          + converted.string("apiVersion", "")
-          + ")";
+      return "invalid groupVersion (expected %s, received %s)"
+          .formatted(apiVersion, converted.string("apiVersion", ""));
     }
     if (!converted.string("kind", "").equals(object.string("kind", ""))) {
-      return "invalid kind (expected "
-          + object.string("kind", "")
-          + ", received "
-          + converted.string("kind", "")
-          + ")";
+      return "invalid kind (expected %s, received %s)"
+          .formatted(object.string("kind", ""), converted.string("kind", ""));
     }
     for (String key : IDENTITY_FIELDS) {
       String before = object.ensureObject("metadata").string(key, "");
@@ -149,7 +134,6 @@ record ConversionWebhook(WebhookEndpoint target, String reviewVersion, WebhookCl
   private static StatusException failure(JsonObject object, String detail) {
     GroupVersion version = GroupVersion.parse(object.string("apiVersion", ""));
     String kind = version.apiVersion() + ", Kind=" + object.string("kind", "");
-    return new StatusException(
-        500, "", "conversion webhook for " + kind + " " + detail, new JsonObject());
+    return new StatusException(500, "", "conversion webhook for " + kind + " " + detail);
   }
 }

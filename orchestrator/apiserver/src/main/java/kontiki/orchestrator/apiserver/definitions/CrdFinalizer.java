@@ -10,21 +10,13 @@ import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finalizes CRDs that are being deleted: deletes their custom resources, honoring their finalizers,
  * and then removes the CRD's cleanup finalizer. Safe to run in several API servers at once.
  */
-final class CrdFinalizer {
-  private final ResourceRegistry registry;
-  private final StoredResource crds;
-
-  CrdFinalizer(ResourceRegistry registry, StoredResource crds) {
-    this.registry = registry;
-    this.crds = crds;
-  }
+record CrdFinalizer(ResourceRegistry registry, StoredResource crds) {
 
   /**
    * Continues finalizing a CRD.
@@ -74,18 +66,8 @@ final class CrdFinalizer {
 
   private void deleteAll(StoredResource objects) throws InterruptedException {
     for (CachedObject object : registry.reader().latest(objects, "").objects()) {
-      try {
-        registry
-            .deleter()
-            .delete(
-                ResourceCall.internal(objects, object.namespace(), object.name()),
-                DeleteOptions.of(new JsonObject()));
-      } catch (StatusException e) {
-        // The object is already deleted.
-        if (e.code() != 404) {
-          throw e;
-        }
-      }
+      ResourceCall call = ResourceCall.internal(objects, object.namespace(), object.name());
+      registry.deleter().deleteIfPresent(call, DeleteOptions.DEFAULT);
     }
   }
 }

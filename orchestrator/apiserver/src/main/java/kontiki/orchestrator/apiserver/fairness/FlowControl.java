@@ -186,7 +186,7 @@ public final class FlowControl {
   }
 
   private static List<JsonObject> objects(WatchCache cache) {
-    return cache.snapshot("").objects().stream().map(CachedObject::tree).toList();
+    return cache.all().stream().map(CachedObject::tree).toList();
   }
 
   /** Samples the demand and periodically redistributes the seats. Only one thread may call it. */

@@ -82,14 +82,14 @@ public record FlowControlDefaults(List<DefaultObject> levels, List<DefaultObject
     JsonObject response = JsonObject.of("type", "Reject");
     if (settings.containsKey("queues")) {
       response =
-          JsonObject.of(
-              "type",
-              "Queue",
-              "queuing",
-              JsonObject.of(
-                  "queues", number(settings, "queues"),
-                  "handSize", number(settings, "hand"),
-                  "queueLengthLimit", number(settings, "length")));
+          new JsonObject()
+              .put("type", "Queue")
+              .put(
+                  "queuing",
+                  JsonObject.of(
+                      "queues", number(settings, "queues"),
+                      "handSize", number(settings, "hand"),
+                      "queueLengthLimit", number(settings, "length")));
     }
     JsonObject limited =
         JsonObject.of(
@@ -125,11 +125,9 @@ public record FlowControlDefaults(List<DefaultObject> levels, List<DefaultObject
       case "group" -> JsonObject.of("kind", "Group", "group", JsonObject.of("name", name));
       default -> {
         String[] account = name.split(":");
-        yield JsonObject.of(
-            "kind",
-            "ServiceAccount",
-            "serviceAccount",
-            JsonObject.of("namespace", account[0], "name", account[1]));
+        yield new JsonObject()
+            .put("kind", "ServiceAccount")
+            .put("serviceAccount", JsonObject.of("namespace", account[0], "name", account[1]));
       }
     };
   }
@@ -144,13 +142,10 @@ public record FlowControlDefaults(List<DefaultObject> levels, List<DefaultObject
       return;
     }
     JsonObject rule =
-        JsonObject.of(
-            "verbs",
-            verbs,
-            "apiGroups",
-            words(parts[1].equals("core") ? "" : parts[1]),
-            "resources",
-            words(parts[2]));
+        new JsonObject()
+            .put("verbs", verbs)
+            .put("apiGroups", words(parts[1].equals("core") ? "" : parts[1]))
+            .put("resources", words(parts[2]));
     if (parts.length > 3) {
       rule.put("clusterScope", true);
     }

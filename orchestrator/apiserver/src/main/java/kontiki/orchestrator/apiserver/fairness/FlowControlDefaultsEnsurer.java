@@ -14,7 +14,6 @@ import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
-import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,15 +44,9 @@ public final class FlowControlDefaultsEnsurer {
     policy.levels().forEach(initial -> maintain(levels, initial));
     policy.schemas().forEach(initial -> maintain(schemas, initial));
     Set<String> levelNames =
-        levels.cache().snapshot("").objects().stream()
-            .map(CachedObject::name)
-            .collect(Collectors.toSet());
+        levels.cache().all().stream().map(CachedObject::name).collect(Collectors.toSet());
     policy.levels().forEach(initial -> levelNames.add(initial.name()));
-    schemas
-        .cache()
-        .snapshot("")
-        .objects()
-        .forEach(schema -> updateDanglingCondition(schemas, schema, levelNames));
+    schemas.cache().all().forEach(schema -> updateDanglingCondition(schemas, schema, levelNames));
   }
 
   private void maintain(StoredResource resource, DefaultObject initial) {
@@ -62,7 +55,7 @@ public final class FlowControlDefaultsEnsurer {
         ObjectPruningAndDefaulting.normalizeInput(call, initial.object().deepCopy(), List.of());
     CachedObject cached = resource.cache().get(call.key());
     if (cached == null) {
-      create(call, desired);
+      registry.createIfAbsent(call, initial.object().deepCopy());
       return;
     }
     JsonObject existing = cached.tree();
@@ -83,17 +76,6 @@ public final class FlowControlDefaultsEnsurer {
         : spec.put(EXEMPT_FIELD, exempt.deepCopy());
   }
 
-  private void create(ResourceCall call, JsonObject object) {
-    try {
-      registry.writer().create(call, object);
-    } catch (StatusException e) {
-      // A conflict means that another API server created it first.
-      if (e.code() != 409) {
-        throw e;
-      }
-    }
-  }
-
   private void updateDanglingCondition(
       StoredResource schemas, CachedObject cached, Set<String> levels) {
     JsonObject schema = cached.tree();
@@ -105,19 +87,16 @@ public final class FlowControlDefaultsEnsurer {
       return;
     }
     JsonObject condition =
-        JsonObject.of(
-            "type",
-            "Dangling",
-            "status",
-            status,
-            "lastTransitionTime",
-            Timestamps.seconds(clock.instant()),
-            "reason",
-            dangling ? "NotFound" : "Found",
-            "message",
-            "This FlowSchema references the PriorityLevelConfiguration object named \""
-                + level
-                + (dangling ? "\" but there is no such object" : "\" and it exists"));
+        new JsonObject()
+            .put("type", "Dangling")
+            .put("status", status)
+            .put("lastTransitionTime", Timestamps.seconds(clock.instant()))
+            .put("reason", dangling ? "NotFound" : "Found")
+            .put(
+                "message",
+                "This FlowSchema references the PriorityLevelConfiguration object named \""
+                    + level
+                    + (dangling ? "\" but there is no such object" : "\" and it exists"));
     ResourceCall call = ResourceCall.internal(schemas, "", cached.name()).ofSubresource("status");
     registry
         .writer()

@@ -23,7 +23,7 @@ public final class CertificateMetrics {
   /** During CA rotation two certificates share a name; the earlier expiry is used. */
   public void write(MetricsWriter out) {
     Family expiries = out.gauge(NAME, "Expiry time of a certificate since the Unix epoch.");
-    for (CachedObject node : nodes.snapshot("").objects()) {
+    for (CachedObject node : nodes.all()) {
       String annotation =
           node.tree().stringAt("metadata", "annotations", CertificateEnds.ANNOTATION);
       if (annotation != null) {

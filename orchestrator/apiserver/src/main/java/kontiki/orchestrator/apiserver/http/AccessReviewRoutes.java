@@ -2,9 +2,8 @@ package kontiki.orchestrator.apiserver.http;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import kontiki.orchestrator.api.catalog.Subresource;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.FieldSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -20,26 +19,15 @@ import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the access reviews of authorization.k8s.io/v1. */
-final class AccessReviewRoutes {
-  private final AdmissionAdapter admission;
-  private final ResponseWriter responses;
-  private final Authorizer authorizer;
-  private final RbacAuthorizer rules;
-
-  AccessReviewRoutes(
-      AdmissionAdapter admission,
-      ResponseWriter responses,
-      Authorizer authorizer,
-      RbacAuthorizer rules) {
-    this.admission = admission;
-    this.responses = responses;
-    this.authorizer = authorizer;
-    this.rules = rules;
-  }
+record AccessReviewRoutes(
+    AdmissionAdapter admission,
+    ResponseWriter responses,
+    Authorizer authorizer,
+    RbacAuthorizer rules) {
 
   private JsonObject readReview(ApiRequest request, ResourceCall call) {
-    JsonObject given = RequestDecoder.readObject(request).readObject();
-    RequestDecoder.checkKind(call, call.type().apiVersion(), call.type().kind(), given);
+    JsonObject given =
+        RequestDecoder.readKind(request, call, call.type().apiVersion(), call.type().kind());
     JsonObject review = admission.admit(call, given);
     admission.validate(call, review);
     review.put("kind", call.type().kind());
@@ -72,41 +60,31 @@ final class AccessReviewRoutes {
 
   private static ApiUserInfo user(JsonObject spec) {
     String name = spec.string("user", "");
-    List<String> groups = spec.strings("groups");
-    if (name.isEmpty() && groups.isEmpty()) {
+    if (name.isEmpty() && spec.strings("groups").isEmpty()) {
       throw ApiErrors.badRequest("spec.user: at least one of user or group must be specified");
     }
-    Map<String, List<String>> extra = new TreeMap<>();
-    JsonObject given = spec.object("extra");
-    if (given != null) {
-      given.keys().forEach(key -> extra.put(key, given.strings(key)));
-    }
-    return new ApiUserInfo(name, spec.string("uid", ""), groups, extra);
+    return ApiUserInfo.fromJson(name, spec);
   }
 
   private void respond(ApiRequest request, JsonObject review, ApiUserInfo user, String namespace) {
     JsonObject spec = review.ensureObject("spec");
     JsonObject resource = spec.object("resourceAttributes");
-    JsonObject path = spec.object("nonResourceAttributes");
-    if ((resource == null) == (path == null)) {
+    if ((resource == null) == (spec.object("nonResourceAttributes") == null)) {
       throw ApiErrors.badRequest(
           "spec: exactly one of nonResourceAttributes or resourceAttributes must be specified");
     }
+    JsonObject path = JsonFields.objectOrEmpty(spec, "nonResourceAttributes");
     AuthorizationAttributes attributes =
         resource != null
             ? resource(user, resource, namespace)
             : AuthorizationAttributes.ofPath(
-                user,
-                path == null ? "" : path.string("verb", ""),
-                path == null ? "" : path.string("path", ""));
+                user, path.string("verb", ""), path.string("path", ""));
     AuthorizationDecision decision = authorizer.decide(attributes);
     JsonObject status = JsonObject.of("allowed", decision instanceof AuthorizationDecision.Allow);
     if (decision instanceof AuthorizationDecision.Deny) {
       status.put("denied", true);
     }
-    if (!decision.reason().isEmpty()) {
-      status.put("reason", decision.reason());
-    }
+    JsonFields.putUnlessEmpty(status, "reason", decision.reason());
     review.put("status", status);
     responses.sendOtherKind(request, 201, review);
   }
@@ -156,9 +134,7 @@ final class AccessReviewRoutes {
     }
     List<RbacRule> all = new ArrayList<>(rules.rulesFor(request.user(), namespace));
     if (request.user().groups().contains(ApiUserInfo.MASTERS_GROUP)) {
-      List<String> any = List.of("*");
-      all.add(new RbacRule(any, any, any, List.of(), List.of()));
-      all.add(new RbacRule(any, List.of(), List.of(), List.of(), any));
+      all.addAll(RbacRule.FULL_ACCESS);
     }
     JsonArray resources = new JsonArray();
     JsonArray paths = new JsonArray();

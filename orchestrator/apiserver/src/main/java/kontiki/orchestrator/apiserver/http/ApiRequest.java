@@ -15,6 +15,7 @@ import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.ResponseBody;
 import kontiki.pki.transport.SlowSenderException;
+import kontiki.pki.transport.streams.WebSocketConnection;
 
 /**
  * A request passing through the handler chain, with the information added by earlier stages.
@@ -119,6 +120,13 @@ public final class ApiRequest {
     return exchange.header(name).orElse("");
   }
 
+  /** Rejects a request with any other verb. */
+  public void requireVerb(String verb) {
+    if (!info.verb().equals(verb)) {
+      throw ApiErrors.methodNotAllowed();
+    }
+  }
+
   /** Reads the whole request body. */
   public byte[] body() {
     try (InputStream in = exchange.wholeBody()) {
@@ -170,6 +178,12 @@ public final class ApiRequest {
     Duplex pipe = exchange.upgrade(headers.with("audit-id", id));
     recordStatus(101);
     return pipe;
+  }
+
+  /** Accepts a WebSocket with the given subprotocol, which is empty for none. */
+  public WebSocketConnection upgradeToWebSocket(String protocol) throws IOException {
+    return new WebSocketConnection(
+        upgrade(WebSocketConnection.accept(exchange.headers(), protocol)));
   }
 
   private void recordStatus(int code) {

@@ -11,9 +11,11 @@ import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer;
+import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer.BoundObject;
+import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer.SignedToken;
+import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer.TokenSpec;
 import kontiki.orchestrator.apiserver.authentication.TokenAuthenticator;
 import kontiki.orchestrator.apiserver.authentication.TokenAuthenticator.Result;
-import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
@@ -21,39 +23,26 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
-/** Serves TokenRequest, TokenReview and SelfSubjectReview. */
-final class AuthenticationRoutes {
+/**
+ * Serves TokenRequest, TokenReview and SelfSubjectReview.
+ *
+ * @param tokenAuthenticator authenticates bearer tokens of every type
+ */
+record AuthenticationRoutes(
+    ResourceRegistry registry,
+    ResponseWriter responses,
+    ServiceAccountTokenIssuer tokens,
+    TokenAuthenticator tokenAuthenticator) {
   static final long EXPIRATION_DEFAULT_SECONDS = 3_600;
   static final long EXPIRATION_MIN_SECONDS = 600;
   static final long EXPIRATION_MAX_SECONDS = 1L << 32;
 
-  private final ResourceRegistry registry;
-  private final ResponseWriter responses;
-  private final ServiceAccountTokenIssuer tokens;
-  private final TokenAuthenticator tokenAuthenticator;
-
-  /**
-   * @param tokenAuthenticator authenticates bearer tokens of every type
-   */
-  AuthenticationRoutes(
-      ResourceRegistry registry,
-      ResponseWriter responses,
-      ServiceAccountTokenIssuer tokens,
-      TokenAuthenticator tokenAuthenticator) {
-    this.registry = registry;
-    this.responses = responses;
-    this.tokens = tokens;
-    this.tokenAuthenticator = tokenAuthenticator;
-  }
-
   /** Serves {@code serviceaccounts/NAME/token}: issues a token bound to the service account. */
   void tokenRequest(ApiRequest request, ResourceCall call, @Nullable Subresource subresource)
       throws InterruptedException {
-    if (!request.info().verb().equals("create")) {
-      throw ApiErrors.methodNotAllowed();
-    }
-    JsonObject given = RequestDecoder.readObject(request).readObject();
-    RequestDecoder.checkKind(call, "authentication.k8s.io/v1", "TokenRequest", given);
+    request.requireVerb("create");
+    JsonObject given =
+        RequestDecoder.readKind(request, call, "authentication.k8s.io/v1", "TokenRequest");
     JsonObject admitted = registry.admissionAdapter().admit(call, given);
     JsonObject account = registry.reader().get(call.ofSubresource(""), "").tree();
     JsonObject spec = admitted.ensureObject("spec");
@@ -78,9 +67,9 @@ final class AuthenticationRoutes {
     }
     spec.put("expirationSeconds", seconds);
     registry.admissionAdapter().validate(call, admitted);
-    ServiceAccountTokenIssuer.SignedToken signed =
+    SignedToken signed =
         tokens.sign(
-            new ServiceAccountTokenIssuer.TokenSpec(
+            new TokenSpec(
                 call.namespace(),
                 call.name(),
                 ObjectMetadataAccessor.uid(account),
@@ -102,8 +91,8 @@ final class AuthenticationRoutes {
     responses.sendOtherKind(request, 201, response);
   }
 
-  private ServiceAccountTokenIssuer.@Nullable BoundObject binding(
-      ResourceCall call, @Nullable JsonObject reference) throws InterruptedException {
+  private @Nullable BoundObject binding(ResourceCall call, @Nullable JsonObject reference)
+      throws InterruptedException {
     if (reference == null) {
       return null;
     }
@@ -142,25 +131,23 @@ final class AuthenticationRoutes {
               + call.name()
               + "\" to pod running with different serviceaccount name.");
     }
-    return new ServiceAccountTokenIssuer.BoundObject(
+    return new BoundObject(
         kind, name, uid, kind.equals("Pod") ? node(object.stringAt("spec", "nodeName")) : null);
   }
 
-  private ServiceAccountTokenIssuer.@Nullable BoundObject node(@Nullable String name) {
+  private @Nullable BoundObject node(@Nullable String name) {
     if (name == null || name.isEmpty()) {
       return null;
     }
-    StoredResource nodes = registry.resource("nodes");
-    CachedObject node = nodes.cache().get(nodes.key("", name));
+    JsonObject node = registry.resource("nodes").cachedTree("", name);
     return node == null
         ? null
-        : new ServiceAccountTokenIssuer.BoundObject(
-            "Node", name, ObjectMetadataAccessor.uid(node.tree()), null);
+        : new BoundObject("Node", name, ObjectMetadataAccessor.uid(node), null);
   }
 
   void tokenReview(ApiRequest request, ResourceCall call, @Nullable Subresource subresource) {
-    JsonObject given = RequestDecoder.readObject(request).readObject();
-    RequestDecoder.checkKind(call, call.type().apiVersion(), "TokenReview", given);
+    JsonObject given =
+        RequestDecoder.readKind(request, call, call.type().apiVersion(), "TokenReview");
     JsonObject review = registry.admissionAdapter().admit(call, given);
     JsonObject spec = review.ensureObject("spec");
     String token = spec.string("token", "");
@@ -199,18 +186,6 @@ final class AuthenticationRoutes {
   }
 
   private static JsonObject user(ApiUserInfo user) {
-    JsonObject info = JsonObject.of("username", user.name());
-    if (!user.uid().isEmpty()) {
-      info.put("uid", user.uid());
-    }
-    if (!user.groups().isEmpty()) {
-      info.put("groups", JsonArray.copyOf(user.groups()));
-    }
-    if (!user.extra().isEmpty()) {
-      JsonObject extra = new JsonObject();
-      user.extra().forEach((key, values) -> extra.put(key, JsonArray.copyOf(values)));
-      info.put("extra", extra);
-    }
-    return info;
+    return user.addDetailsTo(JsonObject.of("username", user.name()));
   }
 }

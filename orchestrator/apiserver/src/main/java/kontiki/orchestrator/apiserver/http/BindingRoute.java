@@ -10,27 +10,17 @@ import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
+import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code pods/binding}, which the scheduler uses to assign a pod to a node. */
-final class BindingRoute implements SubresourceHandlers.Handler {
-  private final ResourceRegistry registry;
-  private final ResponseWriter responses;
-  private final InstantSource clock;
-
-  BindingRoute(ResourceRegistry registry, ResponseWriter responses, InstantSource clock) {
-    this.registry = registry;
-    this.responses = responses;
-    this.clock = clock;
-  }
+record BindingRoute(ResourceRegistry registry, ResponseWriter responses, InstantSource clock)
+    implements SubresourceHandlers.Handler {
 
   @Override
   public void serve(ApiRequest request, ResourceCall call, @Nullable Subresource subresource) {
-    if (!request.info().verb().equals("create")) {
-      throw ApiErrors.methodNotAllowed();
-    }
-    JsonObject given = RequestDecoder.readObject(request).readObject();
-    RequestDecoder.checkKind(call, "v1", "Binding", given);
+    request.requireVerb("create");
+    JsonObject given = RequestDecoder.readKind(request, call, "v1", "Binding");
     ResourceCall bindingCall =
         subresource == null ? call.named(ObjectMetadataAccessor.name(given)) : call;
     JsonObject binding = registry.admissionAdapter().admit(bindingCall, given);
@@ -46,23 +36,11 @@ final class BindingRoute implements SubresourceHandlers.Handler {
       throw ApiErrors.badRequest("target.name: Required value");
     }
     registry.admissionAdapter().validate(bindingCall, binding);
-    JsonObject bound =
-        registry
-            .writer()
-            .guaranteedUpdate(
-                pod.ofSubresource("binding").asAdmitted(), old -> bind(old, binding, node));
-    if (bound == null) {
-      throw pod.resource().notFound(pod.name());
-    }
-    responses.sendOtherKind(
-        request,
-        201,
-        JsonObject.of(
-            "kind", "Status",
-            "apiVersion", "v1",
-            "metadata", new JsonObject(),
-            "status", "Success",
-            "code", 201L));
+    registry
+        .writer()
+        .updateExisting(pod.ofSubresource("binding").asAdmitted(), old -> bind(old, binding, node));
+
+    responses.sendOtherKind(request, 201, ResponseWriter.successStatus().put("code", 201L));
   }
 
   /** Converts a call to the {@code bindings} resource into a call to {@code pods/binding}. */
@@ -85,26 +63,16 @@ final class BindingRoute implements SubresourceHandlers.Handler {
     String name = ObjectMetadataAccessor.name(pod);
     String uid = ObjectMetadataAccessor.uid(binding);
     if (!uid.isEmpty() && !uid.equals(ObjectMetadataAccessor.uid(pod))) {
-      throw ApiErrors.conflict(
-          "", "pods/binding", name, "the UID in the binding does not match the pod's UID");
+      throw conflict(name, "the UID in the binding does not match the pod's UID");
     }
     if (ObjectMetadataAccessor.isBeingDeleted(pod)) {
-      throw ApiErrors.conflict(
-          "",
-          "pods/binding",
-          name,
-          "pod " + name + " is being deleted, cannot be assigned to a host");
+      throw conflict(name, "pod " + name + " is being deleted, cannot be assigned to a host");
     }
     if (!currentNode.isEmpty()) {
-      throw ApiErrors.conflict(
-          "",
-          "pods/binding",
-          name,
-          "pod " + name + " is already assigned to node \"" + currentNode + "\"");
+      throw conflict(name, "pod " + name + " is already assigned to node \"" + currentNode + "\"");
     }
     if (!spec.objects("schedulingGates").isEmpty()) {
-      throw ApiErrors.conflict(
-          "", "pods/binding", name, "pod " + name + " has non-empty .spec.schedulingGates");
+      throw conflict(name, "pod " + name + " has non-empty .spec.schedulingGates");
     }
     spec.put("nodeName", node);
     pod.ensureObject("status").remove("nominatedNodeName");
@@ -116,5 +84,9 @@ final class BindingRoute implements SubresourceHandlers.Handler {
     }
     PodConditions.set(pod, "PodScheduled", "True", null, null, Timestamps.seconds(clock.instant()));
     return pod;
+  }
+
+  private static StatusException conflict(String pod, String message) {
+    return ApiErrors.conflict("", "pods/binding", pod, message);
   }
 }

@@ -8,7 +8,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.selector.FieldSelector;
-import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -74,22 +73,17 @@ public final class ComponentStatusRoutes implements RequestDispatcher.PathRoute 
   }
 
   private static Predicate<JsonObject> selectorFilter(QueryParameters query) {
-    try {
-      boolean matchesNoLabels =
-          LabelSelector.parse(query.get("labelSelector")).matches(new JsonObject());
-      FieldSelector fields = FieldSelector.parse(query.get("fieldSelector"));
-      return item ->
-          matchesNoLabels
-              && fields.matches(
-                  field -> field.equals("metadata.name") ? ObjectMetadataAccessor.name(item) : "");
-    } catch (IllegalArgumentException e) {
-      throw ApiErrors.badRequest("unable to parse requirement: " + e.getMessage());
-    }
+    boolean matchesNoLabels = query.labelSelector().matches(new JsonObject());
+    FieldSelector fields = query.fieldSelector();
+    return item ->
+        matchesNoLabels
+            && fields.matches(
+                field -> field.equals("metadata.name") ? ObjectMetadataAccessor.name(item) : "");
   }
 
   private @Nullable String leaseProblem(String name) {
     StoredResource leases = registry.resource("leases.coordination.k8s.io");
-    CachedObject lease = leases.cache().get(leases.key("kube-system", name));
+    CachedObject lease = leases.cached("kube-system", name);
     JsonObject spec = lease == null ? new JsonObject() : lease.tree().ensureObject("spec");
     Instant renewed = Timestamps.parse(spec.string("renewTime", ""));
     if (renewed == null || spec.string("holderIdentity", "").isEmpty()) {

@@ -54,13 +54,9 @@ final class DisruptionBudgetCheck {
     }
     if (allowed == 0) {
       throw evictionDenied(
-          "The disruption budget "
-              + name
-              + " needs "
-              + status.integer("desiredHealthy", 0)
-              + " healthy pods and has "
-              + status.integer("currentHealthy", 0)
-              + " currently",
+          "The disruption budget %s needs %s healthy pods and has %s currently"
+              .formatted(
+                  name, status.integer("desiredHealthy", 0), status.integer("currentHealthy", 0)),
           0);
     }
     status.put("disruptionsAllowed", allowed - 1);

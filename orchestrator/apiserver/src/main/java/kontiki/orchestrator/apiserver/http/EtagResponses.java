@@ -42,7 +42,7 @@ final class EtagResponses {
     return false;
   }
 
-  private static byte[] gzip(byte[] content) {
+  static byte[] gzip(byte[] content) {
     ByteArrayOutputStream zipped = new ByteArrayOutputStream(content.length / 4);
     try (GZIPOutputStream out = new GZIPOutputStream(zipped)) {
       out.write(content);

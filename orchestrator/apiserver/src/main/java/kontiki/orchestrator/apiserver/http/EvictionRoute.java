@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.api.catalog.Subresource;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -21,29 +22,18 @@ import org.jspecify.annotations.Nullable;
  * Serves {@code pods/eviction}: deletes a pod if its PodDisruptionBudget allows it. Each eviction
  * decrements the budget's allowed disruptions with a compare-and-set.
  */
-final class EvictionRoute implements SubresourceHandlers.Handler {
+record EvictionRoute(ResourceRegistry registry, ResponseWriter responses, InstantSource clock)
+    implements SubresourceHandlers.Handler {
   private static final String BUDGETS = "poddisruptionbudgets.policy";
 
   /** The maximum number of attempts to evict a pending pod that keeps changing. */
   private static final int ATTEMPTS = 20;
 
-  private final ResourceRegistry registry;
-  private final ResponseWriter responses;
-  private final InstantSource clock;
-
-  EvictionRoute(ResourceRegistry registry, ResponseWriter responses, InstantSource clock) {
-    this.registry = registry;
-    this.responses = responses;
-    this.clock = clock;
-  }
-
   @Override
   public void serve(ApiRequest request, ResourceCall call, @Nullable Subresource subresource)
       throws InterruptedException {
-    if (!request.info().verb().equals("create")) {
-      throw ApiErrors.methodNotAllowed();
-    }
-    JsonObject body = RequestDecoder.readObject(request).readObject();
+    request.requireVerb("create");
+    JsonObject body = RequestDecoder.readObject(request).object();
     boolean old = body.string("apiVersion", "").equals("policy/v1beta1");
     RequestDecoder.checkKind(call, old ? "policy/v1beta1" : "policy/v1", "Eviction", body);
     String name = ObjectMetadataAccessor.name(body);
@@ -52,21 +42,12 @@ final class EvictionRoute implements SubresourceHandlers.Handler {
     }
     JsonObject eviction = registry.admissionAdapter().admit(call, body);
     registry.admissionAdapter().validate(call, eviction);
-    JsonObject given = eviction.object("deleteOptions");
-    DeleteOptions options = DeleteOptions.of(given == null ? new JsonObject() : given);
+    DeleteOptions options = DeleteOptions.of(JsonFields.objectOrEmpty(eviction, "deleteOptions"));
     evict(
         call.ofSubresource("").asAdmitted(),
         options.asDryRun(options.dryRun() || call.options().dryRun()),
         ATTEMPTS);
-    responses.sendOtherKind(
-        request,
-        201,
-        JsonObject.of(
-            "kind", "Status",
-            "apiVersion", "v1",
-            "metadata", new JsonObject(),
-            "status", "Success",
-            "code", 201L));
+    responses.sendOtherKind(request, 201, ResponseWriter.successStatus().put("code", 201L));
   }
 
   private void evict(ResourceCall call, DeleteOptions options, int attempts)
@@ -155,12 +136,12 @@ final class EvictionRoute implements SubresourceHandlers.Handler {
     JsonObject marked =
         registry
             .writer()
-            .guaranteedUpdate(
+            .updateExisting(
                 call.ofSubresource("status").asAdmitted(),
                 old -> {
                   if (version != null
                       && !version.equals(ObjectMetadataAccessor.resourceVersion(old))) {
-                    throw call.resource().modified(call.name());
+                    throw call.modified();
                   }
 
                   PodConditions.set(
@@ -172,9 +153,7 @@ final class EvictionRoute implements SubresourceHandlers.Handler {
                       Timestamps.seconds(clock.instant()));
                   return old;
                 });
-    if (marked == null) {
-      throw call.resource().notFound(call.name());
-    }
+
     return version == null ? null : ObjectMetadataAccessor.resourceVersion(marked);
   }
 

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -23,7 +24,7 @@ import kontiki.orchestrator.apiserver.registry.ObjectReader.ObjectList;
  * Writes a list item by item. Items cached in the requested format are copied as bytes, and the
  * others are decoded a few at a time, so that even a long list uses little memory.
  */
-final class ListWriter {
+record ListWriter(ResourceType type, ResponseFormat format, ObjectList list) {
   /** The number of custom resources per call to a conversion webhook. */
   private static final int CONVERSION_BATCH_SIZE = 500;
 
@@ -32,16 +33,6 @@ final class ListWriter {
 
   /** Matches a newline followed by a non-empty line. */
   private static final Pattern LINE = Pattern.compile("\\n(?=[^\\n])");
-
-  private final ResourceType type;
-  private final ResponseFormat format;
-  private final ObjectList list;
-
-  ListWriter(ResourceType type, ResponseFormat format, ObjectList list) {
-    this.type = type;
-    this.format = format;
-    this.list = list;
-  }
 
   /** Writes the whole list. {@code include} is the includeObject parameter, for table rows. */
   void write(OutputStream out, TableConverter tables, String include) throws IOException {
@@ -71,23 +62,16 @@ final class ListWriter {
   /** Returns the list object without its items. */
   private JsonObject envelope() {
     boolean partial = format.view() == ResponseFormat.View.PARTIAL;
-    return JsonObject.of(
-        "kind",
-        partial ? "PartialObjectMetadataList" : type.listKind(),
-        "apiVersion",
-        partial ? "meta.k8s.io/" + format.version() : type.apiVersion(),
-        "metadata",
-        metadata());
+    return new JsonObject()
+        .put("kind", partial ? "PartialObjectMetadataList" : type.listKind())
+        .put("apiVersion", partial ? "meta.k8s.io/" + format.version() : type.apiVersion())
+        .put("metadata", metadata());
   }
 
   private JsonObject metadata() {
     JsonObject metadata = JsonObject.of("resourceVersion", Long.toString(list.revision()));
-    if (!list.continueToken().isEmpty()) {
-      metadata.put("continue", list.continueToken());
-    }
-    if (list.remaining() != null) {
-      metadata.put("remainingItemCount", list.remaining());
-    }
+    JsonFields.putUnlessEmpty(metadata, "continue", list.continueToken());
+    JsonFields.putUnlessNull(metadata, "remainingItemCount", list.remaining());
     return metadata;
   }
 

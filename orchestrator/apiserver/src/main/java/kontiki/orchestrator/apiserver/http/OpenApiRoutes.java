@@ -1,7 +1,6 @@
 package kontiki.orchestrator.apiserver.http;
 
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -10,7 +9,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.openapi.OpenApi;
@@ -40,7 +38,7 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
   private volatile DocumentCache cache;
 
   /** A cached, gzip-compressed document. */
-  private record Document(byte[] compress, String etag) {}
+  private record Document(byte[] compressed, String etag) {}
 
   /** The cached documents for one set of served resources. */
   private record DocumentCache(
@@ -100,7 +98,9 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
 
   private static JsonObject index(DocumentCache current) {
     ResourceCatalog catalog = current.catalog();
-    JsonObject index = OpenApi.index(catalog, version -> OpenApi.hash(catalog, version, release()));
+    JsonObject index =
+        OpenApi.index(
+            catalog, version -> OpenApi.hash(catalog, version, ServerVersion.GIT_VERSION));
     JsonObject paths = index.ensureObject("paths");
     current
         .aggregated()
@@ -109,10 +109,6 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
           paths.put(version.path().substring(1), JsonObject.of("serverRelativeURL", address));
         });
     return index;
-  }
-
-  private static String release() {
-    return ServerVersion.GIT_VERSION;
   }
 
   private void serveV2(ApiRequest request, DocumentCache current) throws InterruptedException {
@@ -139,7 +135,7 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
 
   private static byte[] mergeV2(
       ResourceCatalog catalog, Map<GroupVersion, JsonObject> aggregatedSpecs, boolean protobuf) {
-    JsonObject document = OpenApi.v2(catalog, release());
+    JsonObject document = OpenApi.v2(catalog, ServerVersion.GIT_VERSION);
     aggregatedSpecs.forEach((version, other) -> OpenApiV2Merger.merge(document, other, version));
     return protobuf ? OpenApiProtobuf.encode(document) : Json.write(document);
   }
@@ -179,7 +175,10 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
         JSON,
         isAggregated
             ? fetch(version)
-            : document(current, path, () -> Json.write(OpenApi.v3(catalog, version, release()))));
+            : document(
+                current,
+                path,
+                () -> Json.write(OpenApi.v3(catalog, version, ServerVersion.GIT_VERSION))));
     return true;
   }
 
@@ -207,13 +206,7 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
   }
 
   private static Document compress(byte[] content) {
-    ByteArrayOutputStream compressed = new ByteArrayOutputStream(content.length / 8);
-    try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
-      out.write(content);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return new Document(compressed.toByteArray(), EtagResponses.etag(content));
+    return new Document(EtagResponses.gzip(content), EtagResponses.etag(content));
   }
 
   private static void send(ApiRequest request, String contentType, Document document) {
@@ -231,9 +224,9 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
     if (EtagResponses.matchesIfNoneMatch(request, document.etag())) {
       request.respond(304, headers, new byte[0]);
     } else if (ResponseWriter.acceptsGzip(request)) {
-      request.respond(200, headers.with("content-encoding", "gzip"), document.compress());
+      request.respond(200, headers.with("content-encoding", "gzip"), document.compressed());
     } else {
-      request.respond(200, headers, decompress(document.compress()));
+      request.respond(200, headers, decompress(document.compressed()));
     }
   }
 

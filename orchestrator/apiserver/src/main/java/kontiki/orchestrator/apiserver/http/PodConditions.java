@@ -1,5 +1,6 @@
 package kontiki.orchestrator.apiserver.http;
 
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -36,15 +37,7 @@ final class PodConditions {
       condition.put("status", value);
       condition.put("lastTransitionTime", now);
     }
-    put(condition, "reason", reason);
-    put(condition, "message", message);
-  }
-
-  private static void put(JsonObject condition, String field, @Nullable String value) {
-    if (value == null) {
-      condition.remove(field);
-    } else {
-      condition.put(field, value);
-    }
+    JsonFields.putOrRemove(condition, "reason", reason);
+    JsonFields.putOrRemove(condition, "message", message);
   }
 }

@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import kontiki.orchestrator.api.selector.FieldSelector;
+import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +82,22 @@ public final class QueryParameters {
     } catch (NumberFormatException e) {
       throw ApiErrors.badRequest(
           "query parameter " + key + ": \"" + value + "\" is not an integer");
+    }
+  }
+
+  public LabelSelector labelSelector() {
+    return selector("labelSelector", LabelSelector::parse);
+  }
+
+  public FieldSelector fieldSelector() {
+    return selector("fieldSelector", FieldSelector::parse);
+  }
+
+  private <T> T selector(String key, Function<String, T> parser) {
+    try {
+      return parser.apply(get(key));
+    } catch (IllegalArgumentException e) {
+      throw ApiErrors.badRequest("unable to parse requirement: " + e.getMessage());
     }
   }
 

@@ -24,7 +24,7 @@ final class RequestDecoder {
   private RequestDecoder() {}
 
   /** A decoded object and its duplicate fields. */
-  record Decoded(JsonObject readObject, List<String> duplicates) {}
+  record Decoded(JsonObject object, List<String> duplicates) {}
 
   static String mediaType(ApiRequest request) {
     String header = request.header("content-type");
@@ -37,11 +37,7 @@ final class RequestDecoder {
     List<String> duplicates = new ArrayList<>();
     return switch (mediaType(request)) {
       case "application/json" -> {
-        Object value =
-            Json.parse(
-                body,
-                JsonLimits.REQUEST,
-                field -> duplicates.add(ObjectPruningAndDefaulting.duplicateFieldMessage(field)));
+        Object value = ObjectPruningAndDefaulting.parseJson(body, duplicates);
         if (value instanceof JsonObject object) {
           yield new Decoded(object, duplicates);
         }
@@ -53,6 +49,14 @@ final class RequestDecoder {
           new Decoded(KubernetesProtobuf.decode(body), duplicates);
       default -> throw ApiErrors.unsupportedMediaType(ACCEPTED);
     };
+  }
+
+  /** Decodes the object in the request body, and rejects one of another kind or version. */
+  static JsonObject readKind(
+      ApiRequest request, ResourceCall call, String apiVersion, String kind) {
+    JsonObject object = readObject(request).object();
+    checkKind(call, apiVersion, kind, object);
+    return object;
   }
 
   /** Decodes an optional body such as DeleteOptions, or returns an empty object if absent. */
@@ -85,11 +89,8 @@ final class RequestDecoder {
     }
     if (!givenVersion.isEmpty() && !givenVersion.equals(apiVersion)) {
       throw ApiErrors.badRequest(
-          "the API version in the data ("
-              + givenVersion
-              + ") does not match the expected API version ("
-              + apiVersion
-              + ")");
+          "the API version in the data (%s) does not match the expected API version (%s)"
+              .formatted(givenVersion, apiVersion));
     }
   }
 

@@ -24,8 +24,6 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.registry.WriteOptions;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
-import kontiki.orchestrator.apiserver.status.StatusException;
-import org.jspecify.annotations.Nullable;
 
 /** Serves the standard verbs for every resource. Thread-safe. */
 public final class ResourceRoutes {
@@ -83,8 +81,6 @@ public final class ResourceRoutes {
 
   private ResourceCall call(ApiRequest request, ResourceType type) {
     RequestInfo info = request.info();
-    boolean collection =
-        info.name().isEmpty() || info.verb().equals("list") || info.verb().equals("watch");
     boolean acrossNamespaces = info.verb().equals("list") || info.verb().equals("watch");
     if (type.namespaced() && info.namespace().isEmpty() && !acrossNamespaces) {
       throw ApiErrors.methodNotAllowed();
@@ -112,7 +108,7 @@ public final class ResourceRoutes {
         resource,
         type,
         type.namespaced() ? info.namespace() : "",
-        collection ? "" : info.name(),
+        acrossNamespaces ? "" : info.name(),
         info.subresource(),
         info.isMutating() && !info.isLongRunning()
             ? RequestDecoder.writeOptions(request)
@@ -172,14 +168,8 @@ public final class ResourceRoutes {
   /** The selectors of a list, watch or deletecollection request. */
   private record Selection(LabelSelector labels, FieldSelector fields) {
     static Selection of(QueryParameters query, ResourceCall call) {
-      LabelSelector labels;
-      FieldSelector fields;
-      try {
-        labels = LabelSelector.parse(query.get("labelSelector"));
-        fields = FieldSelector.parse(query.get("fieldSelector"));
-      } catch (IllegalArgumentException e) {
-        throw ApiErrors.badRequest("unable to parse requirement: " + e.getMessage());
-      }
+      LabelSelector labels = query.labelSelector();
+      FieldSelector fields = query.fieldSelector();
       for (FieldSelector.Term term : fields.terms()) {
         if (!StoredResource.allowsField(call.type(), term.field())) {
           throw ApiErrors.badRequest("field label not supported: " + term.field());
@@ -223,27 +213,16 @@ public final class ResourceRoutes {
           "",
           List.of(FieldError.required("metadata.name", "name must be provided")));
     }
-    if (!name.equals(call.name())) {
-      throw ApiErrors.badRequest(
-          "the name of the object ("
-              + name
-              + ") does not match the name on the URL ("
-              + call.name()
-              + ")");
-    }
+    call.checkName(name);
     ObjectWriter.Written written = registry.writer().update(call, object);
     responses.sendObject(request, written.created() ? 201 : 200, call.type(), written.object());
   }
 
   /** Checks the object's kind and namespace, and normalizes it against its schema. */
   private JsonObject validateAndNormalize(ResourceCall call, RequestDecoder.Decoded decoded) {
-    JsonObject object = decoded.readObject();
+    JsonObject object = decoded.object();
     RequestDecoder.checkKind(call, call.type().apiVersion(), call.type().kind(), object);
-    String namespace = ObjectMetadataAccessor.namespace(object);
-    if (call.type().namespaced() && !namespace.isEmpty() && !namespace.equals(call.namespace())) {
-      throw ApiErrors.badRequest(
-          "the namespace of the provided object does not match the namespace sent on the request");
-    }
+    call.checkNamespace(object);
     return ObjectPruningAndDefaulting.normalizeInput(call, object, decoded.duplicates());
   }
 
@@ -287,24 +266,12 @@ public final class ResourceRoutes {
     return options.dryRun() ? call.asDryRun() : call;
   }
 
-  private static JsonObject success(ResourceCall call, @Nullable JsonObject object) {
-    JsonObject details = new JsonObject();
-    if (object != null) {
-      details.put("name", ObjectMetadataAccessor.name(object));
-    }
-    if (!call.type().group().isEmpty()) {
-      details.put("group", call.type().group());
-    }
-    details.put("kind", call.type().plural());
-    if (object != null) {
-      details.put("uid", ObjectMetadataAccessor.uid(object));
-    }
-    return JsonObject.of(
-        "kind", "Status",
-        "apiVersion", "v1",
-        "metadata", new JsonObject(),
-        "status", "Success",
-        "details", details);
+  private static JsonObject success(ResourceCall call, JsonObject object) {
+    JsonObject details =
+        ApiErrors.details(
+            ObjectMetadataAccessor.name(object), call.type().group(), call.type().plural());
+    return ResponseWriter.successStatus()
+        .put("details", details.put("uid", ObjectMetadataAccessor.uid(object)));
   }
 
   private void deleteCollection(ApiRequest request, ResourceCall call)
@@ -318,14 +285,7 @@ public final class ResourceRoutes {
         object -> {
           ResourceCall itemCall =
               withDryRun(call.inNamespace(object.namespace()).named(object.name()), options);
-          try {
-            registry.deleter().delete(itemCall, options);
-          } catch (StatusException e) {
-            // A 404 means that the object has already been deleted.
-            if (e.code() != 404) {
-              throw e;
-            }
-          }
+          registry.deleter().deleteIfPresent(itemCall, options);
         });
     responses.sendList(request, call.type(), list);
   }

@@ -39,8 +39,6 @@ public record ResponseFormat(Media media, View view, String version, boolean pre
   static final ResponseFormat PLAIN = new ResponseFormat(Media.JSON, View.WHOLE, "", false);
   static final ResponseFormat PROTOBUF = new ResponseFormat(Media.PROTOBUF, View.WHOLE, "", false);
 
-  private static final String ACCEPTED =
-      "application/json, application/yaml, application/vnd.kubernetes.protobuf";
   private static final List<String> VERSIONS = List.of("v1", "v1beta1");
 
   /** Returns the client's most preferred format that the server supports. */
@@ -56,14 +54,14 @@ public record ResponseFormat(Media media, View view, String version, boolean pre
         return format;
       }
     }
-    throw ApiErrors.notAcceptable(ACCEPTED);
+    throw ApiErrors.notAcceptable(RequestDecoder.ACCEPTED);
   }
 
   /** Rejects a request that accepts only Table or metadata, which kinds such as reviews lack. */
   static void requireFullObject(ApiRequest request) {
     List<MediaRange> ranges = MediaRange.parseAll(request.header("accept"));
     if (!ranges.isEmpty() && ranges.stream().noneMatch(each -> each.parameter("as").isEmpty())) {
-      throw ApiErrors.notAcceptable(ACCEPTED);
+      throw ApiErrors.notAcceptable(RequestDecoder.ACCEPTED);
     }
   }
 

@@ -108,27 +108,21 @@ public final class ResponseWriter {
     JsonObject list =
         switch (format.view()) {
           case WHOLE ->
-              JsonObject.of(
-                  "kind",
-                  type.listKind(),
-                  "apiVersion",
-                  type.apiVersion(),
-                  "metadata",
-                  metadata,
-                  "items",
-                  objects);
+              new JsonObject()
+                  .put("kind", type.listKind())
+                  .put("apiVersion", type.apiVersion())
+                  .put("metadata", metadata)
+                  .put("items", objects);
           case TABLE -> tables.of(request, type, format, objects);
           case PARTIAL ->
-              JsonObject.of(
-                  "kind",
-                  "PartialObjectMetadataList",
-                  "apiVersion",
-                  "meta.k8s.io/" + format.version(),
-                  "metadata",
-                  metadata,
-                  "items",
-                  JsonArray.copyOf(
-                      objects.objects().stream().map(each -> partial(each, format)).toList()));
+              new JsonObject()
+                  .put("kind", "PartialObjectMetadataList")
+                  .put("apiVersion", "meta.k8s.io/" + format.version())
+                  .put("metadata", metadata)
+                  .put(
+                      "items",
+                      JsonArray.copyOf(
+                          objects.objects().stream().map(each -> partial(each, format)).toList()));
         };
     send(request, format.contentType(), encodeBody(format, list));
   }
@@ -144,15 +138,19 @@ public final class ResponseWriter {
     return request.header("accept-encoding").contains("gzip");
   }
 
+  /** Returns a Status that reports success. */
+  static JsonObject successStatus() {
+    return JsonObject.of("kind", "Status", "apiVersion", "v1")
+        .put("metadata", new JsonObject())
+        .put("status", "Success");
+  }
+
   /** Returns the object as PartialObjectMetadata. */
   static JsonObject partial(JsonObject object, ResponseFormat format) {
-    return JsonObject.of(
-        "kind",
-        "PartialObjectMetadata",
-        "apiVersion",
-        "meta.k8s.io/" + format.version(),
-        "metadata",
-        object.get("metadata"));
+    return new JsonObject()
+        .put("kind", "PartialObjectMetadata")
+        .put("apiVersion", "meta.k8s.io/" + format.version())
+        .put("metadata", object.get("metadata"));
   }
 
   private static byte[] encodeBody(ResponseFormat format, JsonObject object) {

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.catalog.Subresource;
-import kontiki.orchestrator.api.custom.CustomVersion;
 import kontiki.orchestrator.api.custom.CustomVersion.ScalePaths;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
+import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.schema.TypedReader;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
@@ -21,7 +21,8 @@ import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the scale subresource of workloads. */
-final class ScaleRoute implements SubresourceHandlers.Handler {
+record ScaleRoute(ResourceRegistry registry, ResponseWriter responses)
+    implements SubresourceHandlers.Handler {
   /** The response type, which supports the same formats as any other object. */
   private static final ResourceType SCALE =
       new ResourceType(
@@ -37,27 +38,18 @@ final class ScaleRoute implements SubresourceHandlers.Handler {
           List.of(),
           null);
 
-  private final ResourceRegistry registry;
-  private final ResponseWriter responses;
-
-  ScaleRoute(ResourceRegistry registry, ResponseWriter responses) {
-    this.registry = registry;
-    this.responses = responses;
-  }
-
   @Override
   public void serve(ApiRequest request, ResourceCall call, @Nullable Subresource subresource)
       throws InterruptedException {
     ResourceCall parentCall = call.ofSubresource("");
-    ScalePaths paths = paths(call);
+    ScalePaths paths = call.scalePaths();
     switch (request.info().verb()) {
       case "get" -> {
         var found = registry.reader().get(parentCall, request.query().get("resourceVersion"));
         responses.sendObject(request, 200, SCALE, ScaleConversion.of(found.tree(), paths));
       }
       case "update" -> {
-        JsonObject scale = RequestDecoder.readObject(request).readObject();
-        RequestDecoder.checkKind(call, "autoscaling/v1", "Scale", scale);
+        JsonObject scale = RequestDecoder.readKind(request, call, "autoscaling/v1", "Scale");
         change(request, call, workload -> ScaleConversion.apply(workload, scale, paths));
       }
       case "patch" -> {
@@ -72,14 +64,10 @@ final class ScaleRoute implements SubresourceHandlers.Handler {
             request,
             call,
             workload -> {
+              StructType struct = BuiltinSchemas.struct("autoscaling/v1", "Scale");
               JsonObject before = ScaleConversion.of(workload, paths);
-              JsonObject after =
-                  ObjectPatcher.patchInMemory(
-                      call, type, body, before, BuiltinSchemas.struct("autoscaling/v1", "Scale"));
-              return ScaleConversion.apply(
-                  workload,
-                  TypedReader.read(BuiltinSchemas.struct("autoscaling/v1", "Scale"), after),
-                  paths);
+              JsonObject after = ObjectPatcher.patchInMemory(call, type, body, before, struct);
+              return ScaleConversion.apply(workload, TypedReader.read(struct, after), paths);
             });
       }
       default -> throw ApiErrors.methodNotAllowed();
@@ -92,31 +80,24 @@ final class ScaleRoute implements SubresourceHandlers.Handler {
     RequestDecoder.checkKind(call, "autoscaling/v1", "Scale", scale);
     JsonObject workload =
         JsonObject.of("apiVersion", call.type().apiVersion(), "kind", call.type().kind());
-    JsonObject config = ScaleConversion.apply(workload, scale, paths(call));
+    JsonObject config = ScaleConversion.apply(workload, scale, call.scalePaths());
     return registry
         .patcher()
         .patch(call, ObjectPatcher.APPLY_PATCH, Json.write(validateReplicas(call, config)))
         .object();
   }
 
-  private static @Nullable ScalePaths paths(ResourceCall call) {
-    CustomVersion custom = call.type().custom();
-    return custom == null ? null : custom.scale();
-  }
-
   private void change(ApiRequest request, ResourceCall call, UnaryOperator<JsonObject> change) {
     JsonObject changed =
         registry
             .writer()
-            .guaranteedUpdate(call, workload -> validateReplicas(call, change.apply(workload)));
-    if (changed == null) {
-      throw call.resource().notFound(call.name());
-    }
-    responses.sendObject(request, 200, SCALE, ScaleConversion.of(changed, paths(call)));
+            .updateExisting(call, workload -> validateReplicas(call, change.apply(workload)));
+
+    responses.sendObject(request, 200, SCALE, ScaleConversion.of(changed, call.scalePaths()));
   }
 
   private static JsonObject validateReplicas(ResourceCall call, JsonObject scaled) {
-    Long replicas = ScaleConversion.of(scaled, paths(call)).integerAt("spec", "replicas");
+    Long replicas = ScaleConversion.of(scaled, call.scalePaths()).integerAt("spec", "replicas");
     if (replicas != null && replicas < 0) {
       throw ApiErrors.invalid(
           "autoscaling",

@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.function.Function;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.CustomVersion;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.table.TableLayout;
 import kontiki.orchestrator.api.table.Tables;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -23,9 +24,7 @@ public final class TableConverter {
     JsonObject metadata = new JsonObject();
     if (!objects.isEmpty()) {
       String version = objects.objects().getFirst().stringAt("metadata", "resourceVersion");
-      if (version != null) {
-        metadata.put("resourceVersion", version);
-      }
+      JsonFields.putUnlessNull(metadata, "resourceVersion", version);
     }
     JsonArray rows = new JsonArray(objects.size());
     Function<JsonObject, JsonObject> row =
@@ -36,15 +35,11 @@ public final class TableConverter {
 
   /** Returns a table without rows. */
   JsonObject header(ResourceType type, ResponseFormat format, JsonObject metadata) {
-    return JsonObject.of(
-        "kind",
-        "Table",
-        "apiVersion",
-        "meta.k8s.io/" + format.version(),
-        "metadata",
-        metadata,
-        "columnDefinitions",
-        layout(type).columnDefinitions());
+    return new JsonObject()
+        .put("kind", "Table")
+        .put("apiVersion", "meta.k8s.io/" + format.version())
+        .put("metadata", metadata)
+        .put("columnDefinitions", layout(type).columnDefinitions());
   }
 
   /**
@@ -58,15 +53,15 @@ public final class TableConverter {
     TableLayout layout = layout(type);
     Instant now = clock.instant();
     return object ->
-        JsonObject.of(
-            "cells",
-            layout.cells(object, now),
-            "object",
-            switch (include) {
-              case "None" -> null;
-              case "Object" -> object;
-              default -> ResponseWriter.partial(object, format);
-            });
+        new JsonObject()
+            .put("cells", layout.cells(object, now))
+            .put(
+                "object",
+                switch (include) {
+                  case "None" -> null;
+                  case "Object" -> object;
+                  default -> ResponseWriter.partial(object, format);
+                });
   }
 
   private static TableLayout layout(ResourceType type) {

@@ -77,9 +77,7 @@ interface WatchEventSink extends Closeable {
       String protocol =
           WebSocketBearerToken.otherProtocols(requestHeaders).stream().findFirst().orElse("");
       Thread watcher = Thread.currentThread();
-      WebSocketConnection client =
-          new WebSocketConnection(
-              request.upgrade(WebSocketConnection.accept(requestHeaders, protocol)));
+      WebSocketConnection client = request.upgradeToWebSocket(protocol);
       WebSocketSink sink = new WebSocketSink(client);
       Thread.ofVirtual()
           .name("websocket-watch")

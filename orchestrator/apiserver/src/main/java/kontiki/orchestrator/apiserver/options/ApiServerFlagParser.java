@@ -37,9 +37,9 @@ public final class ApiServerFlagParser {
   }
 
   /** Parses a value, prefixing the parser's error message with the flag. */
-  public static <T> T parseOrFail(String flag, String text, Function<String, T> parse) {
+  public static <V, T> T parseOrFail(String flag, V value, Function<V, T> parse) {
     try {
-      return parse.apply(text);
+      return parse.apply(value);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(flag + ": " + e.getMessage(), e);
     }

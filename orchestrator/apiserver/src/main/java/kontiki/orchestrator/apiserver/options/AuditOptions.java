@@ -112,9 +112,7 @@ public final class AuditOptions {
   private Webhook webhook(Path kubeconfig) {
     return new Webhook(
         ApiServerFlagParser.parseOrFail(
-            "--audit-webhook-config-file",
-            kubeconfig.toString(),
-            name -> WebhookKubeconfig.read(kubeconfig)),
+            "--audit-webhook-config-file", kubeconfig, WebhookKubeconfig::read),
         ApiServerFlagParser.duration("--audit-webhook-batch-max-wait", batchMaxWait));
   }
 }

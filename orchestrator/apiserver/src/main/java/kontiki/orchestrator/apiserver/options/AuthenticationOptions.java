@@ -193,8 +193,7 @@ public final class AuthenticationOptions {
   private static TokenFileAuthenticator staticTokens(Path path) {
     String flag = "--token-auth-file";
     String text = TextFiles.decodeLeniently(ApiServerFlagParser.readFile(flag, path));
-    return ApiServerFlagParser.parseOrFail(
-        flag, path.toString(), name -> new TokenFileAuthenticator(text));
+    return ApiServerFlagParser.parseOrFail(flag, text, TokenFileAuthenticator::new);
   }
 
   private AuthenticationSettings settings(Path path) {
@@ -206,7 +205,7 @@ public final class AuthenticationOptions {
     byte[] content = ApiServerFlagParser.readFile(flag, path);
     AuthenticationConfigFile initial =
         ApiServerFlagParser.parseOrFail(
-            flag, path.toString(), name -> AuthenticationConfigFile.read(content, ALGORITHMS));
+            flag, content, text -> AuthenticationConfigFile.read(text, ALGORITHMS));
     AnonymousAccess access = initial.anonymous();
     if (access != null && anonymous != null) {
       throw new IllegalArgumentException(
@@ -227,9 +226,7 @@ public final class AuthenticationOptions {
   private TokenWebhook webhook(Path kubeconfig) {
     return new TokenWebhook(
         ApiServerFlagParser.parseOrFail(
-            "--authentication-token-webhook-config-file",
-            kubeconfig.toString(),
-            name -> WebhookKubeconfig.read(kubeconfig)),
+            "--authentication-token-webhook-config-file", kubeconfig, WebhookKubeconfig::read),
         ApiServerFlagParser.reviewVersion("--authentication-token-webhook-version", webhookVersion),
         ApiServerFlagParser.duration("--authentication-token-webhook-cache-ttl", webhookCacheTtl));
   }

@@ -13,7 +13,6 @@ import java.util.Set;
 import kontiki.orchestrator.api.cel.Expression;
 import kontiki.orchestrator.api.cel.IdentityExpressions;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationMode;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationWebhook;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizerConfig;
@@ -186,13 +185,6 @@ final class AuthorizationConfigFile {
   private static Duration duration(
       JsonObject object, String key, String path, Duration defaultValue) {
     String text = object.string(key, "");
-    if (text.isEmpty()) {
-      return defaultValue;
-    }
-    Long nanos = GoDuration.parse(text);
-    if (nanos == null || nanos < 0) {
-      throw invalidField(path + "." + key, "\"" + text + "\" is not a duration such as 30s or 5m");
-    }
-    return Duration.ofNanos(nanos);
+    return text.isEmpty() ? defaultValue : ApiServerFlagParser.duration(path + "." + key, text);
   }
 }

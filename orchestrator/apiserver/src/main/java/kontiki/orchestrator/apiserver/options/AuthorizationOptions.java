@@ -73,9 +73,7 @@ public final class AuthorizationOptions {
       byte[] content = ApiServerFlagParser.readFile("--authorization-config", file);
       List<AuthorizerConfig> initial =
           ApiServerFlagParser.parseOrFail(
-              "--authorization-config",
-              file.toString(),
-              name -> AuthorizationConfigFile.read(content));
+              "--authorization-config", content, AuthorizationConfigFile::read);
       return new ReloadableConfig<>(
           initial,
           new Source<>(file, content, text -> AuthorizationConfigFile.reload(text, initial)));
@@ -110,8 +108,7 @@ public final class AuthorizationOptions {
     }
     return new AuthorizationWebhook(
         new Settings(
-            ApiServerFlagParser.parseOrFail(
-                flag, given.toString(), name -> WebhookKubeconfig.read(given)),
+            ApiServerFlagParser.parseOrFail(flag, given, WebhookKubeconfig::read),
             ApiServerFlagParser.reviewVersion("--authorization-webhook-version", version),
             List.of(),
             false,

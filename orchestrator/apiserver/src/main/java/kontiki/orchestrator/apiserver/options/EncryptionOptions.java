@@ -33,8 +33,7 @@ public final class EncryptionOptions {
     }
     byte[] content = ApiServerFlagParser.readFile(FLAG, given);
     EncryptionSettings first =
-        ApiServerFlagParser.parseOrFail(
-            FLAG, given.toString(), name -> EncryptionConfigFile.read(content));
+        ApiServerFlagParser.parseOrFail(FLAG, content, EncryptionConfigFile::read);
     return reload
         ? new ReloadableConfig<>(first, new Source<>(given, content, EncryptionConfigFile::read))
         : ReloadableConfig.fixed(first);

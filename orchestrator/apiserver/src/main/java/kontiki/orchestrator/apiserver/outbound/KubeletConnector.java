@@ -6,9 +6,7 @@ import java.util.Locale;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
-import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
-import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.pki.transport.HttpsClient;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +42,10 @@ public final class KubeletConnector {
 
   /** Returns the URL of a path on a node's kubelet. */
   public URI address(String node, String pathAndQuery) {
-    StoredResource nodes = registry.resource("nodes");
-    CachedObject cached = nodes.cache().get(nodes.key("", node));
-    if (cached == null) {
+    JsonObject tree = registry.resource("nodes").cachedTree("", node);
+    if (tree == null) {
       throw ApiErrors.notFound("", "nodes", node);
     }
-    JsonObject tree = cached.tree();
     Long port = tree.integerAt("status", "daemonEndpoints", "kubeletEndpoint", "Port");
     String host = host(tree);
     if (host.isEmpty()) {

@@ -18,7 +18,7 @@ public final class ServiceResolver {
 
   /** Returns the host, or throws IOException if the Service is missing or has no address. */
   public String host(String namespace, String name, long port) throws IOException {
-    CachedObject cached = services.cache().get(services.key(namespace, name));
+    CachedObject cached = services.cached(namespace, name);
     if (cached == null) {
       throw new IOException("service \"" + name + "\" not found");
     }

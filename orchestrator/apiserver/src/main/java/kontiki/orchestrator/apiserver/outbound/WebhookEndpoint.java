@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.outbound;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,7 @@ public record WebhookEndpoint(
    * @throws IllegalArgumentException if the CA bundle is not valid base64
    */
   public static WebhookEndpoint of(JsonObject clientConfig) {
-    JsonObject service = clientConfig.object("service");
-    JsonObject reference = service == null ? new JsonObject() : service;
+    JsonObject reference = JsonFields.objectOrEmpty(clientConfig, "service");
     String path = reference.string("path", "");
     return new WebhookEndpoint(
         clientConfig.string("url", ""),

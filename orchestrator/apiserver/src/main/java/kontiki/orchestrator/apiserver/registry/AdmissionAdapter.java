@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.registry;
 
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.catalog.Subresource;
-import kontiki.orchestrator.api.custom.CustomVersion;
 import kontiki.orchestrator.api.custom.CustomVersion.ScalePaths;
 import kontiki.orchestrator.api.custom.ObjectSchema;
 import kontiki.orchestrator.api.schema.TypeMismatchException;
@@ -11,7 +10,6 @@ import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest.Operation;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs admission on the object that the client sent: the Scale rather than the workload for a scale
@@ -33,7 +31,7 @@ public final class AdmissionAdapter {
       admission.admit(new AdmissionRequest(Operation.UPDATE, call, next, old));
       return next;
     }
-    ScalePaths paths = paths(call);
+    ScalePaths paths = call.scalePaths();
     JsonObject scale = ScaleConversion.of(next, paths);
     admission.admit(new AdmissionRequest(Operation.UPDATE, call, scale, scaleOf(call, old)));
     return ScaleConversion.apply(next, scale, paths);
@@ -50,12 +48,7 @@ public final class AdmissionAdapter {
   }
 
   private static JsonObject scaleOf(ResourceCall call, JsonObject workload) {
-    return ScaleConversion.of(ObjectConverter.convert(workload, call.type()), paths(call));
-  }
-
-  private static @Nullable ScalePaths paths(ResourceCall call) {
-    CustomVersion custom = call.type().custom();
-    return custom == null ? null : custom.scale();
+    return ScaleConversion.of(ObjectConverter.convert(workload, call.type()), call.scalePaths());
   }
 
   /**

@@ -1,6 +1,5 @@
 package kontiki.orchestrator.apiserver.registry;
 
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.apply.FieldManager;
@@ -21,11 +20,9 @@ final class ApplyPatcher {
   private static final int ATTEMPTS = 4;
 
   private final ObjectWriter writer;
-  private final InstantSource clock;
 
-  ApplyPatcher(ObjectWriter writer, InstantSource clock) {
+  ApplyPatcher(ObjectWriter writer) {
     this.writer = writer;
-    this.clock = clock;
   }
 
   ObjectWriter.Written apply(ResourceCall call, byte[] body) {
@@ -46,7 +43,7 @@ final class ApplyPatcher {
         return new ObjectWriter.Written(changed, false);
       }
       if (!call.subresource().isEmpty()) {
-        throw call.resource().notFound(call.name());
+        throw call.notFound();
       }
       try {
         return new ObjectWriter.Written(
@@ -67,28 +64,15 @@ final class ApplyPatcher {
     if (!config.string("kind", "").equals(call.type().kind())
         || !config.string("apiVersion", "").equals(call.type().apiVersion())) {
       throw ApiErrors.badRequest(
-          "the applied configuration is a "
-              + config.string("apiVersion", "")
-              + " "
-              + config.string("kind", "")
-              + ", but the request is for "
-              + call.type().apiVersion()
-              + " "
-              + call.type().kind());
+          "the applied configuration is a %s %s, but the request is for %s %s"
+              .formatted(
+                  config.string("apiVersion", ""),
+                  config.string("kind", ""),
+                  call.type().apiVersion(),
+                  call.type().kind()));
     }
-    if (!name.isEmpty() && !name.equals(call.name())) {
-      throw ApiErrors.badRequest(
-          "the name of the object ("
-              + name
-              + ") does not match the name on the URL ("
-              + call.name()
-              + ")");
-    }
-    String namespace = ObjectMetadataAccessor.namespace(config);
-    if (call.type().namespaced() && !namespace.isEmpty() && !namespace.equals(call.namespace())) {
-      throw ApiErrors.badRequest(
-          "the namespace of the provided object does not match the namespace sent on the request");
-    }
+    call.checkName(name);
+    call.checkNamespace(config);
     if (ObjectMetadataAccessor.of(config).get("managedFields") != null) {
       throw ApiErrors.badRequest("metadata.managedFields must be nil");
     }
@@ -135,7 +119,7 @@ final class ApplyPatcher {
         ignoredFields(call),
         object -> ObjectPruningAndDefaulting.normalizeWithDefaults(call.type(), object),
         force,
-        clock.instant());
+        writer.clock().instant());
   }
 
   /** Returns the fields that this request cannot change. */
@@ -159,11 +143,7 @@ final class ApplyPatcher {
               "message", each.message(),
               "field", each.field()));
     }
-    JsonObject details = JsonObject.of("name", call.name());
-    if (!call.type().group().isEmpty()) {
-      details.put("group", call.type().group());
-    }
-    details.put("kind", call.type().plural());
+    JsonObject details = ApiErrors.details(call.name(), call.type().group(), call.type().plural());
     return new StatusException(409, "Conflict", conflicts.message(), details.put("causes", causes));
   }
 }

@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
@@ -18,9 +19,7 @@ import org.jspecify.annotations.Nullable;
 record ContinueToken(long revision, String start, @Nullable Long left) {
   String encode() {
     JsonObject token = JsonObject.of("v", "meta.k8s.io/v1", "rv", revision, "start", start);
-    if (left != null) {
-      token.put("left", left);
-    }
+    JsonFields.putUnlessNull(token, "left", left);
     return Base64.getUrlEncoder().withoutPadding().encodeToString(Json.write(token));
   }
 

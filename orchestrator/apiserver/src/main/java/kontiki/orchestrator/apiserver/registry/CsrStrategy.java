@@ -20,9 +20,7 @@ final class CsrStrategy implements ResourceStrategy {
     spec.put("username", user.name());
     spec.put("uid", user.uid());
     spec.put("groups", JsonArray.copyOf(user.groups()));
-    JsonObject extra = new JsonObject();
-    user.extra().forEach((key, values) -> extra.put(key, JsonArray.copyOf(values)));
-    spec.put("extra", extra);
+    spec.put("extra", user.extraJson());
   }
 
   @Override

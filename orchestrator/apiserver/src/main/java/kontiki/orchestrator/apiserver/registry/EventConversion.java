@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonObject;
-import org.jspecify.annotations.Nullable;
 
 /** Converts Events between the field names of core/v1 and events.k8s.io/v1. Pure. */
 final class EventConversion {
@@ -26,14 +25,11 @@ final class EventConversion {
       if (key.equals("apiVersion")) {
         converted.put(key, toCore ? "v1" : "events.k8s.io/v1");
       } else {
-        converted.put(toCore ? toCore(key) : TO_NEW.getOrDefault(key, key), copy(value));
+        converted.put(
+            toCore ? toCore(key) : TO_NEW.getOrDefault(key, key), JsonObject.deepCopyOf(value));
       }
     });
     return converted;
-  }
-
-  private static @Nullable Object copy(@Nullable Object value) {
-    return JsonObject.deepCopyOf(value);
   }
 
   private static String toCore(String key) {

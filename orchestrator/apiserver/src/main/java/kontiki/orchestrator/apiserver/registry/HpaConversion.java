@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -45,9 +46,7 @@ final class HpaConversion {
     status.put("desiredReplicas", status.integer("desiredReplicas", 0));
     for (JsonObject metric : status.objects("currentMetrics")) {
       Long utilization = cpuUtilization(metric, "current");
-      if (utilization != null) {
-        status.put("currentCPUUtilizationPercentage", utilization);
-      }
+      JsonFields.putUnlessNull(status, "currentCPUUtilizationPercentage", utilization);
     }
     annotate(object, CURRENT, status.remove("currentMetrics"));
     annotate(object, CONDITIONS, status.remove("conditions"));
@@ -82,24 +81,15 @@ final class HpaConversion {
     if (removeAnnotation(object, METRICS) instanceof JsonArray others) {
       metrics.addAll(others);
     }
-    if (!metrics.isEmpty()) {
-      spec.put("metrics", metrics);
-    }
-    Object behavior = removeAnnotation(object, BEHAVIOR);
-    if (behavior != null) {
-      spec.put("behavior", behavior);
-    }
+    JsonFields.putUnlessEmpty(spec, "metrics", metrics);
+    JsonFields.putUnlessNull(spec, "behavior", removeAnnotation(object, BEHAVIOR));
     JsonObject status = object.object("status");
     Object current = removeAnnotation(object, CURRENT);
     Object conditions = removeAnnotation(object, CONDITIONS);
     if (status != null) {
       status.remove("currentCPUUtilizationPercentage");
-      if (current != null) {
-        status.put("currentMetrics", current);
-      }
-      if (conditions != null) {
-        status.put("conditions", conditions);
-      }
+      JsonFields.putUnlessNull(status, "currentMetrics", current);
+      JsonFields.putUnlessNull(status, "conditions", conditions);
     }
     return object;
   }

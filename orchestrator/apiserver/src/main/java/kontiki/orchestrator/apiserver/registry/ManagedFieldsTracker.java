@@ -7,6 +7,7 @@ import kontiki.orchestrator.api.apply.ManagedFields;
 import kontiki.orchestrator.api.apply.Versions;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.ObjectSchema;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
@@ -82,11 +83,7 @@ final class ManagedFieldsTracker {
     Object version = given.get("resourceVersion");
     given.put("resourceVersion", before.get("resourceVersion"));
     boolean same = object.equals(old);
-    if (version == null) {
-      given.remove("resourceVersion");
-    } else {
-      given.put("resourceVersion", version);
-    }
+    JsonFields.putOrRemove(given, "resourceVersion", version);
     return same;
   }
 }

@@ -5,7 +5,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
@@ -22,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  * datastore resolves races.
  */
 public final class ObjectDeleter {
+  /** Blocks deletion until all dependents with blockOwnerDeletion are gone. */
+  private static final String FOREGROUND_FINALIZER = "foregroundDeletion";
+
+  /** Blocks deletion until all dependents have been orphaned. */
+  private static final String ORPHAN_FINALIZER = "orphan";
+
   private final Storage storage;
   private final AdmissionChain admission;
   private final InstantSource clock;
@@ -39,7 +45,7 @@ public final class ObjectDeleter {
     Storage.Entry entry = storage.get(call.key()).entry();
     for (int attempt = 0; attempt < ObjectWriter.CHANGE_ATTEMPTS; attempt++) {
       if (entry == null) {
-        throw call.resource().notFound(call.name());
+        throw call.notFound();
       }
       JsonObject old = ObjectConverter.convert(StorageCodec.decode(entry), call.resource().type());
       checkPreconditions(call, options, old);
@@ -74,7 +80,18 @@ public final class ObjectDeleter {
         case WriteResult.Conflict conflict -> entry = conflict.current();
       }
     }
-    throw call.resource().modified(call.name());
+    throw call.modified();
+  }
+
+  /** Deletes an object, unless it has already been deleted. */
+  public void deleteIfPresent(ResourceCall call, DeleteOptions options) {
+    try {
+      delete(call, options);
+    } catch (StatusException e) {
+      if (e.code() != 404) {
+        throw e;
+      }
+    }
   }
 
   /** Returns the object marked for deletion, or null if it can be removed immediately. */
@@ -119,29 +136,24 @@ public final class ObjectDeleter {
     List<String> finalizers = new ArrayList<>(metadata.strings("finalizers"));
     switch (propagation) {
       case FOREGROUND -> {
-        finalizers.remove(ObjectMetadataAccessor.ORPHAN_FINALIZER);
-        add(finalizers, ObjectMetadataAccessor.FOREGROUND_FINALIZER);
+        finalizers.remove(ORPHAN_FINALIZER);
+        add(finalizers, FOREGROUND_FINALIZER);
       }
       case ORPHAN -> {
-        finalizers.remove(ObjectMetadataAccessor.FOREGROUND_FINALIZER);
-        add(finalizers, ObjectMetadataAccessor.ORPHAN_FINALIZER);
+        finalizers.remove(FOREGROUND_FINALIZER);
+        add(finalizers, ORPHAN_FINALIZER);
       }
       case BACKGROUND -> {
-        finalizers.remove(ObjectMetadataAccessor.FOREGROUND_FINALIZER);
-        finalizers.remove(ObjectMetadataAccessor.ORPHAN_FINALIZER);
+        finalizers.remove(FOREGROUND_FINALIZER);
+        finalizers.remove(ORPHAN_FINALIZER);
       }
       case DEFAULT -> {
-        if (strategy.orphansByDefault()
-            && !finalizers.contains(ObjectMetadataAccessor.FOREGROUND_FINALIZER)) {
-          add(finalizers, ObjectMetadataAccessor.ORPHAN_FINALIZER);
+        if (strategy.orphansByDefault() && !finalizers.contains(FOREGROUND_FINALIZER)) {
+          add(finalizers, ORPHAN_FINALIZER);
         }
       }
     }
-    if (finalizers.isEmpty()) {
-      metadata.remove("finalizers");
-    } else {
-      metadata.put("finalizers", JsonArray.copyOf(finalizers));
-    }
+    JsonFields.putOrRemove(metadata, "finalizers", finalizers.isEmpty() ? null : finalizers);
   }
 
   private static void add(List<String> finalizers, String finalizer) {
@@ -168,13 +180,7 @@ public final class ObjectDeleter {
         call.type().group(),
         call.type().plural(),
         call.name(),
-        "Precondition failed: "
-            + field
-            + " in precondition: "
-            + expected
-            + ", "
-            + field
-            + " in object meta: "
-            + actual);
+        "Precondition failed: %s in precondition: %s, %s in object meta: %s"
+            .formatted(field, expected, field, actual));
   }
 }

@@ -3,16 +3,12 @@ package kontiki.orchestrator.apiserver.registry;
 import java.util.List;
 import java.util.Objects;
 import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** Reads and sets the {@code metadata} of objects of any kind. Pure. */
 public final class ObjectMetadataAccessor {
-  /** Blocks deletion until all dependents with blockOwnerDeletion are gone. */
-  public static final String FOREGROUND_FINALIZER = "foregroundDeletion";
-
-  /** Blocks deletion until all dependents have been orphaned. */
-  public static final String ORPHAN_FINALIZER = "orphan";
 
   private ObjectMetadataAccessor() {}
 
@@ -73,12 +69,7 @@ public final class ObjectMetadataAccessor {
             "deletionGracePeriodSeconds",
             "generateName",
             "generation")) {
-      Object value = before.get(key);
-      if (value == null) {
-        metadata.remove(key);
-      } else {
-        metadata.put(key, value);
-      }
+      JsonFields.putOrRemove(metadata, key, before.get(key));
     }
     metadata.remove("selfLink");
   }

@@ -1,6 +1,5 @@
 package kontiki.orchestrator.apiserver.registry;
 
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -11,7 +10,6 @@ import kontiki.orchestrator.api.patch.StrategicMergePatch;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
@@ -25,11 +23,9 @@ public final class ObjectPatcher {
   public static final String APPLY_PATCH = "application/apply-patch+yaml";
 
   private final ObjectWriter writer;
-  private final InstantSource clock;
 
-  ObjectPatcher(ObjectWriter writer, InstantSource clock) {
+  ObjectPatcher(ObjectWriter writer) {
     this.writer = writer;
-    this.clock = clock;
   }
 
   /**
@@ -37,7 +33,7 @@ public final class ObjectPatcher {
    */
   public ObjectWriter.Written patch(ResourceCall call, String mediaType, byte[] body) {
     if (mediaType.equals(APPLY_PATCH)) {
-      return new ApplyPatcher(writer, clock).apply(call, body);
+      return new ApplyPatcher(writer).apply(call, body);
     }
     List<String> duplicates = new ArrayList<>();
     UnaryOperator<JsonObject> change =
@@ -48,14 +44,12 @@ public final class ObjectPatcher {
             call.type().builtin() ? BuiltinSchemas.of(call.type()) : null,
             duplicates);
     JsonObject changed =
-        writer.guaranteedUpdate(
+        writer.updateExisting(
             call,
             old ->
                 ObjectPruningAndDefaulting.normalizePatched(
                     call, apply(call, change, old), duplicates, body));
-    if (changed == null) {
-      throw call.resource().notFound(call.name());
-    }
+
     return new ObjectWriter.Written(changed, false);
   }
 
@@ -73,11 +67,7 @@ public final class ObjectPatcher {
       List<String> duplicates) {
     return switch (mediaType) {
       case JSON_PATCH -> {
-        Object patch =
-            Json.parse(
-                body,
-                JsonLimits.REQUEST,
-                field -> duplicates.add(ObjectPruningAndDefaulting.duplicateFieldMessage(field)));
+        Object patch = ObjectPruningAndDefaulting.parseJson(body, duplicates);
         yield old -> JsonPatch.apply(old, patch);
       }
       case MERGE_PATCH -> {
@@ -118,11 +108,7 @@ public final class ObjectPatcher {
   }
 
   private static JsonObject parseObject(byte[] body, List<String> duplicates) {
-    @Nullable Object patch =
-        Json.parse(
-            body,
-            JsonLimits.REQUEST,
-            field -> duplicates.add(ObjectPruningAndDefaulting.duplicateFieldMessage(field)));
+    @Nullable Object patch = ObjectPruningAndDefaulting.parseJson(body, duplicates);
     if (patch instanceof JsonObject object) {
       return object;
     }

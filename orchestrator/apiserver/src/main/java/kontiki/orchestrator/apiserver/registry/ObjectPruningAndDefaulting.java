@@ -10,6 +10,8 @@ import kontiki.orchestrator.api.custom.CustomVersion;
 import kontiki.orchestrator.api.custom.ObjectSchema;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.schema.TypeMismatchException;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.validation.Validation;
@@ -127,8 +129,10 @@ public final class ObjectPruningAndDefaulting {
     return ObjectSchema.of(type).complete(normalize(type, object));
   }
 
-  public static String duplicateFieldMessage(String field) {
-    return fieldMessage("duplicate", field);
+  /** Parses a client's JSON document, and adds a message for each duplicate field. */
+  public static @Nullable Object parseJson(byte[] body, List<String> duplicates) {
+    return Json.parse(
+        body, JsonLimits.REQUEST, field -> duplicates.add(fieldMessage("duplicate", field)));
   }
 
   private static String fieldMessage(String problem, String field) {
@@ -152,12 +156,8 @@ public final class ObjectPruningAndDefaulting {
   }
 
   private static String cannotHandle(ResourceType type) {
-    return type.kind()
-        + " in version \""
-        + type.version()
-        + "\" cannot be handled as a "
-        + type.kind()
-        + ": ";
+    return "%s in version \"%s\" cannot be handled as a %s: "
+        .formatted(type.kind(), type.version(), type.kind());
   }
 
   /** Sets the object's apiVersion, kind and namespace from the call. */

@@ -55,11 +55,11 @@ public final class ObjectReader {
       if (cached != null) {
         return cached;
       }
-      throw call.resource().notFound(call.name());
+      throw call.notFound();
     }
     Storage.Entry entry = storage.get(key).entry();
     if (entry == null) {
-      throw call.resource().notFound(call.name());
+      throw call.notFound();
     }
     return parse(call.resource(), entry);
   }

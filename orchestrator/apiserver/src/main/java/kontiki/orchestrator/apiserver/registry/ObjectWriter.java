@@ -15,6 +15,7 @@ import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
+import kontiki.orchestrator.apiserver.admission.RandomNameSuffix;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
@@ -37,8 +38,6 @@ public final class ObjectWriter {
   private static final Set<String> SPECIAL_SUBRESOURCES =
       Set.of("binding", "finalize", "eviction", "ephemeralcontainers", "resize", "approval");
 
-  private static final String NAME_LETTERS = "bcdfghjklmnpqrstvwxz2456789";
-  private static final int NAME_SUFFIX = 5;
   private static final int GENERATED_PREFIX_MAX = 58;
 
   private final Storage storage;
@@ -170,7 +169,7 @@ public final class ObjectWriter {
     }
     boolean creates = call.resource().strategy().createsOnUpdate() && call.subresource().isEmpty();
     if (!creates) {
-      throw call.resource().notFound(call.name());
+      throw call.notFound();
     }
     if (!ObjectMetadataAccessor.uid(object).isEmpty()) {
       throw ObjectDeleter.preconditionFailed(call, "UID", ObjectMetadataAccessor.uid(object), "");
@@ -223,9 +222,18 @@ public final class ObjectWriter {
       }
     }
     if (entry != null) {
-      throw call.resource().modified(call.name());
+      throw call.modified();
     }
     return null;
+  }
+
+  /** Like {@link #guaranteedUpdate}, but fails with NotFound if the object does not exist. */
+  public JsonObject updateExisting(ResourceCall call, UnaryOperator<JsonObject> change) {
+    JsonObject updated = guaranteedUpdate(call, change);
+    if (updated == null) {
+      throw call.notFound();
+    }
+    return updated;
   }
 
   private sealed interface Attempt {
@@ -342,7 +350,7 @@ public final class ObjectWriter {
     if (!expected.isEmpty()
         && !expected.equals("0")
         && !expected.equals(ObjectMetadataAccessor.resourceVersion(old))) {
-      throw call.resource().modified(call.name());
+      throw call.modified();
     }
     String uid = ObjectMetadataAccessor.uid(next);
     if (!uid.isEmpty() && !uid.equals(ObjectMetadataAccessor.uid(old))) {
@@ -360,11 +368,7 @@ public final class ObjectWriter {
   private String generateName(String prefix) {
     String base =
         prefix.length() > GENERATED_PREFIX_MAX ? prefix.substring(0, GENERATED_PREFIX_MAX) : prefix;
-    StringBuilder name = new StringBuilder(base);
-    for (int i = 0; i < NAME_SUFFIX; i++) {
-      name.append(NAME_LETTERS.charAt(random.nextInt(NAME_LETTERS.length())));
-    }
-    return name.toString();
+    return base + RandomNameSuffix.next(random);
   }
 
   /** Generates a random version 4 UUID. */

@@ -13,15 +13,11 @@ final class PodStrategy implements ResourceStrategy {
     JsonObject status = JsonObject.of("phase", "Pending", "qosClass", QualityOfService.of(spec));
     if (!spec.objects("schedulingGates").isEmpty()) {
       JsonObject gated =
-          JsonObject.of(
-              "type",
-              "PodScheduled",
-              "status",
-              "False",
-              "reason",
-              "SchedulingGated",
-              "message",
-              "Scheduling is blocked due to non-empty scheduling gates");
+          new JsonObject()
+              .put("type", "PodScheduled")
+              .put("status", "False")
+              .put("reason", "SchedulingGated")
+              .put("message", "Scheduling is blocked due to non-empty scheduling gates");
       status.put("conditions", JsonArray.of(gated));
     }
     pod.put("status", status);

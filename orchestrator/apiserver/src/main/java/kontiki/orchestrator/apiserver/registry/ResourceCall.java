@@ -3,7 +3,13 @@ package kontiki.orchestrator.apiserver.registry;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.custom.CustomVersion;
+import kontiki.orchestrator.api.custom.CustomVersion.ScalePaths;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
+import kontiki.orchestrator.apiserver.status.StatusException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One operation on one resource.
@@ -67,7 +73,7 @@ public record ResourceCall(
     return with(options.asInternal());
   }
 
-  private ResourceCall with(WriteOptions newOptions) {
+  public ResourceCall with(WriteOptions newOptions) {
     return new ResourceCall(
         user, resource, type, namespace, name, subresource, newOptions, warnings);
   }
@@ -80,6 +86,43 @@ public record ResourceCall(
   public void warn(String warning) {
     if (!warnings.contains(warning)) {
       warnings.add(warning);
+    }
+  }
+
+  public StatusException notFound() {
+    return resource.notFound(name);
+  }
+
+  public StatusException forbidden(String message) {
+    return resource.forbidden(name, message);
+  }
+
+  /** Returns the error for an object that has changed since the client read it. */
+  public StatusException modified() {
+    return ApiErrors.modified(resource.type().group(), resource.type().plural(), name);
+  }
+
+  /** Returns the scale paths of a custom resource, or null for a built-in kind. */
+  public @Nullable ScalePaths scalePaths() {
+    CustomVersion custom = type.custom();
+    return custom == null ? null : custom.scale();
+  }
+
+  /** Rejects an object whose namespace is not that of the request. */
+  public void checkNamespace(JsonObject object) {
+    String given = ObjectMetadataAccessor.namespace(object);
+    if (type.namespaced() && !given.isEmpty() && !given.equals(namespace)) {
+      throw ApiErrors.badRequest(
+          "the namespace of the provided object does not match the namespace sent on the request");
+    }
+  }
+
+  /** Rejects an object name that is neither empty nor that of the request. */
+  public void checkName(String given) {
+    if (!given.isEmpty() && !given.equals(name)) {
+      throw ApiErrors.badRequest(
+          "the name of the object (%s) does not match the name on the URL (%s)"
+              .formatted(given, name));
     }
   }
 }

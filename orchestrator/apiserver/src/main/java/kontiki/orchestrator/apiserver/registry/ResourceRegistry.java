@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
+import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +44,7 @@ public final class ResourceRegistry {
     this.reader = reader;
     this.writer = writer;
     this.deleter = deleter;
-    this.patcher = new ObjectPatcher(writer, writer.clock());
+    this.patcher = new ObjectPatcher(writer);
   }
 
   /** Returns each stored resource of a catalog once, in its storage version. */
@@ -149,5 +151,18 @@ public final class ResourceRegistry {
 
   public ObjectPatcher patcher() {
     return patcher;
+  }
+
+  /** Normalizes and creates an object. Returns false if another API server created it first. */
+  public boolean createIfAbsent(ResourceCall call, JsonObject object) {
+    try {
+      writer.create(call, ObjectPruningAndDefaulting.normalizeInput(call, object, List.of()));
+      return true;
+    } catch (StatusException e) {
+      if (e.code() == 409) {
+        return false;
+      }
+      throw e;
+    }
   }
 }

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.apiserver.registry;
 
 import kontiki.orchestrator.api.custom.CustomVersion.ScalePaths;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -28,26 +29,19 @@ public final class ScaleConversion {
     JsonObject selector = workload.objectAt("spec", "selector");
     if (paths != null) {
       String text = paths.selector() == null ? null : paths.selector().text(workload);
-      if (text != null) {
-        status.put("selector", text);
-      }
+      JsonFields.putUnlessNull(status, "selector", text);
     } else if (selector != null) {
       boolean mapSelector = workload.string("kind", "").equals("ReplicationController");
       status.put(
           "selector",
           (mapSelector ? LabelSelector.ofMap(selector) : LabelSelector.of(selector)).toString());
     }
-    return JsonObject.of(
-        "kind",
-        "Scale",
-        "apiVersion",
-        "autoscaling/v1",
-        "metadata",
-        metadata,
-        "spec",
-        JsonObject.of("replicas", desired instanceof Long count ? count : 0L),
-        "status",
-        status);
+    return new JsonObject()
+        .put("kind", "Scale")
+        .put("apiVersion", "autoscaling/v1")
+        .put("metadata", metadata)
+        .put("spec", JsonObject.of("replicas", desired instanceof Long count ? count : 0L))
+        .put("status", status);
   }
 
   /** Sets a workload's replicas from a Scale, and copies the Scale's preconditions. */

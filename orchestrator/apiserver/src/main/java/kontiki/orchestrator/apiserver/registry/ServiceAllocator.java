@@ -113,10 +113,7 @@ public final class ServiceAllocator {
   boolean allocateAddress(String address, String namespace, String service) {
     String key = addressKey(address);
     byte[] value = StorageCodec.encode(addressObject(address, namespace, service));
-    return switch (storage.create(key, value, Storage.NO_TTL)) {
-      case WriteResult.Written written -> true;
-      case WriteResult.Conflict conflict -> false;
-    };
+    return storage.create(key, value, Storage.NO_TTL) instanceof WriteResult.Written;
   }
 
   /** Returns the Kubernetes error message if an IP is outside the usable CIDRs, or else null. */
@@ -173,10 +170,8 @@ public final class ServiceAllocator {
 
   boolean allocatePort(int port, String protocol, String namespace, String service) {
     byte[] value = (namespace + "/" + service).getBytes(StandardCharsets.UTF_8);
-    return switch (storage.create(portKey(port, protocol), value, Storage.NO_TTL)) {
-      case WriteResult.Written written -> true;
-      case WriteResult.Conflict conflict -> false;
-    };
+    return storage.create(portKey(port, protocol), value, Storage.NO_TTL)
+        instanceof WriteResult.Written;
   }
 
   /** Allocates any free port. Returns -1 if the range is full. */
@@ -275,12 +270,8 @@ public final class ServiceAllocator {
     }
   }
 
-  private static String prefix() {
-    return StoredResource.prefixOf("networking.k8s.io", "ipaddresses");
-  }
-
   private static String addressKey(String address) {
-    return prefix() + address;
+    return StoredResource.prefixOf("networking.k8s.io", "ipaddresses") + address;
   }
 
   private static String portKey(int port, String protocol) {
@@ -292,25 +283,17 @@ public final class ServiceAllocator {
         JsonObject.of(
             "ipaddress.kubernetes.io/ip-family", IpFamily.of(address).word(), MANAGED_BY, MANAGER);
     JsonObject metadata =
-        JsonObject.of(
-            "name",
-            address,
-            "uid",
-            UUID.randomUUID().toString(),
-            "creationTimestamp",
-            Timestamps.seconds(clock.instant()),
-            "labels",
-            labels);
+        new JsonObject()
+            .put("name", address)
+            .put("uid", UUID.randomUUID().toString())
+            .put("creationTimestamp", Timestamps.seconds(clock.instant()))
+            .put("labels", labels);
     JsonObject parent =
         JsonObject.of("resource", "services", "namespace", namespace, "name", service);
-    return JsonObject.of(
-        "kind",
-        "IPAddress",
-        "apiVersion",
-        "networking.k8s.io/v1",
-        "metadata",
-        metadata,
-        "spec",
-        JsonObject.of("parentRef", parent));
+    return new JsonObject()
+        .put("kind", "IPAddress")
+        .put("apiVersion", "networking.k8s.io/v1")
+        .put("metadata", metadata)
+        .put("spec", JsonObject.of("parentRef", parent));
   }
 }

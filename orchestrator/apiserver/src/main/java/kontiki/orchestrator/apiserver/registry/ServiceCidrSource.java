@@ -50,7 +50,7 @@ public final class ServiceCidrSource {
   SequencedSet<ServiceCidr> usableCidrs(IpFamily family) {
     SequencedSet<ServiceCidr> usable = new LinkedHashSet<>();
     boolean hasDefault = false;
-    for (CachedObject each : caches.apply(RESOURCE).snapshot("").objects()) {
+    for (CachedObject each : caches.apply(RESOURCE).all()) {
       boolean isDefault = each.name().equals(DEFAULT);
       hasDefault |= isDefault;
       JsonObject range = each.tree();
@@ -73,12 +73,11 @@ public final class ServiceCidrSource {
 
   /** Returns the IPAddress objects. */
   List<CachedObject> addresses() {
-    return caches.apply(ADDRESSES).snapshot("").objects();
+    return caches.apply(ADDRESSES).all();
   }
 
   /** Returns whether the cache has an IPAddress with this name. */
   boolean isAllocated(String address) {
-    WatchCache cache = caches.apply(ADDRESSES);
-    return cache.get(cache.prefix() + address) != null;
+    return caches.apply(ADDRESSES).getByName(address) != null;
   }
 }

@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.registry;
 import java.util.List;
 import java.util.Set;
 import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
@@ -42,14 +43,8 @@ final class StatusRules {
   }
 
   static void keepStatus(ResourceType type, JsonObject object, JsonObject old) {
-    if (!type.hasSubresource(STATUS)) {
-      return;
-    }
-    Object status = old.get(STATUS);
-    if (status == null) {
-      object.remove(STATUS);
-    } else {
-      object.put(STATUS, JsonObject.deepCopyOf(status));
+    if (type.hasSubresource(STATUS)) {
+      JsonFields.putOrRemove(object, STATUS, JsonObject.deepCopyOf(old.get(STATUS)));
     }
   }
 
@@ -61,20 +56,11 @@ final class StatusRules {
     JsonObject given = ObjectMetadataAccessor.of(object);
     List<String> protectedKeys = protectedMetadata(type);
     for (String key : METADATA) {
-      Object value = given.get(key);
-      if (protectedKeys.contains(key)) {
-        continue;
-      }
-      if (value == null) {
-        metadata.remove(key);
-      } else {
-        metadata.put(key, value);
+      if (!protectedKeys.contains(key)) {
+        JsonFields.putOrRemove(metadata, key, given.get(key));
       }
     }
-    Object managed = given.get("managedFields");
-    if (managed != null) {
-      metadata.put("managedFields", managed);
-    }
+    JsonFields.putUnlessNull(metadata, "managedFields", given.get("managedFields"));
     return merged;
   }
 

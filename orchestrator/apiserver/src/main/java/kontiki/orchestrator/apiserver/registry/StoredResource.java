@@ -6,10 +6,13 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.Definition;
 import kontiki.orchestrator.api.selector.FieldSelector;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A resource in the datastore, shared by all of its served versions.
@@ -80,6 +83,17 @@ public record StoredResource(
     return namespace.isEmpty() ? prefix + name : prefix + namespace + "/" + name;
   }
 
+  /** Returns an object from the cache, or null if it is not there. */
+  public @Nullable CachedObject cached(String namespace, String name) {
+    return cache.get(key(namespace, name));
+  }
+
+  /** Returns a copy of an object from the cache, or null if it is not there. */
+  public @Nullable JsonObject cachedTree(String namespace, String name) {
+    CachedObject cached = cached(namespace, name);
+    return cached == null ? null : cached.tree();
+  }
+
   /** Returns whether a version supports a field in field selectors. */
   public static boolean allowsField(ResourceType version, String field) {
     return SelectableFields.allows(version, field);
@@ -97,10 +111,6 @@ public record StoredResource(
 
   public StatusException notFound(String name) {
     return ApiErrors.notFound(type.group(), type.plural(), name);
-  }
-
-  public StatusException modified(String name) {
-    return ApiErrors.modified(type.group(), type.plural(), name);
   }
 
   public StatusException forbidden(String name, String message) {

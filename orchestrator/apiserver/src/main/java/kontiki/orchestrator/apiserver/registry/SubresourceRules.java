@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.registry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.validation.Validation;
@@ -64,12 +65,7 @@ final class SubresourceRules {
   }
 
   private static void copy(JsonObject from, JsonObject to, String key) {
-    Object value = from.get(key);
-    if (value == null) {
-      to.remove(key);
-    } else {
-      to.put(key, JsonObject.deepCopyOf(value));
-    }
+    JsonFields.putOrRemove(to, key, JsonObject.deepCopyOf(from.get(key)));
   }
 
   /** Validates an update of the subresource. */

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.apiserver.status;
 
 import java.util.List;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
@@ -24,17 +25,12 @@ public final class ApiErrors {
     return group.isEmpty() ? resource : resource + "." + group;
   }
 
-  private static JsonObject details(String name, String group, String kind) {
+  /** Returns the details of a Status, which identify an object. */
+  public static JsonObject details(String name, String group, String kind) {
     JsonObject details = new JsonObject();
-    if (!name.isEmpty()) {
-      details.put("name", name);
-    }
-    if (!group.isEmpty()) {
-      details.put("group", group);
-    }
-    if (!kind.isEmpty()) {
-      details.put("kind", kind);
-    }
+    JsonFields.putUnlessEmpty(details, "name", name);
+    JsonFields.putUnlessEmpty(details, "group", group);
+    JsonFields.putUnlessEmpty(details, "kind", kind);
     return details;
   }
 
@@ -48,8 +44,7 @@ public final class ApiErrors {
 
   /** No handler serves the path. */
   public static StatusException noSuchPath() {
-    return new StatusException(
-        404, "NotFound", "the server could not find the requested resource", new JsonObject());
+    return new StatusException(404, "NotFound", "the server could not find the requested resource");
   }
 
   public static StatusException alreadyExists(String group, String resource, String name) {
@@ -77,12 +72,8 @@ public final class ApiErrors {
     return new StatusException(
         409,
         "Conflict",
-        "Operation cannot be fulfilled on "
-            + qualified(group, resource)
-            + " \""
-            + name
-            + "\": "
-            + message,
+        "Operation cannot be fulfilled on %s \"%s\": %s"
+            .formatted(qualified(group, resource), name, message),
         details(name, group, resource));
   }
 
@@ -123,7 +114,7 @@ public final class ApiErrors {
   }
 
   public static StatusException badRequest(String message) {
-    return new StatusException(400, "BadRequest", message, new JsonObject());
+    return new StatusException(400, "BadRequest", message);
   }
 
   public static StatusException forbidden(
@@ -135,27 +126,21 @@ public final class ApiErrors {
 
   /** Access to a non-resource URL is forbidden. */
   public static StatusException forbiddenPath(String message) {
-    return new StatusException(403, "Forbidden", "forbidden: " + message, new JsonObject());
+    return new StatusException(403, "Forbidden", "forbidden: " + message);
   }
 
   public static StatusException unauthorized() {
-    return new StatusException(401, "Unauthorized", "Unauthorized", new JsonObject());
+    return new StatusException(401, "Unauthorized", "Unauthorized");
   }
 
   public static StatusException methodNotAllowed() {
     return new StatusException(
-        405,
-        "MethodNotAllowed",
-        "the server does not allow this method on the requested resource",
-        new JsonObject());
+        405, "MethodNotAllowed", "the server does not allow this method on the requested resource");
   }
 
   public static StatusException notAcceptable(String accepted) {
     return new StatusException(
-        406,
-        "NotAcceptable",
-        "only the following media types are accepted: " + accepted,
-        new JsonObject());
+        406, "NotAcceptable", "only the following media types are accepted: " + accepted);
   }
 
   public static StatusException unsupportedMediaType(String accepted) {
@@ -163,30 +148,23 @@ public final class ApiErrors {
         415,
         "UnsupportedMediaType",
         "the body of the request was in an unknown format - accepted media types include: "
-            + accepted,
-        new JsonObject());
+            + accepted);
   }
 
   public static StatusException tooLarge(long limitBytes) {
     return new StatusException(
-        413,
-        "RequestEntityTooLarge",
-        "Request entity too large: limit is " + limitBytes,
-        new JsonObject());
+        413, "RequestEntityTooLarge", "Request entity too large: limit is " + limitBytes);
   }
 
   /** The client took too long to send its request. */
   public static StatusException timeout() {
     return new StatusException(
-        504,
-        "Timeout",
-        "Timeout: request did not complete within the allotted timeout",
-        new JsonObject());
+        504, "Timeout", "Timeout: request did not complete within the allotted timeout");
   }
 
   /** The requested resource version is too old. */
   public static StatusException expired(String message) {
-    return new StatusException(410, "Expired", message, new JsonObject());
+    return new StatusException(410, "Expired", message);
   }
 
   /** The continue token has expired. The error carries a fresh one for a newer revision. */
@@ -220,12 +198,12 @@ public final class ApiErrors {
   }
 
   public static StatusException unavailable(String message) {
-    return new StatusException(503, "ServiceUnavailable", message, new JsonObject());
+    return new StatusException(503, "ServiceUnavailable", message);
   }
 
   /** A backend sent a response that cannot be forwarded. */
   public static StatusException badGateway(String message) {
-    return new StatusException(502, "InternalError", message, new JsonObject());
+    return new StatusException(502, "InternalError", message);
   }
 
   /** The heap is full. Clients should not retry: only deleting objects or adding memory helps. */
@@ -236,13 +214,12 @@ public final class ApiErrors {
         "the API server has no memory for more objects: %d of %d MB of its heap are in use; delete"
                 .formatted(usedMegabytes, limitMegabytes)
             + " objects, or give the machine more memory, or the server a larger -Xmx in"
-            + " KONTIKI_JVM_OPTIONS",
-        new JsonObject());
+            + " KONTIKI_JVM_OPTIONS");
   }
 
   /** An apply configuration cannot be merged. Kubernetes sets no reason for this error. */
   public static StatusException notMergeable(String message) {
-    return new StatusException(500, "", message, new JsonObject());
+    return new StatusException(500, "", message);
   }
 
   public static StatusException internal(String message) {

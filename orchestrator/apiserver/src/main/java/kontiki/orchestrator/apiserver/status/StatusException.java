@@ -1,5 +1,6 @@
 package kontiki.orchestrator.apiserver.status;
 
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** An expected error, without a stack trace, that clients receive as a {@code meta/v1 Status}. */
@@ -17,6 +18,11 @@ public final class StatusException extends RuntimeException {
     this.code = code;
     this.reason = reason;
     this.details = details;
+  }
+
+  /** Creates an error without details. */
+  public StatusException(int code, String reason, String message) {
+    this(code, reason, message, new JsonObject());
   }
 
   public int code() {
@@ -44,14 +50,10 @@ public final class StatusException extends RuntimeException {
             "metadata", metadata(),
             "status", "Failure",
             "message", text());
-    if (!reason.isEmpty()) {
-      status.put("reason", reason);
-    }
+    JsonFields.putUnlessEmpty(status, "reason", reason);
     JsonObject sent = details.deepCopy();
     sent.remove(ApiErrors.CONTINUE);
-    if (!sent.isEmpty()) {
-      status.put("details", sent);
-    }
+    JsonFields.putUnlessEmpty(status, "details", sent);
     return status.put("code", (long) code);
   }
 

@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.usage;
 
 import java.time.InstantSource;
 import java.util.Map;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.GoDuration;
@@ -48,19 +49,12 @@ final class MetricsApiObjectBuilder {
 
   private JsonObject newMetrics(CachedObject object, MetricsApiUsage usage) {
     JsonObject metadata = JsonObject.of("name", object.name());
-    if (!object.namespace().isEmpty()) {
-      metadata.put("namespace", object.namespace());
-    }
+    JsonFields.putUnlessEmpty(metadata, "namespace", object.namespace());
     metadata.put("creationTimestamp", Timestamps.seconds(clock.instant()));
-    if (!object.labels().isEmpty()) {
-      metadata.put("labels", object.labels());
-    }
-    return JsonObject.of(
-        "metadata",
-        metadata,
-        "timestamp",
-        Timestamps.seconds(usage.timestamp()),
-        "window",
-        GoDuration.format(usage.window().toMillis() * 1_000_000));
+    JsonFields.putUnlessEmpty(metadata, "labels", object.labels());
+    return new JsonObject()
+        .put("metadata", metadata)
+        .put("timestamp", Timestamps.seconds(usage.timestamp()))
+        .put("window", GoDuration.format(usage.window().toMillis() * 1_000_000));
   }
 }

@@ -16,13 +16,11 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.http.ApiRequest;
-import kontiki.orchestrator.apiserver.http.QueryParameters;
 import kontiki.orchestrator.apiserver.http.RequestDispatcher;
 import kontiki.orchestrator.apiserver.http.RequestInfo;
 import kontiki.orchestrator.apiserver.http.ResponseWriter;
 import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
-import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 
 /**
@@ -104,8 +102,7 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
 
   private void get(ApiRequest request, ResourceType type) throws InterruptedException {
     RequestInfo info = request.info();
-    StoredResource source = registry.resource(type.plural());
-    CachedObject object = source.cache().get(source.key(info.namespace(), info.name()));
+    CachedObject object = registry.resource(type.plural()).cached(info.namespace(), info.name());
     List<JsonObject> found = object == null ? List.of() : metricsOf(type, List.of(object));
     if (found.isEmpty()) {
       throw ApiErrors.notFound(type.group(), type.plural(), info.name());
@@ -118,15 +115,8 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
   private void list(ApiRequest request, ResourceType type)
       throws IOException, InterruptedException {
     String namespace = request.info().namespace();
-    LabelSelector labels;
-    FieldSelector fields;
-    QueryParameters query = request.query();
-    try {
-      labels = LabelSelector.parse(query.get("labelSelector"));
-      fields = FieldSelector.parse(query.get("fieldSelector"));
-    } catch (IllegalArgumentException e) {
-      throw ApiErrors.badRequest("unable to parse requirement: " + e.getMessage());
-    }
+    LabelSelector labels = request.query().labelSelector();
+    FieldSelector fields = request.query().fieldSelector();
     for (FieldSelector.Term term : fields.terms()) {
       if (!List.of("metadata.name", "metadata.namespace").contains(term.field())) {
         throw ApiErrors.badRequest("field label not supported: " + term.field());
@@ -134,8 +124,7 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
     }
     List<CachedObject> selected =
         registry
-            .resource(type.plural())
-            .cache()
+            .cache(type.plural())
             .snapshot(namespace.isEmpty() ? "" : namespace + "/")
             .objects()
             .stream()
@@ -161,9 +150,7 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
     }
     Map<String, KubeletStatsScraper.SummaryPair> summaries = scraper.scrape(nodes);
     scraper.retainNodes(
-        registry.resource("nodes").cache().snapshot("").objects().stream()
-            .map(CachedObject::name)
-            .collect(Collectors.toSet()));
+        registry.cache("nodes").all().stream().map(CachedObject::name).collect(Collectors.toSet()));
     return objects.stream()
         .flatMap(object -> {
           KubeletStatsScraper.SummaryPair pair = summaries.get(node(type, object));

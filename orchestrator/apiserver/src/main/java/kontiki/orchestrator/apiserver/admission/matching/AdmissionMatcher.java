@@ -5,25 +5,36 @@ import java.util.List;
 import java.util.function.Supplier;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.cel.AdmissionVariables;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
+import kontiki.orchestrator.apiserver.authorization.Authorizer;
+import kontiki.orchestrator.apiserver.authorization.CelAuthorizerAdapter;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a webhook or policy applies to a request. Thread-safe. */
+/** Matches requests against webhooks and policies, and builds their CEL variables. Thread-safe. */
 public final class AdmissionMatcher {
   private static final String ADMISSION_GROUP = "admissionregistration.k8s.io";
 
   private final AdmissionObjectLookup namespaces;
   private final Supplier<ResourceCatalog> catalogSupplier;
+  private final Authorizer authorizer;
 
-  /** Creates a matcher that looks for equivalent versions among all served resources. */
+  /**
+   * @param namespaces used for selectors and for {@code namespaceObject}
+   * @param catalogSupplier supplies the served resources, to find equivalent versions
+   * @param authorizer backs the {@code authorizer} CEL variable
+   */
   public AdmissionMatcher(
-      AdmissionObjectLookup namespaces, Supplier<ResourceCatalog> catalogSupplier) {
+      AdmissionObjectLookup namespaces,
+      Supplier<ResourceCatalog> catalogSupplier,
+      Authorizer authorizer) {
     this.namespaces = namespaces;
     this.catalogSupplier = catalogSupplier;
+    this.authorizer = authorizer;
   }
 
   /**
@@ -67,6 +78,18 @@ public final class AdmissionMatcher {
       }
     }
     return null;
+  }
+
+  /** Returns the CEL variables for a request, using the current state of its objects. */
+  public AdmissionVariables variables(AdmissionRequest request, ResourceType versionedType) {
+    ResourceCall call = request.call();
+    VersionedAttributes versioned = new VersionedAttributes(request, versionedType);
+    return new AdmissionVariables(
+        versioned.object(),
+        versioned.old(),
+        versioned.requestAttributes(),
+        call.namespace().isEmpty() ? null : namespaces.find("", call.namespace()),
+        CelAuthorizerAdapter.of(authorizer, call.user()));
   }
 
   /** Returns the other versions of a resource. Events are served in two API groups. */

@@ -4,6 +4,7 @@ import java.util.List;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.custom.ObjectSchema;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
@@ -110,9 +111,7 @@ public record VersionedAttributes(AdmissionRequest request, ResourceType version
       attributes.put("requestSubResource", call.subresource());
     }
     attributes.put("name", call.name());
-    if (!call.namespace().isEmpty()) {
-      attributes.put("namespace", call.namespace());
-    }
+    JsonFields.putUnlessEmpty(attributes, "namespace", call.namespace());
     attributes.put("operation", request.operation().name());
     attributes.put("userInfo", user(call.user()));
     attributes.put("dryRun", call.options().dryRun());
@@ -123,13 +122,10 @@ public record VersionedAttributes(AdmissionRequest request, ResourceType version
     Subresource subresourceType = subresource.isEmpty() ? null : type.subresource(subresource);
     return subresourceType == null
         ? JsonObject.of("group", type.group(), "version", type.version(), "kind", type.kind())
-        : JsonObject.of(
-            "group",
-            subresourceType.group(),
-            "version",
-            subresourceType.version(),
-            "kind",
-            subresourceType.kind());
+        : new JsonObject()
+            .put("group", subresourceType.group())
+            .put("version", subresourceType.version())
+            .put("kind", subresourceType.kind());
   }
 
   private static JsonObject resource(ResourceType type) {
@@ -139,15 +135,9 @@ public record VersionedAttributes(AdmissionRequest request, ResourceType version
 
   private static JsonObject user(ApiUserInfo user) {
     JsonObject info = JsonObject.of("username", user.name());
-    if (!user.uid().isEmpty()) {
-      info.put("uid", user.uid());
-    }
+    JsonFields.putUnlessEmpty(info, "uid", user.uid());
     info.put("groups", user.groups());
-    if (!user.extra().isEmpty()) {
-      JsonObject extra = new JsonObject();
-      user.extra().forEach(extra::put);
-      info.put("extra", extra);
-    }
+    JsonFields.putUnlessEmpty(info, "extra", user.extraJson());
     return info;
   }
 

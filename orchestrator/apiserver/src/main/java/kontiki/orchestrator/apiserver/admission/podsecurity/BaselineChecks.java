@@ -1,7 +1,7 @@
 package kontiki.orchestrator.apiserver.admission.podsecurity;
 
+import static kontiki.orchestrator.api.internal.JsonFields.objectOrEmpty;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.named;
-import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.objectOrEmpty;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.plural;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.quoted;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.securityContext;

@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.admission.podsecurity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +25,8 @@ record NamespaceSecurityPolicies(
   }
 
   static NamespaceSecurityPolicies of(JsonObject namespace) {
-    JsonObject labels = namespace.objectAt("metadata", "labels");
-    if (labels == null) {
-      return new NamespaceSecurityPolicies(
-          LevelVersion.UNRESTRICTED,
-          LevelVersion.UNRESTRICTED,
-          LevelVersion.UNRESTRICTED,
-          List.of());
-    }
+    JsonObject labels =
+        JsonFields.objectOrEmpty(JsonFields.objectOrEmpty(namespace, "metadata"), "labels");
     LabelParser parser = new LabelParser(labels, new ArrayList<>());
     LevelVersion enforce = parser.policy("enforce", PodSecurityLevel.RESTRICTED);
     LevelVersion audit = parser.policy("audit", PodSecurityLevel.PRIVILEGED);

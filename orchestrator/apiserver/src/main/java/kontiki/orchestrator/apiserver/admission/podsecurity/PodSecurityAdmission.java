@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.admission.AdmissionPlugin;
@@ -85,8 +86,8 @@ public final class PodSecurityAdmission implements AdmissionPlugin {
 
   private static PodSecurityView view(JsonObject podOrTemplate) {
     return new PodSecurityView(
-        PodSecurityView.objectOrEmpty(podOrTemplate, "metadata"),
-        PodSecurityView.objectOrEmpty(podOrTemplate, "spec"));
+        JsonFields.objectOrEmpty(podOrTemplate, "metadata"),
+        JsonFields.objectOrEmpty(podOrTemplate, "spec"));
   }
 
   /** Returns container names and images, the only security-relevant fields an update can change. */
@@ -113,7 +114,7 @@ public final class PodSecurityAdmission implements AdmissionPlugin {
           "pod-security.kubernetes.io/enforce-policy", policies.enforce().toString());
       String violated = describeViolations(policies.enforce(), pod);
       if (!violated.isEmpty()) {
-        throw ApiErrors.forbidden("", call.type().plural(), call.name(), "violates " + violated);
+        throw call.forbidden("violates " + violated);
       }
     }
     String audited = describeViolations(policies.audit(), pod);
@@ -169,11 +170,8 @@ public final class PodSecurityAdmission implements AdmissionPlugin {
     List<String> warnings = new ArrayList<>();
     if (all.size() > MAX_PODS_TO_CHECK) {
       warnings.add(
-          "new PodSecurity enforce level only checked against the first "
-              + MAX_PODS_TO_CHECK
-              + " of "
-              + all.size()
-              + " existing pods");
+          "new PodSecurity enforce level only checked against the first %s of %s existing pods"
+              .formatted(MAX_PODS_TO_CHECK, all.size()));
     }
     Map<String, List<String>> byReason = new TreeMap<>();
     for (CachedObject pod : all.subList(0, Math.min(all.size(), MAX_PODS_TO_CHECK))) {
@@ -187,11 +185,8 @@ public final class PodSecurityAdmission implements AdmissionPlugin {
     }
     if (!byReason.isEmpty()) {
       warnings.add(
-          "existing pods in namespace \""
-              + namespace
-              + "\" violate the new PodSecurity enforce level \""
-              + policy
-              + "\"");
+          "existing pods in namespace \"%s\" violate the new PodSecurity enforce level \"%s\""
+              .formatted(namespace, policy));
       Set<String> lines = new TreeSet<>();
       byReason.forEach((reasons, names) -> lines.add(summarize(names) + ": " + reasons));
       warnings.addAll(lines);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityCheck.Violation;
 
 /**
@@ -13,13 +14,8 @@ import kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityCheck.Vio
  * @param latest the minor version used for {@code latest} and for any newer version
  */
 record PodSecurityStandards(int latest) {
-  private static final List<PodSecurityCheck> CHECKS = checks();
-
-  private static List<PodSecurityCheck> checks() {
-    List<PodSecurityCheck> all = new ArrayList<>(BaselineChecks.all());
-    all.addAll(RestrictedChecks.all());
-    return List.copyOf(all);
-  }
+  private static final List<PodSecurityCheck> CHECKS =
+      Stream.concat(BaselineChecks.all().stream(), RestrictedChecks.all().stream()).toList();
 
   /** Returns the pod's violations of a policy, or an empty list if it is allowed. */
   List<Violation> violations(LevelVersion policy, PodSecurityView pod) {

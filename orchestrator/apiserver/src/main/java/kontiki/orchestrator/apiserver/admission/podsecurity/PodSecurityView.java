@@ -1,5 +1,7 @@
 package kontiki.orchestrator.apiserver.admission.podsecurity;
 
+import static kontiki.orchestrator.api.internal.JsonFields.objectOrEmpty;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -8,19 +10,12 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.JsonObject;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A read-only view of a pod or pod template for the Pod Security checks, with methods to format
  * violation messages. Pure.
  */
 record PodSecurityView(JsonObject metadata, JsonObject spec) {
-
-  /** Returns a child object, or an empty object if it is absent. */
-  static JsonObject objectOrEmpty(@Nullable JsonObject object, String key) {
-    JsonObject found = object == null ? null : object.object(key);
-    return found == null ? new JsonObject() : found;
-  }
 
   static JsonObject securityContext(JsonObject podOrContainer) {
     return objectOrEmpty(podOrContainer, "securityContext");

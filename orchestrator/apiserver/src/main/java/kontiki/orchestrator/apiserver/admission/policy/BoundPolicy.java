@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.admission.policy;
 import java.util.List;
 import java.util.function.Function;
 import kontiki.orchestrator.api.cel.CompilationException;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <P> the compiled form of the policy
  */
-final class BoundPolicy<P> {
-  private final String name;
-  private final JsonObject spec;
-  private final MatchResources constraints;
-  private final List<PolicyBinding> bindings;
-  private final Compiled<P> compiled;
+record BoundPolicy<P>(
+    String name,
+    JsonObject spec,
+    MatchResources constraints,
+    List<PolicyBinding> bindings,
+    Compiled<P> program) {
 
   /** Compiles a policy lazily and keeps the result across binding changes. */
   static final class Compiled<P> {
@@ -42,28 +43,12 @@ final class BoundPolicy<P> {
 
   /** Throws IllegalArgumentException if a selector is malformed. */
   BoundPolicy(String name, JsonObject spec, List<PolicyBinding> bindings, Compiled<P> compiled) {
-    this.name = name;
-    this.spec = spec;
-    JsonObject matching = spec.object("matchConstraints");
-    this.constraints = MatchResources.of(matching == null ? new JsonObject() : matching);
-    this.bindings = List.copyOf(bindings);
-    this.compiled = compiled;
-  }
-
-  String name() {
-    return name;
-  }
-
-  JsonObject spec() {
-    return spec;
-  }
-
-  MatchResources constraints() {
-    return constraints;
-  }
-
-  List<PolicyBinding> bindings() {
-    return bindings;
+    this(
+        name,
+        spec,
+        MatchResources.of(JsonFields.objectOrEmpty(spec, "matchConstraints")),
+        List.copyOf(bindings),
+        compiled);
   }
 
   /** Returns whether a request is allowed when the policy cannot be evaluated. */
@@ -73,6 +58,6 @@ final class BoundPolicy<P> {
 
   /** Throws {@link CompilationException} if an expression is invalid. */
   P compiled() {
-    return compiled.get();
+    return program.get();
   }
 }

@@ -20,9 +20,11 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionPlugin;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
+import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
 import kontiki.orchestrator.apiserver.admission.matching.VersionedAttributes;
 import kontiki.orchestrator.apiserver.admission.policy.PolicyInvocationResolver.Denial;
 import kontiki.orchestrator.apiserver.admission.policy.PolicyInvocationResolver.Invocation;
+import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +36,13 @@ public final class MutatingPolicyAdmission implements AdmissionPlugin {
   private final PolicySource<CompiledMutatingPolicy> policies;
   private final PolicyInvocationResolver resolver;
 
-  MutatingPolicyAdmission(
-      PolicySource<CompiledMutatingPolicy> policies, PolicyInvocationResolver resolver) {
-    this.policies = policies;
-    this.resolver = resolver;
+  public MutatingPolicyAdmission(
+      WatchCache policies,
+      WatchCache bindings,
+      AdmissionMatcher matcher,
+      PolicyParamResolver parameters) {
+    this.policies = new PolicySource<>(policies, bindings, CompiledMutatingPolicy::of);
+    this.resolver = new PolicyInvocationResolver(matcher, parameters);
   }
 
   @Override
@@ -107,7 +112,8 @@ public final class MutatingPolicyAdmission implements AdmissionPlugin {
 
   private Variables bind(
       Invocation<?> invocation, CompiledMutatingPolicy policy, AdmissionRequest request) {
-    AdmissionVariables variables = resolver.variables(request, invocation.versionedType());
+    AdmissionVariables variables =
+        resolver.matcher().variables(request, invocation.versionedType());
     return policy.scope().bind(variables, invocation.params(), Budget.ofValidation());
   }
 
@@ -145,7 +151,7 @@ public final class MutatingPolicyAdmission implements AdmissionPlugin {
   private static StatusException toStatusException(AdmissionRequest request, List<Denial> denials) {
     JsonArray causes = new JsonArray(denials.size());
     denials.forEach(each -> causes.append(JsonObject.of("message", "policy " + each.text())));
-    StatusException forbidden = request.call().resource().forbidden(request.call().name(), "");
+    StatusException forbidden = request.call().forbidden("");
     return new StatusException(
         forbidden.code(),
         denials.getFirst().reason(),

@@ -4,27 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import kontiki.orchestrator.api.catalog.ResourceType;
-import kontiki.orchestrator.api.cel.AdmissionVariables;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
 import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
-import kontiki.orchestrator.apiserver.admission.matching.VersionedAttributes;
-import kontiki.orchestrator.apiserver.authorization.Authorizer;
-import kontiki.orchestrator.apiserver.authorization.CelAuthorizerAdapter;
-import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the policies that apply to a request and builds their CEL variables. Thread-safe.
- *
- * @param namespaces used for selectors and for {@code namespaceObject}
- */
-record PolicyInvocationResolver(
-    AdmissionMatcher matcher,
-    AdmissionObjectLookup namespaces,
-    PolicyParamResolver parameters,
-    Authorizer authorizer) {
+/** Finds the policies that apply to a request, and their parameters. Thread-safe. */
+record PolicyInvocationResolver(AdmissionMatcher matcher, PolicyParamResolver parameters) {
   private static final Set<String> REVIEW_GROUPS =
       Set.of("authentication.k8s.io", "authorization.k8s.io");
 
@@ -79,11 +65,12 @@ record PolicyInvocationResolver(
     List<Invocation<P>> found = new ArrayList<>();
     for (BoundPolicy<P> policy : policies) {
       ResourceType versionedType = policy.constraints().match(matcher, request);
-      for (PolicyBinding binding :
-          versionedType == null ? List.<PolicyBinding>of() : policy.bindings()) {
+      if (versionedType == null) {
+        continue;
+      }
+      for (PolicyBinding binding : policy.bindings()) {
         MatchResources bindingConstraints = binding.constraints();
-        if (versionedType == null
-            || bindingConstraints != null && bindingConstraints.match(matcher, request) == null) {
+        if (bindingConstraints != null && bindingConstraints.match(matcher, request) == null) {
           continue;
         }
         try {
@@ -100,18 +87,5 @@ record PolicyInvocationResolver(
       }
     }
     return found;
-  }
-
-  /** Returns the CEL variables for a request, using the current state of its objects. */
-  AdmissionVariables variables(AdmissionRequest request, ResourceType versionedType) {
-    ResourceCall call = request.call();
-    VersionedAttributes versioned = new VersionedAttributes(request, versionedType);
-    boolean isInNamespace = call.type().namespaced() && !call.namespace().isEmpty();
-    return new AdmissionVariables(
-        versioned.object(),
-        versioned.old(),
-        versioned.requestAttributes(),
-        isInNamespace ? namespaces.find("", call.namespace()) : null,
-        CelAuthorizerAdapter.of(authorizer, call.user()));
   }
 }

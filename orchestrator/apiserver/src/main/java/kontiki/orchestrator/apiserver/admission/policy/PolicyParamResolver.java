@@ -16,7 +16,7 @@ import kontiki.orchestrator.apiserver.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves a binding's {@code paramRef} to the policy's parameter objects. */
-record PolicyParamResolver(Supplier<ResourceRegistry> registry, Storage storage) {
+public record PolicyParamResolver(Supplier<ResourceRegistry> registry, Storage storage) {
   /** The parameters of a policy or binding cannot be resolved. */
   static final class ParamResolutionException extends Exception {
     private static final long serialVersionUID = 1L;

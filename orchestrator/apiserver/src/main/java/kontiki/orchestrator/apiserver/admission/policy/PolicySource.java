@@ -57,7 +57,7 @@ final class PolicySource<P> {
 
   private Snapshot<P> load(long changes, Map<PolicyRevision, BoundPolicy.Compiled<P>> before) {
     Map<String, List<PolicyBinding>> bound = new HashMap<>();
-    for (CachedObject each : bindings.snapshot("").objects()) {
+    for (CachedObject each : bindings.all()) {
       JsonObject tree = each.tree();
       String policy = String.valueOf(tree.stringAt("spec", "policyName"));
       try {
@@ -70,7 +70,7 @@ final class PolicySource<P> {
     }
     List<BoundPolicy<P>> found = new ArrayList<>();
     Map<PolicyRevision, BoundPolicy.Compiled<P>> compiled = new HashMap<>();
-    for (CachedObject each : policies.snapshot("").objects()) {
+    for (CachedObject each : policies.all()) {
       List<PolicyBinding> policyBindings = bound.get(each.name());
       if (policyBindings != null) {
         JsonObject spec = each.tree().ensureObject("spec");

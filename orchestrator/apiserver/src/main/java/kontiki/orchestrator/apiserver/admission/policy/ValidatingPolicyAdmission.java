@@ -10,10 +10,12 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionPlugin;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
+import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
 import kontiki.orchestrator.apiserver.admission.policy.CompiledValidatingPolicy.Result;
 import kontiki.orchestrator.apiserver.admission.policy.CompiledValidatingPolicy.Violation;
 import kontiki.orchestrator.apiserver.admission.policy.PolicyInvocationResolver.Denial;
 import kontiki.orchestrator.apiserver.admission.policy.PolicyInvocationResolver.Invocation;
+import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.CurrentRequestId;
 import org.slf4j.Logger;
@@ -31,10 +33,13 @@ public final class ValidatingPolicyAdmission implements AdmissionPlugin {
   private final PolicySource<CompiledValidatingPolicy> policies;
   private final PolicyInvocationResolver resolver;
 
-  ValidatingPolicyAdmission(
-      PolicySource<CompiledValidatingPolicy> policies, PolicyInvocationResolver resolver) {
-    this.policies = policies;
-    this.resolver = resolver;
+  public ValidatingPolicyAdmission(
+      WatchCache policies,
+      WatchCache bindings,
+      AdmissionMatcher matcher,
+      PolicyParamResolver parameters) {
+    this.policies = new PolicySource<>(policies, bindings, CompiledValidatingPolicy::of);
+    this.resolver = new PolicyInvocationResolver(matcher, parameters);
   }
 
   @Override
@@ -45,7 +50,7 @@ public final class ValidatingPolicyAdmission implements AdmissionPlugin {
     }
     List<Denial> denials = new ArrayList<>();
     for (Invocation<CompiledValidatingPolicy> each : resolver.resolve(all, request, denials)) {
-      Result result = evaluate(each, resolver.variables(request, each.versionedType()));
+      Result result = evaluate(each, resolver.matcher().variables(request, each.versionedType()));
       if (!result.annotations().isEmpty()) {
         log(each, "annotations", Json.writeText(tree(result.annotations())));
       }
@@ -89,12 +94,8 @@ public final class ValidatingPolicyAdmission implements AdmissionPlugin {
       request
           .call()
           .warn(
-              "Validation failed for ValidatingAdmissionPolicy '"
-                  + policy.name()
-                  + "' with binding '"
-                  + binding.name()
-                  + "': "
-                  + violation.message());
+              "Validation failed for ValidatingAdmissionPolicy '%s' with binding '%s': %s"
+                  .formatted(policy.name(), binding.name(), violation.message()));
     }
     if (binding.actions().contains("Audit")) {
       log(invocation, "failure", Json.writeText(violation.message()));
@@ -114,7 +115,7 @@ public final class ValidatingPolicyAdmission implements AdmissionPlugin {
 
   private static StatusException toStatusException(AdmissionRequest request, Denial first) {
     String message = "ValidatingAdmissionPolicy " + first.text();
-    StatusException forbidden = request.call().resource().forbidden(request.call().name(), message);
+    StatusException forbidden = request.call().forbidden(message);
     JsonArray causes = JsonArray.of(JsonObject.of("message", message));
     return new StatusException(
         CODES.getOrDefault(first.reason(), 422),

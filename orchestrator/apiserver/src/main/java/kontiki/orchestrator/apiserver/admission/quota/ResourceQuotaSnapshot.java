@@ -2,8 +2,8 @@ package kontiki.orchestrator.apiserver.admission.quota;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.quota.QuotaScopes;
 import kontiki.orchestrator.api.quota.QuotaUsage;
@@ -48,7 +48,7 @@ record ResourceQuotaSnapshot(
 
   Outcome charge(QuotaCharge charge) {
     Amounts limited = hard.only(name -> QuotaUsage.tracks(charge.resource(), name));
-    JsonObject spec = Objects.requireNonNullElseGet(tree.object("spec"), JsonObject::new);
+    JsonObject spec = JsonFields.objectOrEmpty(tree, "spec");
     boolean applies =
         !limited.isEmpty() && QuotaScopes.include(spec, charge.resource(), charge.object());
     if (!applies) {
@@ -72,14 +72,9 @@ record ResourceQuotaSnapshot(
     List<String> exceeded = after.only(requested.names()).beyond(hard);
     if (!exceeded.isEmpty()) {
       return new Outcome.Denied(
-          "exceeded quota: "
-              + name()
-              + ", requested: "
-              + requested.only(exceeded)
-              + ", used: "
-              + used.only(exceeded)
-              + ", limited: "
-              + hard.only(exceeded));
+          "exceeded quota: %s, requested: %s, used: %s, limited: %s"
+              .formatted(
+                  name(), requested.only(exceeded), used.only(exceeded), hard.only(exceeded)));
     }
     return new Outcome.Allowed(
         requested.isEmpty() ? this : new ResourceQuotaSnapshot(key, tree, revision, hard, after));

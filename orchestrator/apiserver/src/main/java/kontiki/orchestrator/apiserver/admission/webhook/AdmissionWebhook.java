@@ -2,12 +2,18 @@ package kontiki.orchestrator.apiserver.admission.webhook;
 
 import java.time.Duration;
 import java.util.List;
+import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.cel.CompilationException;
 import kontiki.orchestrator.api.cel.MatchConditions;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
+import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
 import kontiki.orchestrator.apiserver.admission.matching.AdmissionRule;
 import kontiki.orchestrator.apiserver.admission.matching.AdmissionSelectors;
 import kontiki.orchestrator.apiserver.outbound.WebhookEndpoint;
+import kontiki.orchestrator.apiserver.registry.ResourceCall;
+import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +48,6 @@ record AdmissionWebhook(
    */
   static AdmissionWebhook of(String id, JsonObject tree) {
     String effects = tree.string("sideEffects", "");
-    JsonObject client = tree.object("clientConfig");
     return new AdmissionWebhook(
         id,
         tree.string("name", ""),
@@ -55,7 +60,36 @@ record AdmissionWebhook(
         Duration.ofSeconds(tree.integer("timeoutSeconds", TIMEOUT_SECONDS)),
         conditions(tree.objects("matchConditions")),
         reviewVersion(tree.strings("admissionReviewVersions")),
-        WebhookEndpoint.of(client == null ? new JsonObject() : client));
+        WebhookEndpoint.of(JsonFields.objectOrEmpty(tree, "clientConfig")));
+  }
+
+  /**
+   * Checks the rules, then the selectors, then the match conditions.
+   *
+   * @return the resource version to send to the webhook, or null if the webhook does not apply
+   * @throws kontiki.orchestrator.apiserver.status.StatusException if a match condition cannot be
+   *     evaluated and the failure policy is Fail
+   */
+  @Nullable ResourceType match(AdmissionMatcher matcher, AdmissionRequest request) {
+    ResourceType versionedType = matcher.matchRules(rules, equivalent, request);
+    if (versionedType == null || !matcher.matches(selectors, request)) {
+      return null;
+    }
+    if (conditions == null) {
+      return versionedType;
+    }
+    return switch (conditions.match(matcher.variables(request, versionedType))) {
+      case MatchConditions.Outcome.Matches matches -> versionedType;
+      case MatchConditions.Outcome.DiffersIn differs -> null;
+      case MatchConditions.Outcome.Failed failed -> {
+        if (failsOpen) {
+          yield null;
+        }
+        ResourceCall call = request.call();
+        throw ApiErrors.forbidden(
+            call.type().group(), call.type().plural(), call.name(), failed.message());
+      }
+    };
   }
 
   /** Avoids loading the CEL classes if there are no conditions. */

@@ -24,20 +24,14 @@ import kontiki.orchestrator.apiserver.status.ApiErrors;
  */
 public final class MutatingWebhookAdmission implements AdmissionPlugin {
   private final WebhookSource webhooks;
-  private final WebhookMatcher matcher;
+  private final AdmissionMatcher matcher;
   private final WebhookInvoker invoker;
 
-  private MutatingWebhookAdmission(
-      WebhookSource webhooks, WebhookMatcher matcher, WebhookInvoker invoker) {
-    this.webhooks = webhooks;
+  public MutatingWebhookAdmission(
+      WatchCache configurations, AdmissionMatcher matcher, WebhookClient client) {
+    this.webhooks = new WebhookSource(configurations);
     this.matcher = matcher;
-    this.invoker = invoker;
-  }
-
-  static MutatingWebhookAdmission of(
-      WatchCache configurations, WebhookMatcher matcher, WebhookClient client) {
-    return new MutatingWebhookAdmission(
-        new WebhookSource(configurations), matcher, new WebhookInvoker(client));
+    this.invoker = new WebhookInvoker(client);
   }
 
   @Override
@@ -49,7 +43,7 @@ public final class MutatingWebhookAdmission implements AdmissionPlugin {
     ReinvocationContext reinvocation = request.reinvocation();
     reinvocation.beginWebhooks(request.object());
     for (AdmissionWebhook webhook : all) {
-      ResourceType versionedType = matcher.match(webhook, request);
+      ResourceType versionedType = webhook.match(matcher, request);
       if (versionedType != null && reinvocation.shouldInvoke(webhook.id())) {
         boolean changed = invoke(webhook, request, versionedType);
         reinvocation.recordInvocation(webhook.id(), webhook.reinvokeIfNeeded(), changed);

@@ -23,20 +23,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ValidatingWebhookAdmission implements AdmissionPlugin {
   private final WebhookSource webhooks;
-  private final WebhookMatcher matcher;
+  private final AdmissionMatcher matcher;
   private final WebhookInvoker invoker;
 
-  private ValidatingWebhookAdmission(
-      WebhookSource webhooks, WebhookMatcher matcher, WebhookInvoker invoker) {
-    this.webhooks = webhooks;
+  public ValidatingWebhookAdmission(
+      WatchCache configurations, AdmissionMatcher matcher, WebhookClient client) {
+    this.webhooks = new WebhookSource(configurations);
     this.matcher = matcher;
-    this.invoker = invoker;
-  }
-
-  static ValidatingWebhookAdmission of(
-      WatchCache configurations, WebhookMatcher matcher, WebhookClient client) {
-    return new ValidatingWebhookAdmission(
-        new WebhookSource(configurations), matcher, new WebhookInvoker(client));
+    this.invoker = new WebhookInvoker(client);
   }
 
   private record Invocation(AdmissionWebhook webhook, ResourceType versionedType) {}
@@ -49,7 +43,7 @@ public final class ValidatingWebhookAdmission implements AdmissionPlugin {
     }
     List<Invocation> invocations = new ArrayList<>();
     for (AdmissionWebhook webhook : all) {
-      ResourceType versionedType = matcher.match(webhook, request);
+      ResourceType versionedType = webhook.match(matcher, request);
       if (versionedType != null) {
         invocations.add(new Invocation(webhook, versionedType));
       }

@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.admission.webhook;
 
 import java.io.IOException;
 import java.util.UUID;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
@@ -104,11 +105,10 @@ final class WebhookInvoker {
             ? denied + ": " + message
             : !reason.isEmpty() ? denied + ": " + reason : denied + " without explanation";
     long code = status.integer("code", 0);
-    JsonObject details = status.object("details");
     return new StatusException(
         code >= 400 && code <= 599 ? (int) code : 400,
         reason,
         text,
-        details == null ? new JsonObject() : details);
+        JsonFields.objectOrEmpty(status, "details"));
   }
 }

@@ -31,7 +31,7 @@ final class WebhookSource {
     if (current.changes() != changes) {
       // Load after reading the counter, so that a concurrent change only causes another reload on
       // the next call.
-      current = new Snapshot(changes, load(configurations.snapshot("").objects()));
+      current = new Snapshot(changes, load(configurations.all()));
       snapshot = current;
     }
     return current.webhooks();
