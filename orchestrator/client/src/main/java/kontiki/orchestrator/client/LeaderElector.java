@@ -42,12 +42,10 @@ public final class LeaderElector implements AutoCloseable {
     public Timing {
       if (lease.compareTo(renewDeadline) <= 0 || renewDeadline.compareTo(retry) <= 0) {
         throw new IllegalArgumentException(
-            "leader election requires lease duration > renew deadline > retry period, but got "
-                + lease
-                + ", "
-                + renewDeadline
-                + ", "
-                + retry);
+            String.format(
+                "leader election requires lease duration > renew deadline > retry period, but got"
+                    + " %s, %s, %s",
+                lease, renewDeadline, retry));
       }
     }
   }

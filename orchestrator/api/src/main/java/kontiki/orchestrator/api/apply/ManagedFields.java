@@ -272,13 +272,10 @@ public final class ManagedFields {
 
   private static JsonObject serialize(Entry entry) {
     JsonObject tree =
-        JsonObject.of(
-            "manager",
-            entry.manager.name(),
-            "operation",
-            entry.manager.apply() ? "Apply" : "Update",
-            "apiVersion",
-            entry.manager.apiVersion());
+        new JsonObject()
+            .put("manager", entry.manager.name())
+            .put("operation", entry.manager.apply() ? "Apply" : "Update")
+            .put("apiVersion", entry.manager.apiVersion());
     if (entry.time != null) {
       tree.append("time", entry.time);
     }

@@ -40,9 +40,9 @@ public record AdmissionVariables(
       case "oldObject" -> CelValues.of(oldObject);
       case "request" -> request;
       case "namespaceObject" -> CelValues.of(namespaceObject);
-      case "authorizer" -> new AuthorizerFunctions.Question(authorizer, new JsonObject());
+      case "authorizer" -> new AuthorizerFunctions.PendingCheck(authorizer, new JsonObject());
       case "authorizer.requestResource" ->
-          AuthorizerFunctions.Question.ofRequest(authorizer, request);
+          AuthorizerFunctions.PendingCheck.ofRequest(authorizer, request);
       default -> null;
     };
   }

@@ -4,6 +4,7 @@ import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.ast.CelReference;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.CelTypes;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.api.cel.internal.runtime.CelCostTracker;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A compiled CEL expression. Immutable and thread-safe. */
 public final class Expression {
+  private static final int MAX_MESSAGE_BYTES = 5 * 1024;
+
   private final String text;
   private final CelType type;
   private final CelEvalNode program;
@@ -80,11 +83,22 @@ public final class Expression {
   }
 
   /**
-   * Evaluates a message expression. Returns null if evaluation fails or the result is not a valid
-   * single-line message.
+   * Evaluates a message expression. Returns null if evaluation fails or the result is not a
+   * non-empty, single-line string of at most 5 KiB.
    */
   public @Nullable String message(Variables variables, Budget budget) {
-    return MessageExpressionEvaluator.evaluate(this, variables, budget);
+    Object value;
+    try {
+      value = evaluate(variables, budget);
+    } catch (EvaluationException failed) {
+      return null;
+    }
+    String message = value instanceof String result ? result.strip() : "";
+    boolean valid =
+        !message.isEmpty()
+            && message.indexOf('\n') < 0
+            && message.getBytes(StandardCharsets.UTF_8).length <= MAX_MESSAGE_BYTES;
+    return valid ? message : null;
   }
 
   /** Formats the error message for a failed evaluation. */

@@ -2,7 +2,6 @@ package kontiki.orchestrator.api.cel;
 
 import java.util.List;
 import kontiki.orchestrator.api.validation.FieldError;
-import kontiki.orchestrator.api.validation.FieldError.Type;
 
 /** Validates API fields that contain a CEL expression. */
 final class ExpressionFieldValidator {
@@ -12,13 +11,13 @@ final class ExpressionFieldValidator {
   static List<FieldError> check(
       String text, String path, Environment environment, String... results) {
     if (text.isBlank()) {
-      return List.of(new FieldError(Type.REQUIRED, path, null, ""));
+      return List.of(FieldError.required(path, ""));
     }
     try {
       environment.compile(text, results);
       return List.of();
     } catch (CompilationException invalid) {
-      return List.of(new FieldError(Type.INVALID, path, text, invalid.getMessage()));
+      return List.of(FieldError.invalid(path, text, invalid.getMessage()));
     }
   }
 }

@@ -80,12 +80,12 @@ public final class MatchConditions {
       String itemPath = path + "[" + i + "]";
       String name = conditions.get(i).string("name", "");
       if (name.isEmpty()) {
-        errors.add(new FieldError(Type.REQUIRED, itemPath + ".name", null, ""));
+        errors.add(FieldError.required(itemPath + ".name", ""));
       } else if (!names.add(name)) {
         errors.add(new FieldError(Type.DUPLICATE, itemPath + ".name", name, ""));
       }
       for (String error : name.isEmpty() ? List.<String>of() : Names.qualifiedName(name)) {
-        errors.add(new FieldError(Type.INVALID, itemPath + ".name", name, error));
+        errors.add(FieldError.invalid(itemPath + ".name", name, error));
       }
       String text = conditions.get(i).string("expression", "");
       errors.addAll(

@@ -110,11 +110,10 @@ public final class Mutation {
       case CelValues.ObjectLiteral literal -> {
         if (!literal.type().equals(expectedType)) {
           throw new EvaluationException(
-              "type mismatch: unexpected type name \""
-                  + literal.type()
-                  + "\", expected \""
-                  + expectedType
-                  + "\", which matches field name path from root Object type");
+              String.format(
+                  "type mismatch: unexpected type name \"%s\", expected \"%s\", which matches field"
+                      + " name path from root Object type",
+                  literal.type(), expectedType));
         }
         literal.forEach((key, child) -> checkTypeName(child, expectedType + "." + key));
       }

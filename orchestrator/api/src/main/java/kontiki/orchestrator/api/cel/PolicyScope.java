@@ -129,22 +129,20 @@ public final class PolicyScope {
       String name = all.get(i).string("name", "");
       String text = all.get(i).string("expression", "");
       if (name.isEmpty()) {
-        errors.add(
-            new FieldError(Type.REQUIRED, itemPath + ".name", null, "name is not specified"));
+        errors.add(FieldError.required(itemPath + ".name", "name is not specified"));
       } else if (!name.matches("[A-Za-z_][A-Za-z0-9_]*")) {
         String message = "name is not a valid CEL identifier";
-        errors.add(new FieldError(Type.INVALID, itemPath + ".name", name, message));
+        errors.add(FieldError.invalid(itemPath + ".name", name, message));
       } else if (scope.variables.containsKey(name)) {
         errors.add(new FieldError(Type.DUPLICATE, itemPath + ".name", name, ""));
       } else if (text.isBlank()) {
         String message = "expression is not specified";
-        errors.add(new FieldError(Type.REQUIRED, itemPath + ".expression", null, message));
+        errors.add(FieldError.required(itemPath + ".expression", message));
       } else {
         try {
           scope = scope.with(all.get(i));
         } catch (CompilationException invalid) {
-          errors.add(
-              new FieldError(Type.INVALID, itemPath + ".expression", text, invalid.getMessage()));
+          errors.add(FieldError.invalid(itemPath + ".expression", text, invalid.getMessage()));
         }
       }
     }

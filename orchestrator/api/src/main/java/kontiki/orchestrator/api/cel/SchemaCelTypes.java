@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import kontiki.orchestrator.api.cel.internal.functions.CelBaseEnvironment;
 import kontiki.orchestrator.api.cel.internal.schema.CelIdentifierEscaper;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -93,8 +93,7 @@ final class SchemaCelTypes {
       return value == null ? null : MapType.create(SimpleType.STRING, value);
     }
     Map<String, CelType> fields = new LinkedHashMap<>();
-    JsonObject properties =
-        Objects.requireNonNullElseGet(schema.object("properties"), JsonObject::new);
+    JsonObject properties = JsonFields.objectOrEmpty(schema, "properties");
     for (String key : properties.keys()) {
       String identifier = CelIdentifierEscaper.escape(key);
       CelType type = childType(properties.object(key), name + "." + key);

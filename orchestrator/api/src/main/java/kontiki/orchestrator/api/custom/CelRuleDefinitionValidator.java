@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import kontiki.orchestrator.api.cel.CompilationException;
 import kontiki.orchestrator.api.cel.ValidationRule;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
@@ -104,11 +105,10 @@ final class CelRuleDefinitionValidator {
         checkExpression(rules.get(i), scope, rulePath, location);
       }
     }
-    JsonObject properties = ruleSource.object("properties");
-    JsonObject described = schema.object("properties");
-    for (String name : properties == null ? List.<String>of() : properties.keys()) {
-      JsonObject property = described == null ? null : described.object(name);
-      JsonObject childSource = properties == null ? null : properties.object(name);
+    JsonObject properties = JsonFields.objectOrEmpty(ruleSource, "properties");
+    for (String name : properties.keys()) {
+      JsonObject property = schema.objectAt("properties", name);
+      JsonObject childSource = properties.object(name);
       if (property != null && childSource != null) {
         visitSchema(
             childSource, property, location.child(property, ".properties[" + name + "]", 1L));
@@ -213,10 +213,9 @@ final class CelRuleDefinitionValidator {
         Type.FORBIDDEN,
         path,
         null,
-        subject
-            + " exceeds budget by factor of "
-            + times
-            + " (try simplifying the rule, or adding maxItems, maxProperties, and maxLength where"
-            + " arrays, maps, and strings are declared)");
+        String.format(
+            "%s exceeds budget by factor of %s (try simplifying the rule, or adding maxItems,"
+                + " maxProperties, and maxLength where arrays, maps, and strings are declared)",
+            subject, times));
   }
 }

@@ -50,12 +50,12 @@ final class CelRuleValidator {
   /**
    * The previous state of a value.
    *
-   * @param validateValue the old value, or null if the value is new or cannot be correlated
+   * @param value the old value, or null if the value is new or cannot be correlated
    * @param parentUnchanged whether an enclosing value is unchanged
    */
-  private record OldValue(@Nullable Object validateValue, boolean parentUnchanged) {
+  private record OldValue(@Nullable Object value, boolean parentUnchanged) {
     boolean isUnchanged(Object current) {
-      return validateValue == null ? parentUnchanged : validateValue.equals(current);
+      return value == null ? parentUnchanged : value.equals(current);
     }
   }
 
@@ -66,15 +66,14 @@ final class CelRuleValidator {
     }
     boolean unchanged = before.isUnchanged(value);
     for (ValidationRule rule : compiled(rules, path)) {
-      boolean hasOldSelf = before.validateValue() != null || rule.source().bool("optionalOldSelf");
+      boolean hasOldSelf = before.value() != null || rule.source().bool("optionalOldSelf");
       if (rule.usesOldSelf() ? hasOldSelf : !unchanged) {
-        check(rule, rules, value, before.validateValue(), path);
+        check(rule, rules, value, before.value(), path);
       }
     }
     switch (value) {
-      case JsonObject object ->
-          validateFields(rules, object, before.validateValue(), unchanged, path);
-      case JsonArray items -> validateItems(rules, items, before.validateValue(), unchanged, path);
+      case JsonObject object -> validateFields(rules, object, before.value(), unchanged, path);
+      case JsonArray items -> validateItems(rules, items, before.value(), unchanged, path);
       default -> {
         // A scalar has no children.
       }
@@ -91,7 +90,7 @@ final class CelRuleValidator {
   }
 
   private void addError(String path, String message) {
-    errors.add(new FieldError(Type.INVALID, path, FieldError.OMITTED, message));
+    errors.add(FieldError.invalid(path, FieldError.OMITTED, message));
   }
 
   private void check(
@@ -112,11 +111,10 @@ final class CelRuleValidator {
       if (failed.isTooCostly()) {
         addError(
             path,
-            "'"
-                + message
-                + "': no further validation rules will be run due to call cost exceeds limit for"
-                + " rule: "
-                + rule.name());
+            String.format(
+                "'%s': no further validation rules will be run due to call cost exceeds limit for"
+                    + " rule: %s",
+                message, rule.name()));
         throw new ValidationAbortedException();
       }
       addError(
@@ -141,10 +139,10 @@ final class CelRuleValidator {
     boolean isScalar = !(value instanceof JsonObject) && !(value instanceof JsonArray);
     Object badValue = isScalar ? value : FieldError.OMITTED;
     return switch (rule.source().string("reason", "")) {
-      case "FieldValueForbidden" -> new FieldError(Type.FORBIDDEN, at, null, message);
-      case "FieldValueRequired" -> new FieldError(Type.REQUIRED, at, null, message);
+      case "FieldValueForbidden" -> FieldError.forbidden(at, message);
+      case "FieldValueRequired" -> FieldError.required(at, message);
       case "FieldValueDuplicate" -> new FieldError(Type.DUPLICATE, at, badValue, "");
-      default -> new FieldError(Type.INVALID, at, badValue, message);
+      default -> FieldError.invalid(at, badValue, message);
     };
   }
 

@@ -253,13 +253,13 @@ final class CustomResourceSchemaValidator {
     }
     for (String key : schema.source().strings("required")) {
       if (!object.has(key)) {
-        errors.add(new FieldError(Type.REQUIRED, join(path, key), null, ""));
+        errors.add(FieldError.required(join(path, key), ""));
       }
     }
     if (schema.embedsResource()) {
       for (String key : new String[] {"apiVersion", "kind"}) {
         if (object.string(key, "").isEmpty()) {
-          errors.add(new FieldError(Type.REQUIRED, join(path, key), null, "must not be empty"));
+          errors.add(FieldError.required(join(path, key), "must not be empty"));
         }
       }
     }
@@ -299,7 +299,7 @@ final class CustomResourceSchemaValidator {
   }
 
   private void addJunctorError(String path, String message) {
-    errors.add(new FieldError(Type.INVALID, path, "", Json.writeText(path) + " " + message));
+    errors.add(FieldError.invalid(path, "", Json.writeText(path) + " " + message));
   }
 
   private static long countMatches(

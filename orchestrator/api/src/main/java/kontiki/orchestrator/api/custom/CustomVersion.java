@@ -149,7 +149,7 @@ public final class CustomVersion {
     }
     List<FieldError> all = new ArrayList<>(errors);
     if (errors.stream().anyMatch(error -> BLOCKING_ERRORS.contains(error.type()))) {
-      all.add(new FieldError(Type.INVALID, "<nil>", null, RULES_SKIPPED_MESSAGE));
+      all.add(FieldError.invalid("<nil>", null, RULES_SKIPPED_MESSAGE));
     } else {
       all.addAll(CelRuleValidator.validate(rules, object, old));
     }

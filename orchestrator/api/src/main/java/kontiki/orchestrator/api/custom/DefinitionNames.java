@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -139,12 +140,10 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
   }
 
   private static JsonObject condition(JsonObject definition, String type) {
-    JsonObject status = definition.object("status");
-    if (status != null) {
-      for (JsonObject condition : status.objects("conditions")) {
-        if (condition.string("type", "").equals(type)) {
-          return condition;
-        }
+    for (JsonObject condition :
+        JsonFields.objectOrEmpty(definition, "status").objects("conditions")) {
+      if (condition.string("type", "").equals(type)) {
+        return condition;
       }
     }
     return new JsonObject();

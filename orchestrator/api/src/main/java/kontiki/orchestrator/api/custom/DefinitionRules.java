@@ -5,7 +5,6 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
-import kontiki.orchestrator.api.validation.FieldError.Type;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +40,7 @@ public final class DefinitionRules {
     checkApproval(definition, errors);
     if (Boolean.TRUE.equals(definition.at("spec", "preserveUnknownFields"))) {
       errors.add(
-          new FieldError(
-              Type.INVALID,
+          FieldError.invalid(
               "spec.preserveUnknownFields",
               true,
               "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in"
@@ -58,8 +56,7 @@ public final class DefinitionRules {
     for (int i = 0; i < stored.size(); i++) {
       if (!names.contains(stored.get(i))) {
         String fieldPath = "status.storedVersions[" + i + "]";
-        errors.add(
-            new FieldError(Type.INVALID, fieldPath, stored.get(i), "must appear in spec.versions"));
+        errors.add(FieldError.invalid(fieldPath, stored.get(i), "must appear in spec.versions"));
       }
     }
     return errors;
@@ -72,10 +69,8 @@ public final class DefinitionRules {
         && Definition.stringAt(definition, "metadata", "annotations", APPROVAL_ANNOTATION)
             .isEmpty()) {
       errors.add(
-          new FieldError(
-              Type.REQUIRED,
+          FieldError.required(
               "metadata.annotations[" + APPROVAL_ANNOTATION + "]",
-              null,
               "protected groups must have approval annotation \"" + APPROVAL_ANNOTATION + "\""));
     }
   }
@@ -103,12 +98,12 @@ public final class DefinitionRules {
       String column = fieldPath + ".additionalPrinterColumns[" + i + "]";
       checkJsonPath(columns.get(i), "jsonPath", column, errors);
       if (columns.get(i).string("name", "").isEmpty()) {
-        errors.add(new FieldError(Type.REQUIRED, column + ".name", null, ""));
+        errors.add(FieldError.required(column + ".name", ""));
       }
       String type = columns.get(i).string("type", "");
       if (!COLUMN_TYPES.contains(type)) {
         String message = "must be one of " + String.join(",", COLUMN_TYPES);
-        errors.add(new FieldError(Type.INVALID, column + ".type", type, message));
+        errors.add(FieldError.invalid(column + ".type", type, message));
       }
     }
     List<JsonObject> fields = version.objects("selectableFields");
@@ -129,9 +124,9 @@ public final class DefinitionRules {
     String text = parent.string(key, "");
     String problem = parseError(text);
     if (text.isEmpty()) {
-      errors.add(new FieldError(Type.REQUIRED, fieldPath + "." + key, null, ""));
+      errors.add(FieldError.required(fieldPath + "." + key, ""));
     } else if (problem != null) {
-      errors.add(new FieldError(Type.INVALID, fieldPath + "." + key, text, problem));
+      errors.add(FieldError.invalid(fieldPath + "." + key, text, problem));
     }
   }
 
@@ -143,7 +138,7 @@ public final class DefinitionRules {
       boolean fields = JsonPath.parse(text).fields() != null;
       if (!fields || !text.startsWith(prefix)) {
         String message = "should be a json path under " + prefix.substring(0, prefix.length() - 1);
-        errors.add(new FieldError(Type.INVALID, fieldPath + "." + key, text, message));
+        errors.add(FieldError.invalid(fieldPath + "." + key, text, message));
       }
     }
   }

@@ -7,6 +7,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +25,9 @@ public final class StructuralSchema {
   private StructuralSchema(JsonObject source) {
     this.source = source;
     Map<String, StructuralSchema> named = new LinkedHashMap<>();
-    JsonObject declared = source.object("properties");
-    if (declared != null) {
-      for (String name : declared.keys()) {
-        JsonObject schema = declared.object(name);
-        named.put(name, new StructuralSchema(schema == null ? new JsonObject() : schema));
-      }
+    JsonObject declared = JsonFields.objectOrEmpty(source, "properties");
+    for (String name : declared.keys()) {
+      named.put(name, new StructuralSchema(JsonFields.objectOrEmpty(declared, name)));
     }
     this.properties = Collections.unmodifiableMap(named);
     this.additional =
@@ -103,11 +102,9 @@ public final class StructuralSchema {
 
   /** Returns the schemas under {@code allOf}, {@code anyOf} or {@code oneOf}. */
   public List<StructuralSchema> all(String key) {
-    List<StructuralSchema> schemas = new ArrayList<>();
-    for (JsonObject schema : source.objects(key)) {
-      schemas.add(new StructuralSchema(schema));
-    }
-    return schemas;
+    return source.objects(key).stream()
+        .map(StructuralSchema::new)
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   /** Returns the default value, or null if there is none. */

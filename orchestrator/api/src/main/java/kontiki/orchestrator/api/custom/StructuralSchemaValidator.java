@@ -3,6 +3,7 @@ package kontiki.orchestrator.api.custom;
 import com.google.re2j.PatternSyntaxException;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -99,21 +100,19 @@ final class StructuralSchemaValidator {
   }
 
   private void checkChildren(JsonObject schema, String path) {
-    JsonObject properties = schema.object("properties");
+    JsonObject properties = JsonFields.objectOrEmpty(schema, "properties");
     Object additional = schema.get("additionalProperties");
-    if (properties != null && !properties.isEmpty() && additional != null) {
+    if (!properties.isEmpty() && additional != null) {
       addError(
           Type.FORBIDDEN,
           path + ".additionalProperties",
           null,
           "additionalProperties and properties are mutual exclusive");
     }
-    if (properties != null) {
-      for (String name : properties.keys()) {
-        JsonObject property = properties.object(name);
-        if (property != null) {
-          checkStructure(property, path + ".properties[" + name + "]", "specified object fields");
-        }
+    for (String name : properties.keys()) {
+      JsonObject property = properties.object(name);
+      if (property != null) {
+        checkStructure(property, path + ".properties[" + name + "]", "specified object fields");
       }
     }
     if (additional instanceof JsonObject values) {
@@ -215,14 +214,12 @@ final class StructuralSchemaValidator {
         path + ".items",
         structural.object("items"),
         structuralPath + ".items");
-    JsonObject properties = schema.object("properties");
-    if (properties != null) {
-      for (String name : properties.keys()) {
-        String context = ".properties[" + name + "]";
-        JsonObject described = structural.objectAt("properties", name);
-        checkValueValidation(
-            properties.object(name), path + context, described, structuralPath + context);
-      }
+    JsonObject properties = JsonFields.objectOrEmpty(schema, "properties");
+    for (String name : properties.keys()) {
+      String context = ".properties[" + name + "]";
+      JsonObject described = structural.objectAt("properties", name);
+      checkValueValidation(
+          properties.object(name), path + context, described, structuralPath + context);
     }
     checkJunctors(schema, path, structural, structuralPath);
   }
@@ -232,10 +229,8 @@ final class StructuralSchemaValidator {
     if (value == null || !errors.isEmpty()) {
       return;
     }
-    for (FieldError error :
+    errors.addAll(
         CustomResourceSchemaValidator.validate(
-            StructuralSchema.of(schema), value, path + ".default")) {
-      errors.add(error);
-    }
+            StructuralSchema.of(schema), value, path + ".default"));
   }
 }

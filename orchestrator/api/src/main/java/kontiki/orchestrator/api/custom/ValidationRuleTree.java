@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import kontiki.orchestrator.api.cel.CompilationException;
 import kontiki.orchestrator.api.cel.ValidationRule;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +40,7 @@ final class ValidationRuleTree {
       all.addAll(all.get(i).objects("allOf"));
     }
     this.rules = all.stream().flatMap(each -> each.objects(KEY).stream()).toList();
-    JsonObject declared =
-        Objects.requireNonNullElseGet(schema.object("properties"), JsonObject::new);
+    JsonObject declared = JsonFields.objectOrEmpty(schema, "properties");
     for (String name : declared.keys()) {
       List<JsonObject> childSchemas = childSchemas(all, "properties", name);
       ValidationRuleTree child = of(declared.object(name), childSchemas);

@@ -5,7 +5,6 @@ import java.util.function.Consumer;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.schema.TypedReader;
 import kontiki.orchestrator.api.tree.JsonObject;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sets the defaults of built-in kinds, as kube-apiserver does when it decodes an object
@@ -79,15 +78,11 @@ public final class Defaults {
    *     defaults
    */
   public static JsonObject apply(StructType type, JsonObject object) {
-    Consumer<JsonObject> defaults = of(type);
+    Consumer<JsonObject> defaults = BY_KIND.get(type.home() + "." + type.name());
     if (defaults == null) {
       return object;
     }
     defaults.accept(object);
     return TypedReader.read(type, object);
-  }
-
-  private static @Nullable Consumer<JsonObject> of(StructType type) {
-    return BY_KIND.get(type.home() + "." + type.name());
   }
 }

@@ -27,8 +27,7 @@ final class ExtensionDefaults {
     FieldDefaulter.setIfNull(webhook, "timeoutSeconds", 10);
     matchDefaults(webhook);
     scopes(webhook.objects("rules"));
-    JsonObject client = webhook.object("clientConfig");
-    servicePort(client == null ? null : client.object("service"));
+    servicePort(webhook.objectAt("clientConfig", "service"));
   }
 
   private static void matchDefaults(JsonObject matcher) {
@@ -77,8 +76,7 @@ final class ExtensionDefaults {
     }
     JsonObject conversion = spec.ensureObject("conversion");
     FieldDefaulter.setIfEmpty(conversion, "strategy", "None");
-    JsonObject client = conversion.objectAt("webhook", "clientConfig");
-    servicePort(client == null ? null : client.object("service"));
+    servicePort(conversion.objectAt("webhook", "clientConfig", "service"));
   }
 
   static void apiService(JsonObject apiService) {

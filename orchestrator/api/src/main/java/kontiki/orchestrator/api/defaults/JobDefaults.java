@@ -1,5 +1,6 @@
 package kontiki.orchestrator.api.defaults;
 
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** Sets the defaults of Jobs and CronJobs. */
@@ -27,11 +28,7 @@ final class JobDefaults {
   }
 
   private static void failurePolicy(JsonObject jobSpec) {
-    JsonObject policy = jobSpec.object("podFailurePolicy");
-    if (policy == null) {
-      return;
-    }
-    for (JsonObject rule : policy.objects("rules")) {
+    for (JsonObject rule : JsonFields.objectOrEmpty(jobSpec, "podFailurePolicy").objects("rules")) {
       for (JsonObject pattern : rule.objects("onPodConditions")) {
         FieldDefaulter.setIfEmpty(pattern, "status", "True");
       }

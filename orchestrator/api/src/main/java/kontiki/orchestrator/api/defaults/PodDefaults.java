@@ -1,5 +1,6 @@
 package kontiki.orchestrator.api.defaults;
 
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.quota.PodAmounts;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -43,9 +44,7 @@ final class PodDefaults {
     AppArmorAnnotation.parse(value)
         .ifPresent(named -> {
           JsonObject profile = JsonObject.of("type", named.type());
-          if (!named.localhostProfile().isEmpty()) {
-            profile.put("localhostProfile", named.localhostProfile());
-          }
+          JsonFields.putUnlessEmpty(profile, "localhostProfile", named.localhostProfile());
           if (!profile.equals(pod.at("spec", "securityContext", "appArmorProfile"))) {
             container.ensureObject("securityContext").put("appArmorProfile", profile);
           }
@@ -91,11 +90,8 @@ final class PodDefaults {
       }
     }
     roundUp(spec.object("overhead"));
-    JsonObject resources = spec.object("resources");
-    if (resources != null) {
-      roundUp(resources.object("limits"));
-      roundUp(resources.object("requests"));
-    }
+    roundUp(spec.objectAt("resources", "limits"));
+    roundUp(spec.objectAt("resources", "requests"));
   }
 
   /** Syncs serviceAccountName, which takes precedence, with its deprecated alias serviceAccount. */
@@ -126,19 +122,13 @@ final class PodDefaults {
         FieldDefaulter.setIfNull(file, "optional", false);
       }
     }
-    JsonObject resources = container.object("resources");
-    if (resources != null) {
-      roundUp(resources.object("limits"));
-      roundUp(resources.object("requests"));
-    }
+    roundUp(container.objectAt("resources", "limits"));
+    roundUp(container.objectAt("resources", "requests"));
     for (String probe : new String[] {"livenessProbe", "readinessProbe", "startupProbe"}) {
       probe(container.object(probe));
     }
-    JsonObject lifecycle = container.object("lifecycle");
-    if (lifecycle != null) {
-      httpGet(lifecycle.object("postStart"));
-      httpGet(lifecycle.object("preStop"));
-    }
+    httpGet(container.objectAt("lifecycle", "postStart"));
+    httpGet(container.objectAt("lifecycle", "preStop"));
   }
 
   /** Returns Always for the tag latest or for neither tag nor digest, otherwise IfNotPresent. */

@@ -12,11 +12,7 @@ final class StorageDefaults {
     FieldDefaulter.setIfEmpty(volume.ensureObject("status"), "phase", "Pending");
     FieldDefaulter.setIfEmpty(spec, "persistentVolumeReclaimPolicy", "Retain");
     FieldDefaulter.setIfNull(spec, "volumeMode", "Filesystem");
-    VolumeDefaults.networkSources(spec);
-    JsonObject hostPath = spec.object("hostPath");
-    if (hostPath != null) {
-      FieldDefaulter.setIfNull(hostPath, "type", "");
-    }
+    VolumeDefaults.sharedSources(spec);
     PodDefaults.roundUp(spec.object("capacity"));
   }
 

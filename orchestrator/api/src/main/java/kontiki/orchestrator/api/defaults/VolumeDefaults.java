@@ -31,11 +31,7 @@ final class VolumeDefaults {
     }
     downwardItems(volume.object("downwardAPI"));
     projected(volume.object("projected"));
-    networkSources(volume);
-    JsonObject hostPath = volume.object("hostPath");
-    if (hostPath != null) {
-      FieldDefaulter.setIfNull(hostPath, "type", "");
-    }
+    sharedSources(volume);
     JsonObject image = volume.object("image");
     if (image != null) {
       FieldDefaulter.setIfEmpty(
@@ -67,7 +63,11 @@ final class VolumeDefaults {
   }
 
   /** Sets the defaults of the volume sources that pod volumes and PVs share. */
-  static void networkSources(JsonObject source) {
+  static void sharedSources(JsonObject source) {
+    JsonObject hostPath = source.object("hostPath");
+    if (hostPath != null) {
+      FieldDefaulter.setIfNull(hostPath, "type", "");
+    }
     JsonObject iscsi = source.object("iscsi");
     if (iscsi != null) {
       FieldDefaulter.setIfEmpty(iscsi, "iscsiInterface", "default");

@@ -10,6 +10,7 @@ import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.catalog.Subresource;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Sha256;
@@ -50,13 +51,12 @@ public final class Discovery {
 
   /** Builds {@code /api}, which lists the versions of the core group. */
   public static JsonObject coreVersions(ResourceCatalog catalog, String serverAddress) {
-    return JsonObject.of(
-        "kind",
-        "APIVersions",
-        "versions",
-        catalog.versions(""),
-        "serverAddressByClientCIDRs",
-        List.of(JsonObject.of("clientCIDR", "0.0.0.0/0", "serverAddress", serverAddress)));
+    return new JsonObject()
+        .put("kind", "APIVersions")
+        .put("versions", catalog.versions(""))
+        .put(
+            "serverAddressByClientCIDRs",
+            List.of(JsonObject.of("clientCIDR", "0.0.0.0/0", "serverAddress", serverAddress)));
   }
 
   /** Builds {@code /apis}, which lists all groups except the core group. */
@@ -100,15 +100,11 @@ public final class Discovery {
         resources.append(subresource(type, subresource));
       }
     }
-    return JsonObject.of(
-        "kind",
-        "APIResourceList",
-        "apiVersion",
-        "v1",
-        "groupVersion",
-        version.apiVersion(),
-        "resources",
-        resources);
+    return new JsonObject()
+        .put("kind", "APIResourceList")
+        .put("apiVersion", "v1")
+        .put("groupVersion", version.apiVersion())
+        .put("resources", resources);
   }
 
   /**
@@ -136,17 +132,12 @@ public final class Discovery {
    */
   private static JsonObject resource(ResourceType type, String stored) {
     JsonObject resource =
-        JsonObject.of(
-            "name",
-            type.plural(),
-            "singularName",
-            type.singular(),
-            "namespaced",
-            type.namespaced(),
-            "kind",
-            type.kind(),
-            "verbs",
-            type.verbs());
+        new JsonObject()
+            .put("name", type.plural())
+            .put("singularName", type.singular())
+            .put("namespaced", type.namespaced())
+            .put("kind", type.kind())
+            .put("verbs", type.verbs());
     addShortNamesAndCategories(resource, type);
     if (!stored.isEmpty()) {
       byte[] hash = Sha256.of(stored.getBytes(StandardCharsets.UTF_8));
@@ -158,23 +149,16 @@ public final class Discovery {
   }
 
   private static void addShortNamesAndCategories(JsonObject resource, ResourceType type) {
-    if (!type.shortNames().isEmpty()) {
-      resource.put("shortNames", type.shortNames());
-    }
-    if (!type.categories().isEmpty()) {
-      resource.put("categories", type.categories());
-    }
+    JsonFields.putUnlessEmpty(resource, "shortNames", type.shortNames());
+    JsonFields.putUnlessEmpty(resource, "categories", type.categories());
   }
 
   private static JsonObject subresource(ResourceType type, Subresource subresource) {
     JsonObject resource =
-        JsonObject.of(
-            "name",
-            type.plural() + "/" + subresource.name(),
-            "singularName",
-            "",
-            "namespaced",
-            type.namespaced());
+        new JsonObject()
+            .put("name", type.plural() + "/" + subresource.name())
+            .put("singularName", "")
+            .put("namespaced", type.namespaced());
     if (!subresource.group().equals(type.group())
         || !subresource.version().equals(type.version())) {
       resource.put("group", subresource.group()).put("version", subresource.version());
@@ -193,15 +177,11 @@ public final class Discovery {
     for (String group : core ? List.of("") : groups(catalog)) {
       items.append(aggregatedGroup(catalog, group));
     }
-    return JsonObject.of(
-        "kind",
-        "APIGroupDiscoveryList",
-        "apiVersion",
-        "apidiscovery.k8s.io/" + version,
-        "metadata",
-        new JsonObject(),
-        "items",
-        items);
+    return new JsonObject()
+        .put("kind", "APIGroupDiscoveryList")
+        .put("apiVersion", "apidiscovery.k8s.io/" + version)
+        .put("metadata", new JsonObject())
+        .put("items", items);
   }
 
   private static JsonObject aggregatedGroup(ResourceCatalog catalog, String group) {
@@ -215,38 +195,28 @@ public final class Discovery {
           JsonObject.of("version", version, "resources", resources, "freshness", "Current"));
     }
     JsonObject metadata = new JsonObject();
-    if (!group.isEmpty()) {
-      metadata.put("name", group);
-    }
+    JsonFields.putUnlessEmpty(metadata, "name", group);
     metadata.put("creationTimestamp", null);
     return JsonObject.of("metadata", metadata, "versions", versions);
   }
 
   private static JsonObject aggregatedResource(ResourceType type) {
     JsonObject resource =
-        JsonObject.of(
-            "resource",
-            type.plural(),
-            "responseKind",
-            kind(type.group(), type.version(), type.kind()),
-            "scope",
-            type.namespaced() ? "Namespaced" : "Cluster",
-            "singularResource",
-            type.singular(),
-            "verbs",
-            type.verbs());
+        new JsonObject()
+            .put("resource", type.plural())
+            .put("responseKind", kind(type.group(), type.version(), type.kind()))
+            .put("scope", type.namespaced() ? "Namespaced" : "Cluster")
+            .put("singularResource", type.singular())
+            .put("verbs", type.verbs());
     addShortNamesAndCategories(resource, type);
     if (!type.subresources().isEmpty()) {
       JsonArray subresources = new JsonArray();
       for (Subresource one : type.subresources()) {
         subresources.append(
-            JsonObject.of(
-                "subresource",
-                one.name(),
-                "responseKind",
-                kind(one.group(), one.version(), one.kind()),
-                "verbs",
-                one.verbs()));
+            new JsonObject()
+                .put("subresource", one.name())
+                .put("responseKind", kind(one.group(), one.version(), one.kind()))
+                .put("verbs", one.verbs()));
       }
       resource.put("subresources", subresources);
     }

@@ -39,25 +39,17 @@ final class CrdOpenApiSchemas {
 
   static JsonObject list(ResourceType type, JsonObject item, JsonObject metadata) {
     JsonObject properties =
-        JsonObject.of(
-            "apiVersion",
-            stringProperty(API_VERSION),
-            "items",
-            JsonObject.of("type", "array", "items", item),
-            "kind",
-            stringProperty(KIND),
-            "metadata",
-            metadata);
+        new JsonObject()
+            .put("apiVersion", stringProperty(API_VERSION))
+            .put("items", JsonObject.of("type", "array", "items", item))
+            .put("kind", stringProperty(KIND))
+            .put("metadata", metadata);
     JsonObject document =
-        JsonObject.of(
-            "description",
-            type.listKind() + " is a list of " + type.kind(),
-            "required",
-            List.of("items"),
-            "type",
-            "object",
-            "properties",
-            properties);
+        new JsonObject()
+            .put("description", type.listKind() + " is a list of " + type.kind())
+            .put("required", List.of("items"))
+            .put("type", "object")
+            .put("properties", properties);
     return withGroupVersionKind(document, type, type.listKind());
   }
 

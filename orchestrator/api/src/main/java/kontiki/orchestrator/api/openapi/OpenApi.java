@@ -75,28 +75,25 @@ public final class OpenApi {
               v3(operation, OpenApiOperationBuilder.tag(version.group(), version.version())));
     }
     addPathParameters(paths, true);
-    return JsonObject.of(
-        "openapi",
-        "3.0.0",
-        "info",
-        JsonObject.of("title", "Kubernetes", "version", release),
-        "paths",
-        paths,
-        "components",
-        JsonObject.of(
-            "schemas", schemas.all(), "securitySchemes", JsonObject.of("BearerToken", bearer())));
+    return new JsonObject()
+        .put("openapi", "3.0.0")
+        .put("info", JsonObject.of("title", "Kubernetes", "version", release))
+        .put("paths", paths)
+        .put(
+            "components",
+            JsonObject.of(
+                "schemas",
+                schemas.all(),
+                "securitySchemes",
+                JsonObject.of("BearerToken", bearer())));
   }
 
   private static JsonObject bearer() {
-    return JsonObject.of(
-        "type",
-        "apiKey",
-        "description",
-        "Bearer Token authentication",
-        "name",
-        "authorization",
-        "in",
-        "header");
+    return new JsonObject()
+        .put("type", "apiKey")
+        .put("description", "Bearer Token authentication")
+        .put("name", "authorization")
+        .put("in", "header");
   }
 
   private static JsonObject v3(OpenApiOperation operation, String tag) {
@@ -104,15 +101,11 @@ public final class OpenApi {
     JsonArray parameters = new JsonArray();
     for (Parameter parameter : operation.parameters()) {
       parameters.append(
-          JsonObject.of(
-              "name",
-              parameter.name(),
-              "in",
-              "query",
-              "description",
-              parameter.description(),
-              "schema",
-              JsonObject.of("type", parameter.type(), "uniqueItems", true)));
+          new JsonObject()
+              .put("name", parameter.name())
+              .put("in", "query")
+              .put("description", parameter.description())
+              .put("schema", JsonObject.of("type", parameter.type(), "uniqueItems", true)));
     }
     document.put("parameters", parameters);
     JsonObject body = operation.body();
@@ -137,22 +130,17 @@ public final class OpenApi {
     }
     document.put(
         "responses",
-        JsonObject.of(
-            "200",
-            JsonObject.of("description", "OK", "content", responses),
-            "401",
-            JsonObject.of("description", "Unauthorized")));
+        new JsonObject()
+            .put("200", JsonObject.of("description", "OK", "content", responses))
+            .put("401", JsonObject.of("description", "Unauthorized")));
     return addExtensions(document, operation);
   }
 
   private static JsonObject baseOperation(OpenApiOperation operation, String tag) {
-    return JsonObject.of(
-        "tags",
-        List.of(tag),
-        "description",
-        operation.description(),
-        "operationId",
-        operation.id());
+    return new JsonObject()
+        .put("tags", List.of(tag))
+        .put("description", operation.description())
+        .put("operationId", operation.id());
   }
 
   private static JsonObject addExtensions(JsonObject document, OpenApiOperation operation) {
@@ -199,19 +187,13 @@ public final class OpenApi {
       }
     }
     addPathParameters(paths, false);
-    return JsonObject.of(
-        "swagger",
-        "2.0",
-        "info",
-        JsonObject.of("title", "Kubernetes", "version", release),
-        "paths",
-        paths,
-        "definitions",
-        schemas.all(),
-        "securityDefinitions",
-        JsonObject.of("BearerToken", bearer()),
-        "security",
-        List.of(JsonObject.of("BearerToken", List.of())));
+    return new JsonObject()
+        .put("swagger", "2.0")
+        .put("info", JsonObject.of("title", "Kubernetes", "version", release))
+        .put("paths", paths)
+        .put("definitions", schemas.all())
+        .put("securityDefinitions", JsonObject.of("BearerToken", bearer()))
+        .put("security", List.of(JsonObject.of("BearerToken", List.of())));
   }
 
   private static JsonObject v2(OpenApiOperation operation, String tag) {
@@ -233,31 +215,24 @@ public final class OpenApi {
     }
     for (Parameter parameter : operation.parameters()) {
       parameters.add(
-          JsonObject.of(
-              "name",
-              parameter.name(),
-              "in",
-              "query",
-              "description",
-              parameter.description(),
-              "type",
-              parameter.type(),
-              "uniqueItems",
-              true));
+          new JsonObject()
+              .put("name", parameter.name())
+              .put("in", "query")
+              .put("description", parameter.description())
+              .put("type", parameter.type())
+              .put("uniqueItems", true));
     }
     document.put("parameters", parameters);
     JsonObject response = operation.response();
     document.put(
         "responses",
-        JsonObject.of(
-            "200",
-            JsonObject.of(
-                "description",
-                "OK",
-                "schema",
-                response == null ? JsonObject.of("type", "string") : response),
-            "401",
-            JsonObject.of("description", "Unauthorized")));
+        new JsonObject()
+            .put(
+                "200",
+                new JsonObject()
+                    .put("description", "OK")
+                    .put("schema", response == null ? JsonObject.of("type", "string") : response))
+            .put("401", JsonObject.of("description", "Unauthorized")));
     return addExtensions(document, operation);
   }
 }

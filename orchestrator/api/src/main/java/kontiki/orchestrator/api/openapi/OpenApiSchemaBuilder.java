@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.CustomVersion;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.Field;
 import kontiki.orchestrator.api.schema.ListType;
@@ -135,7 +136,7 @@ final class OpenApiSchemaBuilder {
   private JsonObject struct(StructType type) {
     Documentation docs = documentation(type);
     JsonObject schema = new JsonObject();
-    addDescription(schema, docs.type(type.name()));
+    JsonFields.putUnlessEmpty(schema, "description", docs.type(type.name()));
     JsonArray required = new JsonArray();
     JsonObject properties = new JsonObject();
     if (type.typed()) {
@@ -148,12 +149,8 @@ final class OpenApiSchemaBuilder {
             required.append(name);
           }
         });
-    if (!properties.isEmpty()) {
-      schema.put("properties", properties);
-    }
-    if (!required.isEmpty()) {
-      schema.put("required", required);
-    }
+    JsonFields.putUnlessEmpty(schema, "properties", properties);
+    JsonFields.putUnlessEmpty(schema, "required", required);
     schema.put("type", "object");
     if (type.typed()) {
       addGroupVersionKind(schema, type);
@@ -167,7 +164,7 @@ final class OpenApiSchemaBuilder {
   private static void addTypeMeta(JsonObject properties, Documentation docs, StructType type) {
     for (String name : new String[] {"apiVersion", "kind"}) {
       JsonObject property = new JsonObject();
-      addDescription(property, docs.field(type.name(), name));
+      JsonFields.putUnlessEmpty(property, "description", docs.field(type.name(), name));
       properties.append(name, property.put("type", "string"));
     }
   }
@@ -179,19 +176,13 @@ final class OpenApiSchemaBuilder {
     schema.put("x-kubernetes-group-version-kind", List.of(kind));
   }
 
-  private static void addDescription(JsonObject schema, String description) {
-    if (!description.isEmpty()) {
-      schema.put("description", description);
-    }
-  }
-
   private JsonObject property(Field field, String description) {
     JsonObject schema = of(field.schema(), field.name());
     JsonObject property = schema;
     if (v3 && schema.has("$ref") && !description.isEmpty()) {
       property = JsonObject.of("allOf", List.of(schema));
     }
-    addDescription(property, description);
+    JsonFields.putUnlessEmpty(property, "description", description);
     addMergeExtensions(property, field.schema());
     return property;
   }
@@ -239,9 +230,7 @@ final class OpenApiSchemaBuilder {
     if (!list && merge.atomic()) {
       property.put("x-kubernetes-map-type", "atomic");
     }
-    if (merge.patchKey() != null) {
-      property.put("x-kubernetes-patch-merge-key", merge.patchKey());
-    }
+    JsonFields.putUnlessNull(property, "x-kubernetes-patch-merge-key", merge.patchKey());
     if (!merge.patchStrategies().isEmpty()) {
       property.put(
           "x-kubernetes-patch-strategy",

@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.Set;
 import kontiki.orchestrator.api.catalog.GroupVersion;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -50,13 +51,8 @@ public final class OpenApiV2Merger {
 
   private OpenApiV2Merger(JsonObject document, JsonObject other) {
     this.definitions = document.ensureObject("definitions");
-    this.remoteDefinitions = childOrEmpty(other, "definitions");
-    this.remoteParameters = childOrEmpty(other, "parameters");
-  }
-
-  private static JsonObject childOrEmpty(JsonObject object, String key) {
-    JsonObject child = object.object(key);
-    return child == null ? new JsonObject() : child;
+    this.remoteDefinitions = JsonFields.objectOrEmpty(other, "definitions");
+    this.remoteParameters = JsonFields.objectOrEmpty(other, "parameters");
   }
 
   /**
@@ -67,7 +63,7 @@ public final class OpenApiV2Merger {
    */
   public static void merge(JsonObject document, JsonObject other, GroupVersion version) {
     new OpenApiV2Merger(document, other)
-        .join(document, childOrEmpty(other, "paths"), version.path() + "/");
+        .join(document, JsonFields.objectOrEmpty(other, "paths"), version.path() + "/");
   }
 
   private void join(JsonObject document, JsonObject paths, String prefix) {
@@ -93,7 +89,7 @@ public final class OpenApiV2Merger {
       if (operation != null) {
         JsonObject next = filterFields(operation, "operation");
         next.put("parameters", parameters(operation.objects("parameters")));
-        next.put("responses", responses(childOrEmpty(operation, "responses")));
+        next.put("responses", responses(JsonFields.objectOrEmpty(operation, "responses")));
         filtered.put(method, next);
       }
     }
@@ -137,7 +133,7 @@ public final class OpenApiV2Merger {
       String reference = each.string("$ref", "");
       JsonObject parameter =
           reference.startsWith(PARAMETER)
-              ? childOrEmpty(remoteParameters, reference.substring(PARAMETER.length()))
+              ? JsonFields.objectOrEmpty(remoteParameters, reference.substring(PARAMETER.length()))
               : each;
       switch (parameter.string("in", "")) {
         case "body" -> filtered.append(withSchema(filterFields(parameter, "body")));
@@ -154,7 +150,8 @@ public final class OpenApiV2Merger {
   private JsonObject responses(JsonObject responses) {
     JsonObject filtered = new JsonObject(responses.size());
     for (String code : responses.keys()) {
-      filtered.put(code, withSchema(filterFields(childOrEmpty(responses, code), "response")));
+      filtered.put(
+          code, withSchema(filterFields(JsonFields.objectOrEmpty(responses, code), "response")));
     }
     return filtered;
   }

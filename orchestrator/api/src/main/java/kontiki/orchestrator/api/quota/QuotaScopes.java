@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
@@ -37,7 +38,7 @@ public final class QuotaScopes {
     return switch (resource) {
       case QuotaUsage.PODS ->
           selectors.stream()
-              .allMatch(each -> matches(each, QuotaUsage.childOrEmpty(object, "spec")));
+              .allMatch(each -> matches(each, JsonFields.objectOrEmpty(object, "spec")));
       case QuotaUsage.CLAIMS -> {
         Set<String> classes = attributesClasses(object);
         yield selectors.stream().allMatch(each -> matchesAny(each, classes));
@@ -118,7 +119,7 @@ public final class QuotaScopes {
           new ArrayList<>(affinity.objects("requiredDuringSchedulingIgnoredDuringExecution"));
       affinity
           .objects("preferredDuringSchedulingIgnoredDuringExecution")
-          .forEach(each -> terms.add(QuotaUsage.childOrEmpty(each, "podAffinityTerm")));
+          .forEach(each -> terms.add(JsonFields.objectOrEmpty(each, "podAffinityTerm")));
       for (JsonObject term : terms) {
         if (!term.strings("namespaces").isEmpty() || term.object("namespaceSelector") != null) {
           return true;

@@ -6,6 +6,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
@@ -65,12 +66,6 @@ public final class QuotaUsage {
     };
   }
 
-  /** Returns a child object, or an empty one if it is missing. Does not modify the parent. */
-  static JsonObject childOrEmpty(JsonObject object, String key) {
-    JsonObject found = object.object(key);
-    return found == null ? new JsonObject() : found;
-  }
-
   private static int classEnd(String name) {
     return name.indexOf(STORAGE_CLASS_INFIX) + STORAGE_CLASS_INFIX.length();
   }
@@ -116,8 +111,10 @@ public final class QuotaUsage {
     Amounts count = Amounts.of(COUNT + resource, ONE);
     return switch (resource) {
       case PODS ->
-          consumesQuota(object, now) ? count.plus(podUsage(childOrEmpty(object, "spec"))) : count;
-      case SERVICES -> count.plus(serviceUsage(childOrEmpty(object, "spec")));
+          consumesQuota(object, now)
+              ? count.plus(podUsage(JsonFields.objectOrEmpty(object, "spec")))
+              : count;
+      case SERVICES -> count.plus(serviceUsage(JsonFields.objectOrEmpty(object, "spec")));
       case CLAIMS -> count.plus(pvcUsage(object));
       case DEVICE_CLAIMS -> count.plus(ResourceClaimQuotaUsage.of(object));
       default -> LEGACY_COUNT_NAMES.contains(resource) ? count.with(resource, ONE) : count;

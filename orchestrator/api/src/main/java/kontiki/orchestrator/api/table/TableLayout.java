@@ -127,11 +127,8 @@ public record TableLayout(List<Column> columns, Printer printer) {
     printer.print(object, row);
     if (row.cells.size() != columns.size()) {
       throw new IllegalStateException(
-          "row has "
-              + row.cells.size()
-              + " cells, but the table has "
-              + columns.size()
-              + " columns");
+          "row has %s cells, but the table has %s columns"
+              .formatted(row.cells.size(), columns.size()));
     }
     return row.cells;
   }

@@ -40,7 +40,6 @@ final class AdmissionPolicyValidation {
     if (annotations.size() > MAX_AUDIT_ANNOTATIONS) {
       spec.invalid(
           "auditAnnotations",
-          spec.value("auditAnnotations"),
           "must not have more than " + MAX_AUDIT_ANNOTATIONS + " auditAnnotations");
     }
     ValidatedObjectView.checkUnique(annotations, "key");
@@ -122,10 +121,8 @@ final class AdmissionPolicyValidation {
     }
     PolicyScope scope = scope(spec);
     spec.requireOneOf("reinvocationPolicy", List.of("IfNeeded", "Never"));
-    List<ValidatedObjectView> mutations = spec.children("mutations");
-    if (mutations.isEmpty()) {
-      spec.required("mutations", "mutations must contain at least one item");
-    }
+    List<ValidatedObjectView> mutations =
+        spec.requireChildren("mutations", "mutations must contain at least one item");
     if (scope != null) {
       mutations.forEach(mutation -> mutation(mutation, scope));
     }
@@ -195,8 +192,6 @@ final class AdmissionPolicyValidation {
       }
       params.requireOneOf("parameterNotFoundAction", List.of("Allow", "Deny"));
     }
-    if (spec.has("matchResources")) {
-      resources(spec.child("matchResources"));
-    }
+    spec.ifSet("matchResources", AdmissionPolicyValidation::resources);
   }
 }

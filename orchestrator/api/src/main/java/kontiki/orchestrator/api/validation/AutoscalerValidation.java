@@ -35,9 +35,7 @@ final class AutoscalerValidation {
     }
     spec.children("metrics").forEach(AutoscalerValidation::metric);
     for (String direction : List.of("scaleUp", "scaleDown")) {
-      if (spec.child("behavior").has(direction)) {
-        behavior(spec.child("behavior").child(direction));
-      }
+      spec.child("behavior").ifSet(direction, AutoscalerValidation::behavior);
     }
   }
 
@@ -48,9 +46,7 @@ final class AutoscalerValidation {
 
   private static void metric(ValidatedObjectView metric) {
     String type = metric.string("type");
-    if (type.isEmpty()) {
-      metric.required("type", "must specify a metric source type");
-    }
+    metric.requireNonEmpty("type", "must specify a metric source type");
     if (!TYPES.contains(type)) {
       metric.unsupported("type", type, TYPES);
       return;
@@ -76,12 +72,10 @@ final class AutoscalerValidation {
     }
     if (!isResourceMetric) {
       ValidatedObjectView metric = source.child("metric");
-      if (metric.string("name").isEmpty()) {
-        metric.required("name", "must specify a metric name");
-      }
+      metric.requireNonEmpty("name", "must specify a metric name");
       metric.checkFormat("name", Names::pathSegment);
-    } else if (source.string("name").isEmpty()) {
-      source.required("name", "must specify a resource name");
+    } else {
+      source.requireNonEmpty("name", "must specify a resource name");
     }
     if (kind.equals("containerResource") && source.string("container").isEmpty()) {
       source.required("container", "must specify a container");
@@ -93,9 +87,7 @@ final class AutoscalerValidation {
 
   private static void target(ValidatedObjectView target) {
     String type = target.string("type");
-    if (type.isEmpty()) {
-      target.required("type", "must specify a metric target type");
-    }
+    target.requireNonEmpty("type", "must specify a metric target type");
     if (!List.of("Utilization", "Value", "AverageValue").contains(type)) {
       target.invalid("type", type, "must be either Utilization, Value, or AverageValue");
     }
@@ -157,24 +149,17 @@ final class AutoscalerValidation {
           "must be less than or equal to " + MAX_STABILIZATION_WINDOW_SECONDS);
     }
     rules.oneOf("selectPolicy", List.of("Disabled", "Max", "Min"));
-    List<ValidatedObjectView> policies = rules.children("policies");
-    if (policies.isEmpty()) {
-      rules.required("policies", "must specify at least one Policy");
-    }
+    List<ValidatedObjectView> policies =
+        rules.requireChildren("policies", "must specify at least one Policy");
     for (ValidatedObjectView policy : policies) {
-      if (!List.of("Percent", "Pods").contains(policy.string("type"))) {
-        policy.unsupported("type", policy.string("type"), List.of("Percent", "Pods"));
-      }
+      policy.requireSupported("type", List.of("Percent", "Pods"));
       for (String name : List.of("value", "periodSeconds")) {
         if (policy.number(name, 0) <= 0) {
           policy.invalid(name, policy.number(name, 0), "must be greater than zero");
         }
       }
       if (policy.number("periodSeconds", 0) > MAX_PERIOD_SECONDS) {
-        policy.invalid(
-            "periodSeconds",
-            policy.value("periodSeconds"),
-            "must be less than or equal to " + MAX_PERIOD_SECONDS);
+        policy.invalid("periodSeconds", "must be less than or equal to " + MAX_PERIOD_SECONDS);
       }
     }
   }

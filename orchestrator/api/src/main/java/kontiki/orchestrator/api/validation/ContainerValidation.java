@@ -27,19 +27,14 @@ final class ContainerValidation {
   /** Validates regular containers and returns their names, which no other container may reuse. */
   private static Set<String> regularContainers(PodValidationContext pod) {
     Set<String> names = new HashSet<>();
-    List<ValidatedObjectView> containers = pod.spec().children("containers");
-    if (containers.isEmpty()) {
-      pod.spec().required("containers", "");
-    }
+    List<ValidatedObjectView> containers = pod.spec().requireChildren("containers", "");
     for (ValidatedObjectView container : containers) {
       common(container, pod);
       if (!names.add(container.string("name"))) {
         container.duplicate("name", container.string("name"));
       }
       ProbeAndHookValidation.check(container, pod);
-      if (container.has("restartPolicy")) {
-        container.forbidden("restartPolicy", "may not be set for non-init containers");
-      }
+      container.forbidIfSet("restartPolicy", "may not be set for non-init containers");
     }
     hostPorts(containers);
     return names;
@@ -58,13 +53,9 @@ final class ContainerValidation {
         ProbeAndHookValidation.check(container, pod);
         continue;
       }
-      if (container.has("lifecycle")) {
-        container.forbidden("lifecycle", SIDECAR_ONLY);
-      }
+      container.forbidIfSet("lifecycle", SIDECAR_ONLY);
       for (String probe : PROBES) {
-        if (container.has(probe)) {
-          container.forbidden(probe, SIDECAR_ONLY);
-        }
+        container.forbidIfSet(probe, SIDECAR_ONLY);
       }
     }
   }

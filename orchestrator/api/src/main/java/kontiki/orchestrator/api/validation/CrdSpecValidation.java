@@ -1,6 +1,7 @@
 package kontiki.orchestrator.api.validation;
 
 import java.util.List;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +31,11 @@ final class CrdSpecValidation {
     names.requireNonEmpty("kind");
     WebhookValidation.conversion(spec.child("conversion"));
     if (old != null) {
-      JsonObject before = Validation.objectOrEmpty(old, "spec");
+      JsonObject before = JsonFields.objectOrEmpty(old, "spec");
       spec.checkImmutable("group", before);
       spec.checkImmutable("scope", before);
-      names.checkImmutable("plural", Validation.objectOrEmpty(before, "names"));
-      names.checkImmutable("kind", Validation.objectOrEmpty(before, "names"));
+      names.checkImmutable("plural", JsonFields.objectOrEmpty(before, "names"));
+      names.checkImmutable("kind", JsonFields.objectOrEmpty(before, "names"));
     }
   }
 
@@ -42,10 +43,7 @@ final class CrdSpecValidation {
     List<ValidatedObjectView> versions = spec.children("versions");
     ValidatedObjectView.checkUnique(versions, "name");
     if (versions.stream().filter(version -> version.bool("storage")).count() != 1) {
-      spec.invalid(
-          "versions",
-          spec.value("versions"),
-          "must have exactly one version marked as storage version");
+      spec.invalid("versions", "must have exactly one version marked as storage version");
     }
     for (ValidatedObjectView version : versions) {
       version.addInvalid(

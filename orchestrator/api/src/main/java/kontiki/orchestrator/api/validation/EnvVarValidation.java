@@ -190,11 +190,10 @@ final class EnvVarValidation {
       reference.invalid(
           "divisor",
           resource,
-          "only divisor's values "
-              + String.join(", ", DIVISORS)
-              + " are supported with the "
-              + BYTE_RESOURCE_LABELS.getOrDefault(resourceName, "hugepages")
-              + " resource");
+          "only divisor's values %s are supported with the %s resource"
+              .formatted(
+                  String.join(", ", DIVISORS),
+                  BYTE_RESOURCE_LABELS.getOrDefault(resourceName, "hugepages")));
     }
   }
 }

@@ -48,9 +48,7 @@ final class FlowControlValidation {
     ValidatedObjectView spec = level.child("spec");
     spec.oneOf("type", List.of("Exempt", "Limited"));
     if (spec.string("type").equals("Exempt")) {
-      if (spec.has("limited")) {
-        spec.forbidden("limited", "must be nil if the type is not Limited");
-      }
+      spec.forbidIfSet("limited", "must be nil if the type is not Limited");
       shares(spec.child(EXEMPT));
       return;
     }
@@ -72,9 +70,7 @@ final class FlowControlValidation {
   private static void response(ValidatedObjectView response) {
     response.oneOf("type", List.of("Queue", "Reject"));
     if (!response.string("type").equals("Queue")) {
-      if (response.has("queuing")) {
-        response.forbidden("queuing", "must be nil if limited.limitResponse.type is not Queue");
-      }
+      response.forbidIfSet("queuing", "must be nil if limited.limitResponse.type is not Queue");
       return;
     }
     if (!response.has("queuing")) {

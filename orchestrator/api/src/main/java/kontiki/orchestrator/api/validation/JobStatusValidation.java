@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 
@@ -29,7 +30,7 @@ final class JobStatusValidation {
   private JobStatusValidation(ValidatedObjectView job, JsonObject old) {
     this.status = job.child("status");
     this.newStatus = status.fields();
-    this.oldStatus = Validation.objectOrEmpty(old, "status");
+    this.oldStatus = JsonFields.objectOrEmpty(old, "status");
     this.spec = job.child("spec").fields();
     this.complete = isConditionTrue(newStatus, "Complete");
     this.failed = isConditionTrue(newStatus, "Failed");
@@ -105,9 +106,7 @@ final class JobStatusValidation {
     boolean timeChanged = changed("completionTime");
     if ((completeChanged || timeChanged) && !complete && status.has("completionTime")) {
       status.invalid(
-          "completionTime",
-          status.value("completionTime"),
-          "cannot set completionTime when there is no Complete=True condition");
+          "completionTime", "cannot set completionTime when there is no Complete=True condition");
     }
     if ((completeChanged || timeChanged) && complete && !status.has("completionTime")) {
       status.required("completionTime", "completionTime is required for Complete jobs");
@@ -117,10 +116,7 @@ final class JobStatusValidation {
         && status.has("completionTime")
         && Timestamps.epochSecond(status.string("completionTime"))
             < Timestamps.epochSecond(status.string("startTime"))) {
-      status.invalid(
-          "completionTime",
-          status.value("completionTime"),
-          "must be equal to or after `startTime`");
+      status.invalid("completionTime", "must be equal to or after `startTime`");
     }
   }
 
@@ -142,7 +138,7 @@ final class JobStatusValidation {
       return;
     }
     if ((finishedChanged || countChanged("active")) && newStatus.integer("active", 0) > 0) {
-      status.invalid("active", status.value("active"), "active>0 is invalid for finished job");
+      status.invalid("active", "active>0 is invalid for finished job");
     }
     boolean neverStarts = spec.bool("suspend") && spec.integer("completions", -1) == 0;
     if ((finishedChanged || changed("startTime")) && !neverStarts && !status.has("startTime")) {
@@ -179,18 +175,14 @@ final class JobStatusValidation {
     }
     if (failedIndexesChanged && !perIndex && status.has("failedIndexes")) {
       status.invalid(
-          "failedIndexes",
-          status.value("failedIndexes"),
-          "cannot set non-null failedIndexes when backoffLimitPerIndex is null");
+          "failedIndexes", "cannot set non-null failedIndexes when backoffLimitPerIndex is null");
     }
     if ((completedChanged || failedIndexesChanged) && completions != null) {
       long common =
           JobIndexParser.firstOverlap(completed, status.string("failedIndexes"), completions);
       if (common >= 0) {
         status.invalid(
-            "failedIndexes",
-            status.value("failedIndexes"),
-            "failedIndexes and completedIndexes overlap at index: " + common);
+            "failedIndexes", "failedIndexes and completedIndexes overlap at index: " + common);
       }
     }
   }
@@ -206,13 +198,12 @@ final class JobStatusValidation {
     if ((finishedChanged || changed("terminating"))
         && (complete || failed)
         && newStatus.integer("terminating", 0) > 0) {
-      status.invalid(
-          "terminating", status.value("terminating"), "terminating>0 is invalid for finished job");
+      status.invalid("terminating", "terminating>0 is invalid for finished job");
     }
     if (status.has("ready")
         && (changed("ready") || countChanged("active"))
         && newStatus.integer("ready", 0) > newStatus.integer("active", 0)) {
-      status.invalid("ready", status.value("ready"), "cannot set more ready pods than active");
+      status.invalid("ready", "cannot set more ready pods than active");
     }
   }
 
@@ -254,8 +245,7 @@ final class JobStatusValidation {
     if (status.has("completionTime")
         && oldStatus.get("completionTime") != null
         && changed("completionTime")) {
-      status.invalid(
-          "completionTime", status.value("completionTime"), ValidatedObjectView.IMMUTABLE);
+      status.invalid("completionTime", ValidatedObjectView.IMMUTABLE);
     }
     boolean resumes =
         isConditionTrue(oldStatus, "Suspended") && hasCondition(newStatus, "Suspended", "False");
@@ -263,10 +253,7 @@ final class JobStatusValidation {
         && changed("startTime")
         && !resumes
         && !spec.bool("suspend")) {
-      status.invalid(
-          "startTime",
-          status.value("startTime"),
-          "field is immutable for unsuspended job once set");
+      status.invalid("startTime", "field is immutable for unsuspended job once set");
     }
     if (isConditionTrue(oldStatus, CRITERIA_MET) && !isConditionTrue(newStatus, CRITERIA_MET)) {
       invalidConditions("cannot disable the SuccessCriteriaMet=True condition");

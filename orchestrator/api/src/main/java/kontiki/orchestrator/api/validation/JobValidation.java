@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -45,7 +46,7 @@ final class JobValidation {
   }
 
   private static void update(ValidatedObjectView spec, JsonObject old) {
-    JsonObject before = Validation.objectOrEmpty(old, "spec");
+    JsonObject before = JsonFields.objectOrEmpty(old, "spec");
     Object completions = spec.value("completions");
     if (!Objects.equals(completions, before.get("completions"))) {
       if (!spec.string("completionMode").equals("Indexed")) {
@@ -59,7 +60,7 @@ final class JobValidation {
     boolean suspendedBeforeStart =
         before.bool("suspend") && old.stringAt("status", "startTime") == null;
     JsonObject template = spec.child("template").fields();
-    JsonObject oldTemplate = Validation.objectOrEmpty(before, "template");
+    JsonObject oldTemplate = JsonFields.objectOrEmpty(before, "template");
     if (!(suspendedBeforeStart ? withoutSchedulingDirectives(template) : template)
         .equals(suspendedBeforeStart ? withoutSchedulingDirectives(oldTemplate) : oldTemplate)) {
       spec.invalid("template", template, ValidatedObjectView.IMMUTABLE);
@@ -123,7 +124,7 @@ final class JobValidation {
     ValidatedObjectView template = spec.child("jobTemplate").child("spec");
     common(template);
     if (template.has("selector")) {
-      template.invalid("selector", template.value("selector"), "`selector` will be auto-generated");
+      template.invalid("selector", "`selector` will be auto-generated");
     }
     if (template.bool("manualSelector")) {
       template.unsupported("manualSelector", true, List.of("nil", "false"));
@@ -152,7 +153,7 @@ final class JobValidation {
     } else {
       for (String name : List.of("backoffLimitPerIndex", "maxFailedIndexes", "successPolicy")) {
         if (spec.has(name)) {
-          spec.invalid(name, spec.value(name), INDEXED_ONLY);
+          spec.invalid(name, INDEXED_ONLY);
         }
       }
     }
@@ -243,11 +244,9 @@ final class JobValidation {
   }
 
   private static void successPolicy(ValidatedObjectView policy, long completions) {
-    List<ValidatedObjectView> rules = policy.children("rules");
-    if (rules.isEmpty()) {
-      policy.required(
-          "rules", "at least one rules must be specified when the successPolicy is specified");
-    }
+    List<ValidatedObjectView> rules =
+        policy.requireChildren(
+            "rules", "at least one rules must be specified when the successPolicy is specified");
     policy.tooMany("rules", rules.size(), RULES_MAX);
     for (ValidatedObjectView rule : rules) {
       Long count = rule.number("succeededCount");

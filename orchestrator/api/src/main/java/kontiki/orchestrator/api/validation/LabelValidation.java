@@ -22,9 +22,7 @@ final class LabelValidation {
 
   /** Validates a label selector (matchLabels and matchExpressions) if the field is set. */
   static void selector(ValidatedObjectView part, String name) {
-    if (part.has(name)) {
-      selector(part.child(name));
-    }
+    part.ifSet(name, LabelValidation::selector);
   }
 
   static void selector(ValidatedObjectView selector) {
@@ -64,10 +62,7 @@ final class LabelValidation {
 
   /** Checks that each value of a selector requirement is a valid label value. */
   static void values(ValidatedObjectView expression) {
-    List<String> values = expression.strings("values");
-    for (int i = 0; i < values.size(); i++) {
-      expression.addInvalid("values[" + i + "]", values.get(i), Names.labelValue(values.get(i)));
-    }
+    expression.checkEachFormat("values", Names::labelValue);
   }
 
   static boolean isEmpty(@Nullable JsonObject selector) {

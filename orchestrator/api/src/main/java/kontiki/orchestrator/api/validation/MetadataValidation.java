@@ -127,7 +127,6 @@ final class MetadataValidation {
       if (owner.bool("controller") && !controller.isEmpty()) {
         metadata.invalid(
             "ownerReferences",
-            metadata.value("ownerReferences"),
             "Only one reference can have Controller set to true. Found \"true\" in references for "
                 + controller
                 + " and "

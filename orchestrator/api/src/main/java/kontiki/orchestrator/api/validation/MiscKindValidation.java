@@ -1,6 +1,7 @@
 package kontiki.orchestrator.api.validation;
 
 import java.util.List;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
@@ -36,7 +37,7 @@ final class MiscKindValidation {
     parent.requireFormat("name", Names::pathSegment);
     parent.checkFormat("namespace", Names::pathSegment);
     if (old != null) {
-      spec.checkImmutable("parentRef", Validation.objectOrEmpty(old, "spec"));
+      spec.checkImmutable("parentRef", JsonFields.objectOrEmpty(old, "spec"));
     }
   }
 
@@ -47,7 +48,7 @@ final class MiscKindValidation {
       return;
     }
     List<String> given = spec.strings("cidrs");
-    List<String> before = Validation.objectOrEmpty(old, "spec").strings("cidrs");
+    List<String> before = JsonFields.objectOrEmpty(old, "spec").strings("cidrs");
     boolean addsSecondCidr = before.size() == 1 && given.size() == 2;
     if (given.size() != before.size() && !addsSecondCidr) {
       spec.invalid("cidrs", given, ValidatedObjectView.IMMUTABLE);

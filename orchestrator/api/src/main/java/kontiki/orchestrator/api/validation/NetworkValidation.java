@@ -1,6 +1,7 @@
 package kontiki.orchestrator.api.validation;
 
 import java.util.List;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
@@ -22,9 +23,7 @@ final class NetworkValidation {
     if (rules.isEmpty() && !spec.has("defaultBackend")) {
       spec.invalid("", spec.value("rules"), "either `defaultBackend` or `rules` must be specified");
     }
-    if (spec.has("defaultBackend")) {
-      backend(spec.child("defaultBackend"));
-    }
+    spec.ifSet("defaultBackend", NetworkValidation::backend);
     for (ValidatedObjectView rule : rules) {
       String host = rule.string("host");
       if (IpAddresses.isAddress(host)) {
@@ -33,15 +32,10 @@ final class NetworkValidation {
       if (!host.isEmpty()) {
         rule.addInvalid("host", host, Names.dnsName(host));
       }
-      if (rule.has("http")) {
-        paths(rule.child("http"));
-      }
+      rule.ifSet("http", NetworkValidation::paths);
     }
     for (ValidatedObjectView tls : spec.children("tls")) {
-      List<String> hosts = tls.strings("hosts");
-      for (int i = 0; i < hosts.size(); i++) {
-        tls.addInvalid("hosts[" + i + "]", hosts.get(i), Names.dnsName(hosts.get(i)));
-      }
+      tls.checkEachFormat("hosts", Names::dnsName);
       tls.checkFormat("secretName", Names::dnsSubdomain);
     }
     spec.checkFormat("ingressClassName", Names::dnsSubdomain);
@@ -59,10 +53,7 @@ final class NetworkValidation {
   }
 
   private static void paths(ValidatedObjectView http) {
-    List<ValidatedObjectView> paths = http.children("paths");
-    if (paths.isEmpty()) {
-      http.required("paths", "");
-    }
+    List<ValidatedObjectView> paths = http.requireChildren("paths", "");
     for (ValidatedObjectView each : paths) {
       String path = each.string("path");
       String type = each.string("pathType");
@@ -134,7 +125,7 @@ final class NetworkValidation {
   static void ingressClass(ValidatedObjectView type, @Nullable JsonObject old) {
     ValidatedObjectView spec = type.child("spec");
     if (old != null) {
-      spec.checkImmutable("controller", Validation.objectOrEmpty(old, "spec"));
+      spec.checkImmutable("controller", JsonFields.objectOrEmpty(old, "spec"));
     }
     String controller = spec.string("controller");
     if (controller.length() > CONTROLLER_MAX) {
@@ -150,9 +141,7 @@ final class NetworkValidation {
       String domain = controller.substring(0, slash);
       spec.addInvalid("controller", domain, Names.dnsSubdomain(domain));
     }
-    if (spec.has("parameters")) {
-      parameters(spec.child("parameters"));
-    }
+    spec.ifSet("parameters", NetworkValidation::parameters);
   }
 
   private static void parameters(ValidatedObjectView parameters) {

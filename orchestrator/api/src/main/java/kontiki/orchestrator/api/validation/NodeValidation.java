@@ -3,6 +3,7 @@ package kontiki.orchestrator.api.validation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
@@ -28,7 +29,7 @@ final class NodeValidation {
     if (old == null) {
       return;
     }
-    JsonObject before = Validation.objectOrEmpty(old, "spec");
+    JsonObject before = JsonFields.objectOrEmpty(old, "spec");
     if (!before.strings("podCIDRs").isEmpty() && !before.strings("podCIDRs").equals(podCidrs)) {
       spec.forbidden("podCIDRs", "node updates may not change podCIDR except from \"\" to valid");
     }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
@@ -47,9 +48,7 @@ final class PersistentVolumeValidation {
 
   static void volume(ValidatedObjectView volume, @Nullable JsonObject old) {
     ValidatedObjectView spec = volume.child("spec");
-    if (spec.strings("accessModes").isEmpty()) {
-      spec.required("accessModes", "");
-    }
+    spec.requireStrings("accessModes", "");
     modes(spec);
     capacity(spec);
     spec.oneOf("persistentVolumeReclaimPolicy", List.of("Delete", "Recycle", "Retain"));
@@ -73,7 +72,7 @@ final class PersistentVolumeValidation {
     spec.checkFormat("storageClassName", Names::dnsSubdomain);
     spec.oneOf("volumeMode", List.of("Block", "Filesystem"));
     if (old != null) {
-      volumeUpdate(volume, spec, Validation.objectOrEmpty(old, "spec"));
+      volumeUpdate(volume, spec, JsonFields.objectOrEmpty(old, "spec"));
     }
   }
 
@@ -106,7 +105,7 @@ final class PersistentVolumeValidation {
         source.put(kind, JsonObject.deepCopyOf(spec.get(kind)));
       }
     }
-    Validation.objectOrEmpty(source, "csi").remove("controllerExpandSecretRef");
+    JsonFields.objectOrEmpty(source, "csi").remove("controllerExpandSecretRef");
     return source;
   }
 
@@ -171,9 +170,7 @@ final class PersistentVolumeValidation {
 
   /** Validates the spec of a PVC, or of the PVC template of an ephemeral volume. */
   static void claimSpec(ValidatedObjectView spec) {
-    if (spec.strings("accessModes").isEmpty()) {
-      spec.required("accessModes", "at least 1 access mode is required");
-    }
+    spec.requireStrings("accessModes", "at least 1 access mode is required");
     LabelValidation.selector(spec, "selector");
     modes(spec);
     Object size = spec.child("resources").child("requests").value("storage");
@@ -185,9 +182,7 @@ final class PersistentVolumeValidation {
     spec.checkFormat("storageClassName", Names::dnsSubdomain);
     spec.oneOf("volumeMode", List.of("Block", "Filesystem"));
     for (String name : List.of("dataSource", "dataSourceRef")) {
-      if (spec.has(name)) {
-        dataSource(spec.child(name));
-      }
+      spec.ifSet(name, PersistentVolumeValidation::dataSource);
     }
     spec.checkFormat("volumeAttributesClassName", Names::dnsSubdomain);
   }
@@ -206,7 +201,7 @@ final class PersistentVolumeValidation {
   }
 
   private static void claimUpdate(ValidatedObjectView claim, JsonObject old) {
-    JsonObject before = Validation.objectOrEmpty(old, "spec").deepCopy();
+    JsonObject before = JsonFields.objectOrEmpty(old, "spec").deepCopy();
     JsonObject after = claim.child("spec").fields().deepCopy();
     Object oldSize = before.at("resources", "requests", "storage");
     Object newSize = after.at("resources", "requests", "storage");
@@ -216,7 +211,7 @@ final class PersistentVolumeValidation {
     if (bound) {
       for (JsonObject spec : new JsonObject[] {before, after}) {
         spec.remove("volumeAttributesClassName");
-        Validation.objectOrEmpty(Validation.objectOrEmpty(spec, "resources"), "requests")
+        JsonFields.objectOrEmpty(JsonFields.objectOrEmpty(spec, "resources"), "requests")
             .remove("storage");
       }
     }

@@ -121,10 +121,7 @@ final class PodSpecValidation {
       return;
     }
     if (servers.size() > NAMESERVERS_MAX) {
-      config.invalid(
-          "nameservers",
-          config.value("nameservers"),
-          "must not have more than " + NAMESERVERS_MAX + " nameservers");
+      config.invalid("nameservers", "must not have more than " + NAMESERVERS_MAX + " nameservers");
     }
     for (int i = 0; i < servers.size(); i++) {
       address(config, "nameservers[" + i + "]", servers.get(i));
@@ -141,15 +138,11 @@ final class PodSpecValidation {
 
   private static void searches(ValidatedObjectView config, List<String> searches) {
     if (searches.size() > SEARCHES_MAX) {
-      config.invalid(
-          "searches",
-          config.value("searches"),
-          "must not have more than " + SEARCHES_MAX + " search paths");
+      config.invalid("searches", "must not have more than " + SEARCHES_MAX + " search paths");
     }
     if (String.join(" ", searches).length() > SEARCH_CHARS_MAX) {
       config.invalid(
           "searches",
-          config.value("searches"),
           "must not have more than "
               + SEARCH_CHARS_MAX
               + " characters (including spaces) in the search list");
@@ -210,10 +203,7 @@ final class PodSpecValidation {
   private static void hostAliases(ValidatedObjectView spec) {
     for (ValidatedObjectView alias : spec.children("hostAliases")) {
       address(alias, "ip", alias.string("ip"));
-      List<String> names = alias.strings("hostnames");
-      for (int i = 0; i < names.size(); i++) {
-        alias.addInvalid("hostnames[" + i + "]", names.get(i), Names.dnsSubdomain(names.get(i)));
-      }
+      alias.checkEachFormat("hostnames", Names::dnsSubdomain);
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Difference;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ final class PodUpdateValidation {
 
   static void check(ValidatedObjectView pod, JsonObject old) {
     ValidatedObjectView spec = pod.child("spec");
-    JsonObject before = Validation.objectOrEmpty(old, "spec");
+    JsonObject before = JsonFields.objectOrEmpty(old, "spec");
     for (String list : List.of("containers", "initContainers")) {
       if (spec.children(list).size() != before.objects(list).size()) {
         spec.forbidden(list, "pod updates may not add or remove containers");
@@ -122,12 +123,11 @@ final class PodUpdateValidation {
   /** A pod with scheduling gates may tighten its node selector and node affinity. */
   private static void checkGatedPodUpdate(
       ValidatedObjectView spec, JsonObject comparable, JsonObject old) {
-    JsonObject selector = Validation.objectOrEmpty(old, "nodeSelector");
+    JsonObject selector = JsonFields.objectOrEmpty(old, "nodeSelector");
     for (String key : selector.keys()) {
       if (!Objects.equals(spec.child("nodeSelector").value(key), selector.get(key))) {
         spec.invalid(
             "nodeSelector",
-            spec.value("nodeSelector"),
             "only additions to spec.nodeSelector are allowed (no mutations or deletions)");
         break;
       }
@@ -135,7 +135,7 @@ final class PodUpdateValidation {
     restore(comparable, old, "nodeSelector");
     nodeAffinity(spec, old);
     JsonObject affinity = comparable.object("affinity");
-    JsonObject before = Validation.objectOrEmpty(old, "affinity");
+    JsonObject before = JsonFields.objectOrEmpty(old, "affinity");
     if (affinity != null) {
       restore(affinity, before, "nodeAffinity");
       if (affinity.isEmpty() && !old.has("affinity")) {
@@ -158,7 +158,6 @@ final class PodUpdateValidation {
     if (after.size() != terms.size()) {
       selector.invalid(
           "nodeSelectorTerms",
-          selector.value("nodeSelectorTerms"),
           "no additions/deletions to non-empty NodeSelectorTerms list are allowed");
       return;
     }
@@ -207,7 +206,7 @@ final class PodUpdateValidation {
     ValidatedObjectView spec = pod.child("spec");
     spec.children("ephemeralContainers")
         .forEach(each -> after.put(each.string("name"), each.fields()));
-    for (JsonObject before : Validation.objectOrEmpty(old, "spec").objects("ephemeralContainers")) {
+    for (JsonObject before : JsonFields.objectOrEmpty(old, "spec").objects("ephemeralContainers")) {
       JsonObject updated = after.get(before.string("name", ""));
       if (!before.equals(updated)) {
         spec.forbidden(
@@ -223,7 +222,7 @@ final class PodUpdateValidation {
   static void resize(ValidatedObjectView pod, JsonObject old) {
     PodValidation.checkCommon(pod);
     ValidatedObjectView spec = pod.child("spec");
-    JsonObject before = Validation.objectOrEmpty(old, "spec");
+    JsonObject before = JsonFields.objectOrEmpty(old, "spec");
     if (PodValidation.isMirror(old)) {
       pod.forbidden("<nil>", "static pods cannot be resized");
       return;
@@ -243,7 +242,7 @@ final class PodUpdateValidation {
       JsonObject old,
       boolean isInitContainer) {
     JsonObject after = container.child("resources").fields();
-    JsonObject before = Validation.objectOrEmpty(old, "resources");
+    JsonObject before = JsonFields.objectOrEmpty(old, "resources");
     if (isInitContainer && !ContainerValidation.isSidecar(old)) {
       if (!after.equals(before)) {
         spec.forbidden("", "resources for non-sidecar init containers are immutable");
@@ -252,8 +251,8 @@ final class PodUpdateValidation {
     }
     boolean others = false;
     for (String list : List.of("requests", "limits")) {
-      JsonObject updated = Validation.objectOrEmpty(after, list);
-      JsonObject existing = Validation.objectOrEmpty(before, list);
+      JsonObject updated = JsonFields.objectOrEmpty(after, list);
+      JsonObject existing = JsonFields.objectOrEmpty(before, list);
       if (existing.keys().stream().anyMatch(name -> !updated.has(name))) {
         container.forbidden("resources." + list, "resource " + list + " cannot be removed");
       }

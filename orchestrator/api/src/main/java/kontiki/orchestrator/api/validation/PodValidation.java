@@ -38,10 +38,8 @@ final class PodValidation {
     if (spec.string("serviceAccountName").isEmpty()) {
       for (ValidatedObjectView volume : spec.children("volumes")) {
         for (ValidatedObjectView source : volume.child("projected").children("sources")) {
-          if (source.has("serviceAccountToken")) {
-            source.forbidden(
-                "serviceAccountToken", "must not be specified when serviceAccountName is not set");
-          }
+          source.forbidIfSet(
+              "serviceAccountToken", "must not be specified when serviceAccountName is not set");
         }
       }
     }
@@ -88,9 +86,7 @@ final class PodValidation {
   /** Requires restartPolicy Always and no activeDeadlineSeconds in a long-running workload. */
   static void checkLongRunningTemplate(ValidatedObjectView template, String kind) {
     ValidatedObjectView spec = template.child("spec");
-    if (!spec.string("restartPolicy").equals("Always")) {
-      spec.unsupported("restartPolicy", spec.string("restartPolicy"), List.of("Always"));
-    }
+    spec.requireSupported("restartPolicy", List.of("Always"));
     if (spec.has("activeDeadlineSeconds")) {
       spec.forbidden(
           "activeDeadlineSeconds", "activeDeadlineSeconds in " + kind + " is not Supported");

@@ -246,12 +246,10 @@ final class PodWarnings {
         warn(
             port,
             "",
-            "duplicate port name "
-                + Json.writeText(name)
-                + " with "
-                + other.path("")
-                + ", services and probes that select ports by name will use "
-                + other.path(""));
+            String.format(
+                "duplicate port name %s with %s, services and probes that select ports by name will"
+                    + " use %s",
+                Json.writeText(name), other.path(""), other.path("")));
       }
     }
   }

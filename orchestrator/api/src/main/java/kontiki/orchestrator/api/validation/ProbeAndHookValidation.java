@@ -68,10 +68,7 @@ final class ProbeAndHookValidation {
         probe.invalid("successThreshold", probe.number("successThreshold", 0), "must be 1");
       }
     } else if (probe.has("terminationGracePeriodSeconds")) {
-      probe.invalid(
-          "terminationGracePeriodSeconds",
-          probe.value("terminationGracePeriodSeconds"),
-          "must not be set for readinessProbes");
+      probe.invalid("terminationGracePeriodSeconds", "must not be set for readinessProbes");
     }
   }
 
@@ -94,16 +91,12 @@ final class ProbeAndHookValidation {
     ValidatedObjectView action = handler.child(kind);
     switch (kind) {
       case "exec" -> {
-        if (action.strings("command").isEmpty()) {
-          action.required("command", "");
-        }
+        action.requireStrings("command", "");
       }
       case "httpGet" -> {
         action.requireNonEmpty("path");
         port(action, "port");
-        if (!List.of("HTTP", "HTTPS").contains(action.string("scheme"))) {
-          action.unsupported("scheme", action.string("scheme"), List.of("HTTP", "HTTPS"));
-        }
+        action.requireSupported("scheme", List.of("HTTP", "HTTPS"));
         for (ValidatedObjectView header : action.children("httpHeaders")) {
           String name = header.string("name");
           action.addInvalid("httpHeaders", name, Names.httpHeaderName(name));

@@ -40,15 +40,9 @@ final class ProjectedVolumeValidation {
       VolumeValidation.downwardApiFile(fields, item);
       path(item.string("path"), item.string("path"));
     }
-    if (source.has("serviceAccountToken")) {
-      token(source.child("serviceAccountToken"));
-    }
-    if (source.has("clusterTrustBundle")) {
-      bundle(source.child("clusterTrustBundle"));
-    }
-    if (source.has("podCertificate")) {
-      certificate(source.child("podCertificate"));
-    }
+    source.ifSet("serviceAccountToken", this::token);
+    source.ifSet("clusterTrustBundle", this::bundle);
+    source.ifSet("podCertificate", this::certificate);
     if (source.fields().size() > 1) {
       source.forbidden("", "may not specify more than 1 volume type per source");
     }
@@ -82,14 +76,9 @@ final class ProjectedVolumeValidation {
     if (named && hasSignerName) {
       bundle.invalid("", bundle.fields(), "only one of name and signerName may be used");
     } else if (named) {
-      if (bundle.string("name").isEmpty()) {
-        bundle.required("name", "must be a valid object name");
-      }
+      bundle.requireNonEmpty("name", "must be a valid object name");
       if (bundle.has("labelSelector")) {
-        bundle.invalid(
-            "labelSelector",
-            bundle.value("labelSelector"),
-            "labelSelector must be unset if name is specified");
+        bundle.invalid("labelSelector", "labelSelector must be unset if name is specified");
       }
     } else if (hasSignerName) {
       SignerNameValidation.check(bundle, "signerName");
@@ -104,9 +93,7 @@ final class ProjectedVolumeValidation {
 
   private void certificate(ValidatedObjectView certificate) {
     SignerNameValidation.check(certificate, "signerName");
-    if (!KEY_TYPES.contains(certificate.string("keyType"))) {
-      certificate.unsupported("keyType", certificate.string("keyType"), KEY_TYPES);
-    }
+    certificate.requireSupported("keyType", KEY_TYPES);
     Long seconds = certificate.number("maxExpirationSeconds");
     if (seconds != null && seconds < 3_600) {
       certificate.invalid(

@@ -3,6 +3,7 @@ package kontiki.orchestrator.api.validation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
@@ -50,7 +51,7 @@ final class QuotaAndLimitRangeValidation {
     conflicts(spec, "scopes", new HashSet<>(scopes));
     scopeSelector(spec);
     if (old != null) {
-      Set<String> before = new HashSet<>(Validation.objectOrEmpty(old, "spec").strings("scopes"));
+      Set<String> before = new HashSet<>(JsonFields.objectOrEmpty(old, "spec").strings("scopes"));
       if (!before.equals(new HashSet<>(scopes))) {
         spec.invalid("scopes", scopes, ValidatedObjectView.IMMUTABLE);
       }
@@ -136,9 +137,7 @@ final class QuotaAndLimitRangeValidation {
     boolean isPodOrContainer = type.equals("Pod") || type.equals("Container");
     for (String list : List.of("max", "min", "default", "defaultRequest", "maxLimitRequestRatio")) {
       if (type.equals("Pod") && list.startsWith("default")) {
-        if (item.has(list)) {
-          item.forbidden(list, "may not be specified when `type` is 'Pod'");
-        }
+        item.forbidIfSet(list, "may not be specified when `type` is 'Pod'");
         continue;
       }
       for (String name : item.child(list).fields().keys()) {

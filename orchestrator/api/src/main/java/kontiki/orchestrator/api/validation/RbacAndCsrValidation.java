@@ -21,19 +21,15 @@ final class RbacAndCsrValidation {
       return;
     }
     ValidatedObjectView aggregation = role.child("aggregationRule");
-    List<ValidatedObjectView> selectors = aggregation.children("clusterRoleSelectors");
-    if (selectors.isEmpty()) {
-      aggregation.required(
-          "clusterRoleSelectors",
-          "at least one clusterRoleSelector required if aggregationRule is non-nil");
-    }
+    List<ValidatedObjectView> selectors =
+        aggregation.requireChildren(
+            "clusterRoleSelectors",
+            "at least one clusterRoleSelector required if aggregationRule is non-nil");
     selectors.forEach(LabelValidation::selector);
   }
 
   private static void rule(ValidatedObjectView rule, boolean namespaced) {
-    if (rule.strings("verbs").isEmpty()) {
-      rule.required("verbs", "verbs must contain at least one value");
-    }
+    rule.requireStrings("verbs", "verbs must contain at least one value");
     boolean groups = !rule.strings("apiGroups").isEmpty();
     boolean resources = !rule.strings("resources").isEmpty();
     List<String> urls = rule.strings("nonResourceURLs");
@@ -71,20 +67,12 @@ final class RbacAndCsrValidation {
       List<String> kinds,
       boolean namespaced) {
     ValidatedObjectView role = binding.child("roleRef");
-    requireSupportedValue(role, "apiGroup", List.of(RBAC));
-    requireSupportedValue(role, "kind", kinds);
+    role.requireSupported("apiGroup", List.of(RBAC));
+    role.requireSupported("kind", kinds);
     role.requireFormat("name", Names::pathSegment);
     binding.children("subjects").forEach(subject -> subject(subject, namespaced));
     if (old != null && !role.fields().equals(old.get("roleRef"))) {
       binding.invalid("roleRef", role.fields(), "cannot change roleRef");
-    }
-  }
-
-  /** Checks that a field has a supported value. A missing field counts as an empty string. */
-  private static void requireSupportedValue(
-      ValidatedObjectView part, String name, List<String> supported) {
-    if (!supported.contains(part.string(name))) {
-      part.unsupported(name, part.string(name), supported);
     }
   }
 
@@ -93,13 +81,13 @@ final class RbacAndCsrValidation {
     switch (subject.string("kind")) {
       case "ServiceAccount" -> {
         subject.checkFormat("name", Names::dnsSubdomain);
-        requireSupportedValue(subject, "apiGroup", List.of(""));
+        subject.requireSupported("apiGroup", List.of(""));
         if (!namespaced) {
           subject.requireNonEmpty("namespace");
         }
       }
-      case "User", "Group" -> requireSupportedValue(subject, "apiGroup", List.of(RBAC));
-      default -> requireSupportedValue(subject, "kind", List.of("ServiceAccount", "User", "Group"));
+      case "User", "Group" -> subject.requireSupported("apiGroup", List.of(RBAC));
+      default -> subject.requireSupported("kind", List.of("ServiceAccount", "User", "Group"));
     }
   }
 
@@ -108,9 +96,7 @@ final class RbacAndCsrValidation {
     if (spec.string("request").isEmpty()) {
       spec.invalid("request", "", "PEM block type must be CERTIFICATE REQUEST");
     }
-    if (spec.strings("usages").isEmpty()) {
-      spec.required("usages", "");
-    }
+    spec.requireStrings("usages", "");
     SignerNameValidation.check(spec, "signerName");
     Long seconds = spec.number("expirationSeconds");
     if (seconds != null && seconds < 600) {

@@ -65,9 +65,7 @@ final class ResourceRequirementsValidation {
     if (resources.isEmpty()) {
       return;
     }
-    if (resources.has("claims")) {
-      resources.forbidden("claims", "claims may not be set for Resources at pod-level");
-    }
+    resources.forbidIfSet("claims", "claims may not be set for Resources at pod-level");
     amounts(resources, "limits", true);
     amounts(resources, "requests", true);
     checkRequestsWithinLimits(resources);

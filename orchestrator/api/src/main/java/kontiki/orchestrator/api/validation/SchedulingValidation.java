@@ -25,9 +25,7 @@ final class SchedulingValidation {
     }
     ValidatedObjectView affinity = spec.child("affinity");
     ValidatedObjectView nodes = affinity.child("nodeAffinity");
-    if (nodes.has(REQUIRED)) {
-      nodeSelector(nodes.child(REQUIRED));
-    }
+    nodes.ifSet(REQUIRED, SchedulingValidation::nodeSelector);
     for (ValidatedObjectView preference : nodes.children(PREFERRED)) {
       weight(preference);
       term(preference.child("preference"), false);
@@ -51,10 +49,8 @@ final class SchedulingValidation {
 
   /** Validates a node selector, which must have at least one term. */
   static void nodeSelector(ValidatedObjectView selector) {
-    List<ValidatedObjectView> terms = selector.children("nodeSelectorTerms");
-    if (terms.isEmpty()) {
-      selector.required("nodeSelectorTerms", "must have at least one node selector term");
-    }
+    List<ValidatedObjectView> terms =
+        selector.requireChildren("nodeSelectorTerms", "must have at least one node selector term");
     terms.forEach(term -> term(term, true));
   }
 
@@ -93,9 +89,7 @@ final class SchedulingValidation {
       field.invalid("key", field.string("key"), "not a valid field selector key");
       return;
     }
-    for (int i = 0; i < values.size(); i++) {
-      field.addInvalid("values[" + i + "]", values.get(i), Names.dnsSubdomain(values.get(i)));
-    }
+    field.checkEachFormat("values", Names::dnsSubdomain);
   }
 
   private static void podTerm(ValidatedObjectView term) {
@@ -105,9 +99,7 @@ final class SchedulingValidation {
       term.addInvalid("namespace", namespace, Names.dnsLabel(namespace));
     }
     labelKeys(term);
-    if (term.string("topologyKey").isEmpty()) {
-      term.required("topologyKey", "can not be empty");
-    }
+    term.requireNonEmpty("topologyKey", "can not be empty");
     LabelValidation.key(term, "topologyKey");
   }
 
@@ -121,9 +113,7 @@ final class SchedulingValidation {
         term.forbidden(name, "must not be specified when labelSelector is not set");
         continue;
       }
-      for (int i = 0; i < keys.size(); i++) {
-        term.addInvalid(name + "[" + i + "]", keys.get(i), Names.qualifiedName(keys.get(i)));
-      }
+      term.checkEachFormat(name, Names::qualifiedName);
     }
     for (int i = 0; i < matchKeys.size(); i++) {
       if (mismatchKeys.contains(matchKeys.get(i))) {
@@ -156,14 +146,9 @@ final class SchedulingValidation {
       if (constraint.number("maxSkew", 0) <= 0) {
         constraint.invalid("maxSkew", constraint.number("maxSkew", 0), "must be greater than zero");
       }
-      if (constraint.string("topologyKey").isEmpty()) {
-        constraint.required("topologyKey", "can not be empty");
-      }
+      constraint.requireNonEmpty("topologyKey", "can not be empty");
       String action = constraint.string("whenUnsatisfiable");
-      List<String> actions = List.of("DoNotSchedule", "ScheduleAnyway");
-      if (!actions.contains(action)) {
-        constraint.unsupported("whenUnsatisfiable", action, actions);
-      }
+      constraint.requireSupported("whenUnsatisfiable", List.of("DoNotSchedule", "ScheduleAnyway"));
       if (remaining.merge(pair(constraint), -1, Integer::sum) > 0) {
         constraint.duplicate("{topologyKey, whenUnsatisfiable}", pair(constraint));
       }
@@ -171,7 +156,6 @@ final class SchedulingValidation {
       if (constraint.has("minDomains") && !action.equals("DoNotSchedule")) {
         constraint.invalid(
             "minDomains",
-            constraint.value("minDomains"),
             "can only use minDomains if whenUnsatisfiable=DoNotSchedule, not " + action);
       }
       constraint.oneOf("nodeAffinityPolicy", List.of("Honor", "Ignore"));
@@ -182,11 +166,8 @@ final class SchedulingValidation {
   }
 
   private static String pair(ValidatedObjectView constraint) {
-    return "{"
-        + constraint.string("topologyKey")
-        + ", "
-        + constraint.string("whenUnsatisfiable")
-        + "}";
+    return "{%s, %s}"
+        .formatted(constraint.string("topologyKey"), constraint.string("whenUnsatisfiable"));
   }
 
   static void tolerations(ValidatedObjectView spec) {

@@ -62,11 +62,8 @@ final class SecurityContextValidation {
         sysctl.invalid(
             "name",
             name,
-            "must have at most "
-                + SYSCTL_MAX
-                + " characters and match regex ^"
-                + SYSCTL_FORMAT
-                + "$");
+            "must have at most %s characters and match regex ^%s$"
+                .formatted(SYSCTL_MAX, SYSCTL_FORMAT));
       }
       boolean net = name.startsWith("net.") || name.startsWith("net/");
       if (net && spec.bool("hostNetwork")) {

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
@@ -23,7 +24,7 @@ final class ServiceValidation {
     ValidatedObjectView spec = service.child("spec");
     String type = spec.string("type");
     if (old != null) {
-      ClusterIpValidation.update(spec, Validation.objectOrEmpty(old, "spec"));
+      ClusterIpValidation.update(spec, JsonFields.objectOrEmpty(old, "spec"));
     }
     boolean headless = spec.strings("clusterIPs").equals(List.of("None"));
     boolean external = type.equals("ExternalName");
@@ -55,9 +56,7 @@ final class ServiceValidation {
 
   private static void externalName(ValidatedObjectView spec) {
     for (String name : List.of("clusterIPs", "ipFamilies", "ipFamilyPolicy")) {
-      if (spec.has(name)) {
-        spec.forbidden(name, "may not be set for ExternalName services");
-      }
+      spec.forbidIfSet(name, "may not be set for ExternalName services");
     }
     String name = spec.string("externalName");
     String trimmed = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
@@ -136,7 +135,7 @@ final class ServiceValidation {
         spec.invalid(
             "LoadBalancerSourceRanges[" + i + "]",
             cidrs.get(i).strip(),
-            "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)");
+            NodeValidation.INVALID_CIDR);
       }
     }
     for (String name : List.of("allocateLoadBalancerNodePorts", "loadBalancerClass")) {
@@ -146,12 +145,11 @@ final class ServiceValidation {
     }
     if (isLoadBalancer) {
       spec.checkFormat("loadBalancerClass", Names::qualifiedName);
-      JsonObject before = old == null ? null : Validation.objectOrEmpty(old, "spec");
+      JsonObject before = old == null ? null : JsonFields.objectOrEmpty(old, "spec");
       if (before != null
           && before.string("type", "").equals("LoadBalancer")
           && !Objects.equals(before.get("loadBalancerClass"), spec.value("loadBalancerClass"))) {
-        spec.invalid(
-            "loadBalancerClass", spec.value("loadBalancerClass"), "may not change once set");
+        spec.invalid("loadBalancerClass", "may not change once set");
       }
     }
   }

@@ -3,6 +3,7 @@ package kontiki.orchestrator.api.validation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +35,7 @@ final class StorageClassValidation {
     type.requireOneOf("volumeBindingMode", List.of("Immediate", "WaitForFirstConsumer"));
     for (ValidatedObjectView term : type.children("allowedTopologies")) {
       for (ValidatedObjectView expression : term.children("matchLabelExpressions")) {
-        if (expression.strings("values").isEmpty()) {
-          expression.required("values", "");
-        }
+        expression.requireStrings("values", "");
         LabelValidation.key(expression, "key");
       }
     }
@@ -61,7 +60,7 @@ final class StorageClassValidation {
       }
     }
     if (old != null) {
-      spec.checkImmutable("attachRequired", Validation.objectOrEmpty(old, "spec"));
+      spec.checkImmutable("attachRequired", JsonFields.objectOrEmpty(old, "spec"));
     }
   }
 

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.Json;
@@ -122,6 +123,13 @@ final class ValidatedObjectView {
     return new ValidatedObjectView(object == null ? EMPTY : object, this, pathName, -1, errors);
   }
 
+  /** Validates the object under a key, if it is set. */
+  void ifSet(String name, Consumer<ValidatedObjectView> rules) {
+    if (has(name)) {
+      rules.accept(child(name));
+    }
+  }
+
   /** Returns a validator with the same path but different fields. */
   ValidatedObjectView withFields(JsonObject replacement) {
     return new ValidatedObjectView(replacement, parent, key, index, errors);
@@ -154,6 +162,11 @@ final class ValidatedObjectView {
 
   void invalid(String name, @Nullable Object value, String detail) {
     error(FieldError.Type.INVALID, name, value, detail);
+  }
+
+  /** Reports the field's own value as invalid. */
+  void invalid(String name, String detail) {
+    invalid(name, value(name), detail);
   }
 
   void forbidden(String name, String detail) {
@@ -193,11 +206,44 @@ final class ValidatedObjectView {
 
   /** Checks that a string field is not empty, and returns whether it passed. */
   boolean requireNonEmpty(String name) {
+    return requireNonEmpty(name, "");
+  }
+
+  boolean requireNonEmpty(String name, String detail) {
     boolean present = !string(name).isEmpty();
     if (!present) {
-      required(name, "");
+      required(name, detail);
     }
     return present;
+  }
+
+  /** Checks that a list of strings is not empty. */
+  void requireStrings(String name, String detail) {
+    if (strings(name).isEmpty()) {
+      required(name, detail);
+    }
+  }
+
+  /** Checks that a list of objects is not empty, and returns its {@link #children}. */
+  List<ValidatedObjectView> requireChildren(String name, String detail) {
+    List<ValidatedObjectView> children = children(name);
+    if (children.isEmpty()) {
+      required(name, detail);
+    }
+    return children;
+  }
+
+  void forbidIfSet(String name, String detail) {
+    if (has(name)) {
+      forbidden(name, detail);
+    }
+  }
+
+  /** Checks that a field has a supported value. A missing field counts as an empty string. */
+  void requireSupported(String name, List<String> supported) {
+    if (!supported.contains(string(name))) {
+      unsupported(name, string(name), supported);
+    }
   }
 
   /** Checks that a field, if set, has one of the supported values. */
@@ -227,6 +273,14 @@ final class ValidatedObjectView {
     String value = string(name);
     if (!value.isEmpty()) {
       addInvalid(name, value, format.apply(value));
+    }
+  }
+
+  /** Checks the format of each string in a list. */
+  void checkEachFormat(String name, Function<String, List<String>> format) {
+    List<String> values = strings(name);
+    for (int i = 0; i < values.size(); i++) {
+      addInvalid(name + "[" + i + "]", values.get(i), format.apply(values.get(i)));
     }
   }
 

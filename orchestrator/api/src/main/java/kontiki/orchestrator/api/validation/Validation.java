@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +112,7 @@ public final class Validation {
             MetadataValidation.create(type, root.child("metadata"));
           } else {
             MetadataValidation.update(
-                type, root.child("metadata"), objectOrEmpty(before, "metadata"));
+                type, root.child("metadata"), JsonFields.objectOrEmpty(before, "metadata"));
           }
         };
     return errors(rules, object, old);
@@ -171,11 +172,5 @@ public final class Validation {
   /** Validates an in-place resize of a pod. */
   public static List<FieldError> resize(JsonObject pod, JsonObject old) {
     return errors((root, before) -> PodUpdateValidation.resize(root, old), pod, old);
-  }
-
-  /** Returns the object under a key, or a detached empty object if there is none. */
-  static JsonObject objectOrEmpty(JsonObject object, String key) {
-    JsonObject child = object.object(key);
-    return child == null ? new JsonObject(0) : child;
   }
 }

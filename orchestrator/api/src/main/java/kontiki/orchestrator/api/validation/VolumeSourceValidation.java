@@ -155,9 +155,7 @@ final class VolumeSourceValidation {
   }
 
   private static void monitors(ValidatedObjectView source) {
-    if (source.strings("monitors").isEmpty()) {
-      source.required("monitors", "");
-    }
+    source.requireStrings("monitors", "");
   }
 
   private static void rbd(ValidatedObjectView source) {
@@ -193,10 +191,7 @@ final class VolumeSourceValidation {
     if (!names && !ids) {
       source.required("targetWWNs", "must specify either targetWWNs or wwids, but not both");
     } else if (names && ids) {
-      source.invalid(
-          "targetWWNs",
-          source.value("targetWWNs"),
-          "targetWWNs and wwids can not be specified simultaneously");
+      source.invalid("targetWWNs", "targetWWNs and wwids can not be specified simultaneously");
     }
     if (names && !source.has("lun")) {
       source.required("lun", "lun is required if targetWWNs is specified");

@@ -83,11 +83,10 @@ public final class Warnings {
     List<String> errors = use == null ? List.of() : Names.dnsLabel(metadata.string("name"));
     if (!errors.isEmpty()) {
       found.add(
-          "metadata.name: this is used in "
-              + use
-              + ", which can result in surprising behavior; a DNS label is recommended: ["
-              + String.join(" ", errors)
-              + "]");
+          String.format(
+              "metadata.name: this is used in %s, which can result in surprising behavior; a DNS"
+                  + " label is recommended: [%s]",
+              use, String.join(" ", errors)));
     }
     if (kind.equals("networking/v1.Ingress")
         && metadata.child("annotations").has(INGRESS_CLASS_ANNOTATION)) {

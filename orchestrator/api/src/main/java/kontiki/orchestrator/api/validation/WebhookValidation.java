@@ -62,7 +62,6 @@ final class WebhookValidation {
       } else if (values.size() > 1 && values.contains("*") && !name.equals("resources")) {
         rule.invalid(
             name,
-            rule.value(name),
             "if '*' is present, must not specify other "
                 + (name.equals("operations") ? "operations" : "API groups or versions"));
       }
@@ -82,7 +81,7 @@ final class WebhookValidation {
     if (versions.isEmpty()) {
       owner.required(name, "must specify one of v1, v1beta1");
     } else if (versions.stream().noneMatch(REVIEW_VERSIONS::contains)) {
-      owner.invalid(name, owner.value(name), "must include at least one of v1, v1beta1");
+      owner.invalid(name, "must include at least one of v1, v1beta1");
     }
   }
 
@@ -170,9 +169,7 @@ final class WebhookValidation {
     conversion.oneOf("strategy", List.of("None", "Webhook"));
     ValidatedObjectView webhook = conversion.child("webhook");
     if (!conversion.string("strategy").equals("Webhook")) {
-      if (conversion.has("webhook")) {
-        conversion.forbidden("webhook", "should not be set when strategy is not set to Webhook");
-      }
+      conversion.forbidIfSet("webhook", "should not be set when strategy is not set to Webhook");
     } else if (!webhook.has("clientConfig")) {
       webhook.required("clientConfig", "required when strategy is set to Webhook");
     } else {

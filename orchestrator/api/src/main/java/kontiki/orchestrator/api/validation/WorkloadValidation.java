@@ -2,6 +2,7 @@ package kontiki.orchestrator.api.validation;
 
 import java.util.List;
 import java.util.Set;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -66,20 +67,15 @@ final class WorkloadValidation {
     ValidatedObjectView rolling = strategy.child("rollingUpdate");
     switch (strategy.string("type")) {
       case "Recreate" -> {
-        if (strategy.has("rollingUpdate")) {
-          strategy.forbidden(
-              "rollingUpdate", "may not be specified when strategy `type` is 'Recreate'");
-        }
+        strategy.forbidIfSet(
+            "rollingUpdate", "may not be specified when strategy `type` is 'Recreate'");
       }
       case "RollingUpdate" -> {
         checkIntOrPercent(rolling, "maxUnavailable");
         checkIntOrPercent(rolling, "maxSurge");
         if (intOrPercentValue(rolling, "maxUnavailable") == 0
             && intOrPercentValue(rolling, "maxSurge") == 0) {
-          rolling.invalid(
-              "maxUnavailable",
-              rolling.value("maxUnavailable"),
-              "may not be 0 when `maxSurge` is 0");
+          rolling.invalid("maxUnavailable", "may not be 0 when `maxSurge` is 0");
         }
         checkAtMost100Percent(rolling, "maxUnavailable");
       }
@@ -102,7 +98,7 @@ final class WorkloadValidation {
       checkSelectorMatchesTemplate(spec, selector);
     }
     if (spec.has("selector") && LabelValidation.isEmpty(spec.fields().object("selector"))) {
-      spec.invalid("selector", spec.value("selector"), "empty selector is invalid for daemonset");
+      spec.invalid("selector", "empty selector is invalid for daemonset");
     }
     PodValidation.template(spec.child("template"));
     PodValidation.checkLongRunningTemplate(spec.child("template"), "DaemonSet");
@@ -136,8 +132,7 @@ final class WorkloadValidation {
     boolean surges = intOrPercentValue(rolling, "maxSurge") != 0;
     boolean allowsUnavailable = intOrPercentValue(rolling, "maxUnavailable") != 0;
     if (surges && allowsUnavailable) {
-      rolling.invalid(
-          "maxSurge", rolling.value("maxSurge"), "may not be set when maxUnavailable is non-zero");
+      rolling.invalid("maxSurge", "may not be set when maxUnavailable is non-zero");
     } else if (!surges && !allowsUnavailable) {
       rolling.required("maxUnavailable", "cannot be 0 when maxSurge is 0");
     }
@@ -163,7 +158,7 @@ final class WorkloadValidation {
     }
     PodValidation.checkLongRunningTemplate(spec.child("template"), "StatefulSet");
     if (old != null
-        && immutableFieldsChanged(spec.fields(), Validation.objectOrEmpty(old, "spec"))) {
+        && immutableFieldsChanged(spec.fields(), JsonFields.objectOrEmpty(old, "spec"))) {
       object.forbidden(
           "spec",
           "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template',"
@@ -206,7 +201,7 @@ final class WorkloadValidation {
         if (rolling.has("maxUnavailable")) {
           checkIntOrPercent(rolling, "maxUnavailable");
           if (intOrPercentValue(rolling, "maxUnavailable") == 0) {
-            rolling.invalid("maxUnavailable", rolling.value("maxUnavailable"), "cannot be 0");
+            rolling.invalid("maxUnavailable", "cannot be 0");
           }
           checkAtMost100Percent(rolling, "maxUnavailable");
         }
@@ -273,7 +268,7 @@ final class WorkloadValidation {
 
   private static void checkSelectorImmutable(ValidatedObjectView spec, @Nullable JsonObject old) {
     if (old != null) {
-      spec.checkImmutable("selector", Validation.objectOrEmpty(old, "spec"));
+      spec.checkImmutable("selector", JsonFields.objectOrEmpty(old, "spec"));
     }
   }
 
@@ -294,7 +289,7 @@ final class WorkloadValidation {
   static void checkAtMost100Percent(ValidatedObjectView part, String name) {
     Integer percent = IntOrPercent.percent(part.value(name));
     if (percent != null && percent > 100) {
-      part.invalid(name, part.value(name), "must not be greater than 100%");
+      part.invalid(name, "must not be greater than 100%");
     }
   }
 }

@@ -32,7 +32,7 @@ class ExpressionTest {
           switch (name) {
             case "self" -> SELF;
             case "authorizer" ->
-                new AuthorizerFunctions.Question(ExpressionTest::decide, new JsonObject());
+                new AuthorizerFunctions.PendingCheck(ExpressionTest::decide, new JsonObject());
             default -> null;
           };
 

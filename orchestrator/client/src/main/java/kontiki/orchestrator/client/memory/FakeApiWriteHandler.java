@@ -131,12 +131,10 @@ final class FakeApiWriteHandler {
       throw new ApiException(
           409,
           "Conflict",
-          "Operation cannot be fulfilled on "
-              + path.collection()
-              + " \""
-              + path.name()
-              + "\": the object has been modified; please apply your changes to the latest"
-              + " version");
+          String.format(
+              "Operation cannot be fulfilled on %s \"%s\": the object has been modified; please"
+                  + " apply your changes to the latest version",
+              path.collection(), path.name()));
     }
   }
 

@@ -7,7 +7,6 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.value.IpAddresses;
-import org.jspecify.annotations.Nullable;
 
 /** The value of CEL's IP and CIDR types. The prefix length is -1 for a plain IP address. */
 public record Address(InetAddress address, int prefixLength) {
@@ -76,17 +75,5 @@ public record Address(InetAddress address, int prefixLength) {
   public String toString() {
     String text = IpAddresses.text(address);
     return isCidr() ? text + "/" + prefixLength : text;
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof Address one
-        && one.prefixLength == prefixLength
-        && one.address.equals(address);
-  }
-
-  @Override
-  public int hashCode() {
-    return address.hashCode() * 31 + prefixLength;
   }
 }
