@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver.http;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.UUID;
-import kontiki.kvstore.api.RequestId;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.apiserver.audit.AuditContext;
@@ -207,6 +206,6 @@ public final class HandlerChain implements HttpHandler {
   /** Returns the client's request ID if it is safe to log, or else a generated one. */
   private static String requestId(HttpExchange exchange) {
     String given = exchange.header("audit-id").or(() -> exchange.header("x-request-id")).orElse("");
-    return RequestId.isUsable(given) ? given : UUID.randomUUID().toString();
+    return CurrentRequestId.isUsable(given) ? given : UUID.randomUUID().toString();
   }
 }
