@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import kontiki.node.host.cluster.Release;
 import kontiki.pki.ca.TerminalWriter;
@@ -69,6 +70,9 @@ public final class Main implements Runnable {
   }
 
   public static void main(String[] arguments) {
+    // Firewall rules and protocols need ASCII digits and decimal points, whatever the host's
+    // locale.
+    Locale.setDefault(Locale.ROOT);
     if (System.getProperty(CARRIER_THREADS_PROPERTY) == null) {
       System.setProperty(CARRIER_THREADS_PROPERTY, "32");
     }

@@ -6,6 +6,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -92,5 +95,32 @@ class MainTest {
     assertThat(ErrorFormatter.format(new IOException("one\n  two"))).isEqualTo("error: one | two");
     assertThat(ErrorFormatter.format(new IllegalStateException()))
         .isEqualTo("error: IllegalStateException");
+  }
+
+  @Test
+  void formatsNumbersAlikeInEveryLocale() throws Exception {
+    try (ServerSocket unused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Process process =
+          new ProcessBuilder(
+                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  "-XX:TieredStopAtLevel=1",
+                  "-Duser.language=ar",
+                  "-Duser.country=EG",
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  Main.class.getName(),
+                  "kv",
+                  "bench",
+                  "put",
+                  "--key-size",
+                  "1",
+                  "--endpoints",
+                  "http://127.0.0.1:" + unused.getLocalPort())
+              .redirectErrorStream(true)
+              .start();
+      assertThat(process.getInputStream().readAllBytes())
+          .asString(StandardCharsets.UTF_8)
+          .contains("a key of 1 bytes");
+    }
   }
 }
