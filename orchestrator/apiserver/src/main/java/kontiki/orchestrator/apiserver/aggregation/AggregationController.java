@@ -181,6 +181,10 @@ public final class AggregationController implements AutoCloseable {
         }
       }
     }
+    if (Thread.interrupted()) {
+      // Closing the executor has cancelled the probes.
+      throw new InterruptedException();
+    }
     Map<GroupVersion, AggregatedBackend> found = new HashMap<>();
     for (Map.Entry<GroupVersion, Future<AggregatedBackend>> each : probes.entrySet()) {
       found.put(each.getKey(), result(each.getValue()));
