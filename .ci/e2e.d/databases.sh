@@ -131,6 +131,9 @@ in_db() { "$kubectl" exec db-0 -- "$@"; }
 query() { in_db psql -h /tmp -U postgres -At -c "$1" bench; }
 acknowledged() { "$kubectl" logs bench | awk '/actually processed/ { sum += $6 } END { print sum + 0 }'; }
 await_transactions() { [ "$(acknowledged)" -ge "$1" ] || { "$kubectl" logs bench | tail -n 5; return 1; }; }
+run_has_just_started() { # a fault between two runs of pgbench, or at the end of one, would interrupt nothing
+  says '^4$' query "select count(*) from pg_stat_activity where application_name = 'pgbench' and backend_start > now() - interval '2 s'"
+}
 delete_db() { "$kubectl" delete pod db-0 "$@"; }
 crash_db() { # PostgreSQL restarts and recovers when one of its processes dies
   local process
@@ -144,13 +147,13 @@ killed_under_load() {
     "$kubectl" run bench --image=kontiki/blog --image-pull-policy=IfNotPresent --restart=Never --command -- sh -c '
       trap "stop=1" TERM
       while [ -z "$stop" ]; do
-        /usr/lib/postgresql/15/bin/pgbench -h db -U postgres -n -c 4 -T 5 bench 2>&1 | grep -E "processed|error|aborted;"
+        /usr/lib/postgresql/15/bin/pgbench -h db -U postgres -n -c 4 -T 8 bench 2>&1 | grep -E "processed|error|aborted;"
         sleep 0.3
       done' && within 60 await_transactions 100 || return 1
   for strike in delete_db 'delete_db --force --grace-period=0' crash_db 'delete_db --grace-period=1' delete_db; do
     before=$(acknowledged)
     echo "after $before transactions: $strike"
-    $strike && within 90 pods_ready 1 app=db && within 40 await_transactions $((before + 100)) || return 1
+    within 30 run_has_just_started && $strike && within 90 pods_ready 1 app=db && within 40 await_transactions $((before + 100)) || return 1
   done
   "$kubectl" exec bench -- kill 1 && within 30 says Succeeded "$kubectl" get pod bench -o 'jsonpath={.status.phase}' || return 1
   known=$(acknowledged) cut=$("$kubectl" logs bench | grep -c 'aborted;') lines=$(query 'select count(*) from pgbench_history')
