@@ -30,7 +30,6 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.orchestrator.client.volume.VolumeMatch;
@@ -48,65 +47,44 @@ public final class AttachDetachController extends Controller {
   /** How often to recheck a volume attached to another node, in addition to watch events. */
   private static final Duration RESYNC_PERIOD = Duration.ofSeconds(15);
 
-  private final Resource<Node> nodes;
-  private final Resource<VolumeAttachment> attachments;
-  private final Resource<PersistentVolume> volumes;
-  private final Store<Node> nodeStore;
-  private final Store<Pod> podStore;
-  private final Store<PersistentVolume> volumeStore;
-  private final Store<PersistentVolumeClaim> claimStore;
-  private final Store<VolumeAttachment> attachmentStore;
-  private final Store<CSIDriver> driverStore;
-  private final Events events;
+  private final Resource<Node> nodes = client.resource(Node.class);
+  private final Resource<VolumeAttachment> attachments = client.resource(VolumeAttachment.class);
+  private final Resource<PersistentVolume> volumes = client.resource(PersistentVolume.class);
+  private final Store<Node> nodeStore = cluster.nodes.store();
+  private final Store<Pod> podStore = cluster.pods.store();
+  private final Store<PersistentVolume> volumeStore = cluster.volumes.store();
+  private final Store<PersistentVolumeClaim> claimStore = cluster.volumeClaims.store();
+  private final Store<VolumeAttachment> attachmentStore = cluster.volumeAttachments.store();
+  private final Store<CSIDriver> driverStore = cluster.csiDrivers.store();
+  private final Events events = eventRecorder("attachdetach-controller");
   private final Map<String, Instant> idleSince = new ConcurrentHashMap<>();
-  private final WorkQueue<String> queue;
 
   public AttachDetachController(ControllerContext context) {
     super("attachdetach", context);
-    ControllerSharedInformers cluster = context.cluster();
-    this.nodes = context.client().resource(Node.class);
-    this.attachments = context.client().resource(VolumeAttachment.class);
-    this.volumes = context.client().resource(PersistentVolume.class);
-    this.nodeStore = cluster.nodes.store();
-    this.podStore = cluster.pods.store();
-    this.volumeStore = cluster.volumes.store();
-    this.claimStore = cluster.volumeClaims.store();
-    this.attachmentStore = cluster.volumeAttachments.store();
-    this.driverStore = cluster.csiDrivers.store();
-    this.events = context.events().apply("attachdetach-controller");
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().volumes, queue, this::reconcile));
-    registerHandlers(cluster);
-  }
-
-  private void registerHandlers(ControllerSharedInformers cluster) {
-    cluster.volumes.handler(
-        ResourceHandler.each(volume -> {
-          if (volume.getSpec().getCsi() != null) {
-            queue.add(Store.key(volume));
-          }
-        }));
-    cluster.volumeClaims.handler(ResourceHandler.each(this::enqueue));
+    addLoop(cluster.volumes, this::reconcile);
+    enqueueChanges(cluster.volumes, volume -> volume.getSpec().getCsi() != null);
+    cluster.volumeClaims.handler(ResourceHandler.each(this::enqueueVolumeOf));
     cluster.pods.handler(
         ResourceHandler.each(pod ->
-            Indexes.claims(pod).forEach(key -> claimStore.get(key).ifPresent(this::enqueue))));
-    cluster.volumeAttachments.handler(ResourceHandler.each(this::enqueue));
+            Indexes.claims(pod)
+                .forEach(key -> claimStore.get(key).ifPresent(this::enqueueVolumeOf))));
+    cluster.volumeAttachments.handler(ResourceHandler.each(this::enqueueVolumeOf));
     cluster.nodes.handler(
         ResourceHandler.each(node ->
             attachmentStore
                 .byIndex(Indexes.NODE, node.getMetadata().getName())
-                .forEach(this::enqueue)));
+                .forEach(this::enqueueVolumeOf)));
     cluster.csiDrivers.handler(
-        ResourceHandler.each(_ -> volumeStore.list().forEach(each -> queue.add(Store.key(each)))));
+        ResourceHandler.each(_ -> volumeStore.list().forEach(this::enqueue)));
   }
 
-  private void enqueue(PersistentVolumeClaim claim) {
+  private void enqueueVolumeOf(PersistentVolumeClaim claim) {
     if (!Claims.volumeName(claim).isEmpty()) {
       queue.add(Claims.volumeName(claim));
     }
   }
 
-  private void enqueue(VolumeAttachment attachment) {
+  private void enqueueVolumeOf(VolumeAttachment attachment) {
     String volume = attachment.getSpec().getSource().getPersistentVolumeName();
     if (volume != null) {
       queue.add(volume);

@@ -16,7 +16,6 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.autoscaling.AutoscalerPlan.Outcome;
@@ -27,15 +26,15 @@ import org.jspecify.annotations.Nullable;
  * changes and then once per sync period. Idle when there are no HPAs.
  */
 public final class HorizontalPodAutoscalerController extends Controller {
-  private final Resource<HorizontalPodAutoscaler> autoscalers;
-  private final Store<HorizontalPodAutoscaler> autoscalerStore;
-  private final Store<Pod> podStore;
+  private final Resource<HorizontalPodAutoscaler> autoscalers =
+      client.resource(HorizontalPodAutoscaler.class);
+  private final Store<HorizontalPodAutoscaler> autoscalerStore = cluster.autoscalers.store();
+  private final Store<Pod> podStore = cluster.pods.store();
   private final ScaleClient scales;
   private final MetricsClient metrics;
   private final AutoscalerPlanner planner;
   private final Duration period;
-  private final Events events;
-  private final WorkQueue<String> queue;
+  private final Events events = eventRecorder("horizontal-pod-autoscaler");
   private final Map<String, ScalingHistory> histories = new ConcurrentHashMap<>();
 
   /** The last known pod selector of each HPA's target. */
@@ -43,24 +42,14 @@ public final class HorizontalPodAutoscalerController extends Controller {
 
   public HorizontalPodAutoscalerController(ControllerContext context, AutoscalerOptions options) {
     super("horizontal-pod-autoscaler", context);
-    RestMapper restMapper = new RestMapper(context.client());
-    this.autoscalers = context.client().resource(HorizontalPodAutoscaler.class);
-    this.autoscalerStore = context.cluster().autoscalers.store();
-    this.podStore = context.cluster().pods.store();
-    this.scales = new ScaleClient(context.client(), restMapper);
-    this.metrics = new MetricsClient(context.client(), restMapper);
+    RestMapper restMapper = new RestMapper(client);
+    this.scales = new ScaleClient(client, restMapper);
+    this.metrics = new MetricsClient(client, restMapper);
     this.planner = new AutoscalerPlanner(options);
     this.period = options.period;
-    this.events = context.events().apply("horizontal-pod-autoscaler");
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().autoscalers, queue, this::reconcile));
-    context
-        .cluster()
-        .autoscalers
-        .handler(
-            ResourceHandler.onChange(
-                HorizontalPodAutoscalerController::specChanged,
-                autoscaler -> queue.add(Store.key(autoscaler))));
+    addLoop(cluster.autoscalers, this::reconcile);
+    cluster.autoscalers.handler(
+        ResourceHandler.onChange(HorizontalPodAutoscalerController::specChanged, this::enqueue));
   }
 
   private @Nullable Duration reconcile(String key) {

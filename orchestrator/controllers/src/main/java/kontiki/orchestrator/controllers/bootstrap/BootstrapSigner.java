@@ -9,8 +9,6 @@ import java.util.Map;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -19,27 +17,15 @@ import org.jspecify.annotations.Nullable;
 public final class BootstrapSigner extends Controller {
   private static final String KEY = ClusterInfo.NAMESPACE + "/" + ClusterInfo.NAME;
 
-  private final Resource<ConfigMap> configMaps;
-  private final Store<ConfigMap> configMapStore;
-  private final Store<Secret> tokens;
+  private final Resource<ConfigMap> configMaps = client.resource(ConfigMap.class);
+  private final Store<ConfigMap> configMapStore = cluster.configMaps.store();
+  private final Store<Secret> tokens = cluster.bootstrapTokens.store();
 
   public BootstrapSigner(ControllerContext context) {
     super("bootstrap-signer", context);
-    this.configMaps = context.client().resource(ConfigMap.class);
-    this.configMapStore = context.cluster().configMaps.store();
-    this.tokens = context.cluster().bootstrapTokens.store();
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
-    context.cluster().bootstrapTokens.handler(ResourceHandler.each(_ -> queue.add(KEY)));
-    context
-        .cluster()
-        .configMaps
-        .handler(
-            ResourceHandler.each(map -> {
-              if (Store.key(map).equals(KEY)) {
-                queue.add(KEY);
-              }
-            }));
+    addLoop(this::reconcile);
+    cluster.bootstrapTokens.handler(ResourceHandler.each(_ -> queue.add(KEY)));
+    enqueueChanges(cluster.configMaps, map -> Store.key(map).equals(KEY));
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -6,10 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -17,18 +14,13 @@ import org.jspecify.annotations.Nullable;
 /** Deletes expired bootstrap tokens. Level-triggered by Secret key. */
 public final class TokenCleaner extends Controller {
   private final Resource<Secret> secrets;
-  private final Store<Secret> store;
+  private final Store<Secret> store = cluster.bootstrapTokens.store();
 
   public TokenCleaner(ControllerContext context) {
     super("token-cleaner", context);
-    this.secrets = context.client().resource(Secret.class).inNamespace(BootstrapToken.NAMESPACE);
-    this.store = context.cluster().bootstrapTokens.store();
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
-    context
-        .cluster()
-        .bootstrapTokens
-        .handler(ResourceHandler.each(secret -> queue.add(Store.key(secret))));
+    this.secrets = client.resource(Secret.class).inNamespace(BootstrapToken.NAMESPACE);
+    addLoop(this::reconcile);
+    enqueueChanges(cluster.bootstrapTokens);
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -16,10 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.certificates.CsrApprovalRule.KnownNode;
@@ -38,23 +36,16 @@ public final class CsrApprovingController extends Controller {
    */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
-  private final Resource<CertificateSigningRequest> requests;
-  private final Resource<SubjectAccessReview> reviews;
-  private final Store<CertificateSigningRequest> store;
-  private final Store<Node> nodes;
+  private final Resource<CertificateSigningRequest> requests =
+      client.resource(CertificateSigningRequest.class);
+  private final Resource<SubjectAccessReview> reviews = client.resource(SubjectAccessReview.class);
+  private final Store<CertificateSigningRequest> store = cluster.signingRequests.store();
+  private final Store<Node> nodes = cluster.nodes.store();
 
   public CsrApprovingController(ControllerContext context) {
     super("certificatesigningrequest-approving", context);
-    this.requests = context.client().resource(CertificateSigningRequest.class);
-    this.reviews = context.client().resource(SubjectAccessReview.class);
-    this.store = context.cluster().signingRequests.store();
-    this.nodes = context.cluster().nodes.store();
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().signingRequests, queue, this::reconcile));
-    context
-        .cluster()
-        .signingRequests
-        .handler(ResourceHandler.each(request -> queue.add(request.getMetadata().getName())));
+    addLoop(cluster.signingRequests, this::reconcile);
+    enqueueChanges(cluster.signingRequests);
   }
 
   private @Nullable Duration reconcile(String name) {

@@ -5,10 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -18,19 +15,14 @@ import org.jspecify.annotations.Nullable;
  * Level-triggered by CSR name.
  */
 public final class CsrCleanerController extends Controller {
-  private final Resource<CertificateSigningRequest> requests;
-  private final Store<CertificateSigningRequest> store;
+  private final Resource<CertificateSigningRequest> requests =
+      client.resource(CertificateSigningRequest.class);
+  private final Store<CertificateSigningRequest> store = cluster.signingRequests.store();
 
   public CsrCleanerController(ControllerContext context) {
     super("certificatesigningrequest-cleaner", context);
-    this.requests = context.client().resource(CertificateSigningRequest.class);
-    this.store = context.cluster().signingRequests.store();
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
-    context
-        .cluster()
-        .signingRequests
-        .handler(ResourceHandler.each(request -> queue.add(request.getMetadata().getName())));
+    addLoop(this::reconcile);
+    enqueueChanges(cluster.signingRequests);
   }
 
   private @Nullable Duration reconcile(String name) {

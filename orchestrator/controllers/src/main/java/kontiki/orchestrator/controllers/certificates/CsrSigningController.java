@@ -11,10 +11,8 @@ import java.util.HashSet;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.pki.ca.CertificateRequest;
@@ -30,21 +28,16 @@ public final class CsrSigningController extends Controller {
   /** A shorter duration would be useless, because certificates are backdated by a few minutes. */
   private static final Duration MIN_DURATION = Duration.ofMinutes(10);
 
-  private final Resource<CertificateSigningRequest> requests;
-  private final Store<CertificateSigningRequest> store;
+  private final Resource<CertificateSigningRequest> requests =
+      client.resource(CertificateSigningRequest.class);
+  private final Store<CertificateSigningRequest> store = cluster.signingRequests.store();
   private final CsrSigningOptions options;
 
   public CsrSigningController(ControllerContext context, CsrSigningOptions options) {
     super("certificatesigningrequest-signing", context);
-    this.requests = context.client().resource(CertificateSigningRequest.class);
-    this.store = context.cluster().signingRequests.store();
     this.options = options;
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().signingRequests, queue, this::reconcile));
-    context
-        .cluster()
-        .signingRequests
-        .handler(ResourceHandler.each(request -> queue.add(request.getMetadata().getName())));
+    addLoop(cluster.signingRequests, this::reconcile);
+    enqueueChanges(cluster.signingRequests);
   }
 
   private @Nullable Duration reconcile(String name) {

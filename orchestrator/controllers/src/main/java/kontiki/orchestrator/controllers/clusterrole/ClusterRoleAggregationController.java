@@ -9,8 +9,6 @@ import java.util.Optional;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -21,24 +19,18 @@ import org.jspecify.annotations.Nullable;
  * (https://kubernetes.io/docs/reference/access-authn-authz/rbac/#aggregated-clusterroles).
  */
 public final class ClusterRoleAggregationController extends Controller {
-  private final Resource<ClusterRole> roles;
-  private final Store<ClusterRole> store;
-  private final WorkQueue<String> queue;
+  private final Resource<ClusterRole> roles = client.resource(ClusterRole.class);
+  private final Store<ClusterRole> store = cluster.clusterRoles.store();
 
   public ClusterRoleAggregationController(ControllerContext context) {
     super("clusterrole-aggregation", context);
-    this.roles = context.client().resource(ClusterRole.class);
-    this.store = context.cluster().clusterRoles.store();
-    this.queue = new WorkQueue<>(clock);
-    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
-    context.cluster().clusterRoles.handler(ResourceHandler.each(_ -> enqueueAll()));
+    addLoop(this::reconcile);
+    cluster.clusterRoles.handler(ResourceHandler.each(_ -> enqueueAll()));
   }
 
   /** Enqueues every aggregated role, since any of them may select the changed or deleted role. */
   private void enqueueAll() {
-    store.list().stream()
-        .filter(AggregatedRoleRules::isAggregated)
-        .forEach(role -> queue.add(Store.key(role)));
+    store.list().stream().filter(AggregatedRoleRules::isAggregated).forEach(this::enqueue);
   }
 
   private @Nullable Duration reconcile(String name) {

@@ -22,7 +22,6 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.WrittenVersionTracker;
@@ -34,11 +33,11 @@ import org.jspecify.annotations.Nullable;
  * requeued for the next scheduled time. No two workers process the same key.
  */
 public final class CronJobController extends Controller {
-  private final Resource<CronJob> cronJobs;
-  private final Resource<Job> jobs;
-  private final Store<CronJob> cronJobStore;
-  private final Store<Job> jobStore;
-  private final Events events;
+  private final Resource<CronJob> cronJobs = client.resource(CronJob.class);
+  private final Resource<Job> jobs = client.resource(Job.class);
+  private final Store<CronJob> cronJobStore = cluster.cronJobs.store();
+  private final Store<Job> jobStore = cluster.jobs.store();
+  private final Events events = eventRecorder("cronjob-controller");
   private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
 
   /** The name of the last Job started for each CronJob key, until the status records it. */
@@ -46,23 +45,14 @@ public final class CronJobController extends Controller {
 
   public CronJobController(ControllerContext context) {
     super("cronjob", context);
-    this.cronJobs = context.client().resource(CronJob.class);
-    this.jobs = context.client().resource(Job.class);
-    this.cronJobStore = context.cluster().cronJobs.store();
-    this.jobStore = context.cluster().jobs.store();
-    this.events = context.events().apply("cronjob-controller");
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().cronJobs, queue, this::reconcile));
-    context.cluster().cronJobs.handler(ResourceHandler.each(c -> queue.add(Store.key(c))));
-    context
-        .cluster()
-        .jobs
-        .handler(
-            ResourceHandler.each(job ->
-                Owners.controllerOf(job)
-                    .filter(owner -> owner.getKind().equals("CronJob"))
-                    .map(owner -> Store.key(job.getMetadata().getNamespace(), owner.getName()))
-                    .ifPresent(queue::add)));
+    addLoop(cluster.cronJobs, this::reconcile);
+    enqueueChanges(cluster.cronJobs);
+    cluster.jobs.handler(
+        ResourceHandler.each(job ->
+            Owners.controllerOf(job)
+                .filter(owner -> owner.getKind().equals("CronJob"))
+                .map(owner -> Store.key(job.getMetadata().getNamespace(), owner.getName()))
+                .ifPresent(queue::add)));
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -14,7 +14,6 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerExpectations;
@@ -27,45 +26,31 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one pod of each DaemonSet on every eligible node. Level-triggered by DaemonSet key. */
 public final class DaemonSetController extends Controller {
-  private final Resource<DaemonSet> sets;
+  private final Resource<DaemonSet> sets = client.resource(DaemonSet.class);
   private final RevisionHistory history;
-  private final Store<DaemonSet> setStore;
-  private final Store<Node> nodes;
-  private final Store<Pod> podStore;
-  private final ControllerExpectations expectations;
+  private final Store<DaemonSet> setStore = cluster.daemonSets.store();
+  private final Store<Node> nodes = cluster.nodes.store();
+  private final Store<Pod> podStore = cluster.pods.store();
+  private final ControllerExpectations expectations = new ControllerExpectations(clock);
   private final PodControl podControl;
-  private final WorkQueue<String> queue;
 
   public DaemonSetController(ControllerContext context) {
     super("daemonset", context);
-    this.sets = context.client().resource(DaemonSet.class);
     this.history = new RevisionHistory(context);
-    this.setStore = context.cluster().daemonSets.store();
-    this.nodes = context.cluster().nodes.store();
-    this.podStore = context.cluster().pods.store();
-    this.expectations = new ControllerExpectations(clock);
     this.podControl =
         new PodControl(
-            context.client().resource(Pod.class),
-            context.events().apply("daemonset-controller"),
+            client.resource(Pod.class),
+            eventRecorder("daemonset-controller"),
             expectations,
             context.parallelizer());
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().daemonSets, queue, this::reconcile));
-    context.cluster().daemonSets.handler(ResourceHandler.each(s -> queue.add(Store.key(s))));
-    context
-        .cluster()
-        .nodes
-        .handler(
-            ResourceHandler.onChange(
-                DaemonSetController::affectsPlacement,
-                _ -> setStore.list().forEach(set -> queue.add(Store.key(set)))));
-    context
-        .cluster()
-        .pods
-        .handler(
-            new OwnedPodHandler<>(
-                DaemonSet.class, setStore, s -> s.getSpec().getSelector(), expectations, queue));
+    addLoop(cluster.daemonSets, this::reconcile);
+    enqueueChanges(cluster.daemonSets);
+    cluster.nodes.handler(
+        ResourceHandler.onChange(
+            DaemonSetController::affectsPlacement, _ -> setStore.list().forEach(this::enqueue)));
+    cluster.pods.handler(
+        new OwnedPodHandler<>(
+            DaemonSet.class, setStore, s -> s.getSpec().getSelector(), expectations, queue));
   }
 
   private @Nullable Duration reconcile(String key) {

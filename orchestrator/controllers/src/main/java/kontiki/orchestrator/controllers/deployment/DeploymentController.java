@@ -19,37 +19,25 @@ import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /** Rolls out Deployments one step at a time. Level-triggered by Deployment key. */
 public final class DeploymentController extends Controller {
-  private final Resource<Deployment> deployments;
-  private final Resource<ReplicaSet> sets;
-  private final Store<Deployment> deploymentStore;
-  private final Store<ReplicaSet> setStore;
-  private final Store<Pod> podStore;
-  private final Events events;
-  private final WorkQueue<String> queue;
+  private final Resource<Deployment> deployments = client.resource(Deployment.class);
+  private final Resource<ReplicaSet> sets = client.resource(ReplicaSet.class);
+  private final Store<Deployment> deploymentStore = cluster.deployments.store();
+  private final Store<ReplicaSet> setStore = cluster.replicaSets.store();
+  private final Store<Pod> podStore = cluster.pods.store();
+  private final Events events = eventRecorder("deployment-controller");
 
   public DeploymentController(ControllerContext context) {
     super("deployment", context);
-    this.deployments = context.client().resource(Deployment.class);
-    this.sets = context.client().resource(ReplicaSet.class);
-    this.deploymentStore = context.cluster().deployments.store();
-    this.setStore = context.cluster().replicaSets.store();
-    this.podStore = context.cluster().pods.store();
-    this.events = context.events().apply("deployment-controller");
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().deployments, queue, this::reconcile));
-    context
-        .cluster()
-        .deployments
-        .handler(ResourceHandler.each(deployment -> queue.add(Store.key(deployment))));
-    context.cluster().replicaSets.handler(ResourceHandler.each(this::setChanged));
-    context.cluster().pods.handler(ResourceHandler.onDelete(this::podDeleted));
+    addLoop(cluster.deployments, this::reconcile);
+    enqueueChanges(cluster.deployments);
+    cluster.replicaSets.handler(ResourceHandler.each(this::setChanged));
+    cluster.pods.handler(ResourceHandler.onDelete(this::podDeleted));
   }
 
   private void setChanged(ReplicaSet set) {
@@ -64,7 +52,7 @@ public final class DeploymentController extends Controller {
             () -> {
               for (Deployment deployment : deploymentStore.inNamespace(namespace)) {
                 if (LabelSelectors.matches(deployment.getSpec().getSelector(), set)) {
-                  queue.add(Store.key(deployment));
+                  enqueue(deployment);
                 }
               }
             });
@@ -79,7 +67,7 @@ public final class DeploymentController extends Controller {
         .flatMap(Owners::controllerOf)
         .flatMap(owner -> deploymentStore.get(namespace, owner.getName()))
         .filter(RolloutCalculator::isRecreate)
-        .ifPresent(deployment -> queue.add(Store.key(deployment)));
+        .ifPresent(this::enqueue);
   }
 
   private @Nullable Duration reconcile(String key) {

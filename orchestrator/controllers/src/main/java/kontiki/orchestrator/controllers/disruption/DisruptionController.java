@@ -30,37 +30,23 @@ import org.jspecify.annotations.Nullable;
  * DisruptionTarget condition of pods that were not deleted after all.
  */
 public final class DisruptionController extends Controller {
-  private final Resource<PodDisruptionBudget> budgets;
-  private final Resource<Pod> pods;
-  private final Store<PodDisruptionBudget> budgetStore;
-  private final Store<Pod> podStore;
+  private final Resource<PodDisruptionBudget> budgets = client.resource(PodDisruptionBudget.class);
+  private final Resource<Pod> pods = client.resource(Pod.class);
+  private final Store<PodDisruptionBudget> budgetStore = cluster.disruptionBudgets.store();
+  private final Store<Pod> podStore = cluster.pods.store();
   private final WorkloadScaleFinder scales;
-  private final Events events;
-  private final WorkQueue<String> queue;
-  private final WorkQueue<String> staleTargetQueue;
+  private final Events events = eventRecorder("controllermanager");
+  private final WorkQueue<String> staleTargetQueue = new WorkQueue<>(clock);
 
   public DisruptionController(ControllerContext context) {
     super("disruption", context);
-    this.budgets = context.client().resource(PodDisruptionBudget.class);
-    this.pods = context.client().resource(Pod.class);
-    this.budgetStore = context.cluster().disruptionBudgets.store();
-    this.podStore = context.cluster().pods.store();
     this.scales = new WorkloadScaleFinder(context);
-    this.events = context.events().apply("controllermanager");
-    this.queue = new WorkQueue<>(clock);
-    this.staleTargetQueue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().disruptionBudgets, queue, this::reconcile));
+    addLoop(cluster.disruptionBudgets, this::reconcile);
     addLoop(
         context.loop(
-            "disruption-target",
-            context.cluster().pods,
-            staleTargetQueue,
-            this::clearStaleDisruptionTarget));
-    context
-        .cluster()
-        .disruptionBudgets
-        .handler(ResourceHandler.each(budget -> queue.add(Store.key(budget))));
-    context.cluster().pods.handler(new PodHandler());
+            "disruption-target", cluster.pods, staleTargetQueue, this::clearStaleDisruptionTarget));
+    enqueueChanges(cluster.disruptionBudgets);
+    cluster.pods.handler(ResourceHandler.of(this::podChanged, this::podUpdated, this::podChanged));
   }
 
   private @Nullable Duration reconcile(String key) {
@@ -153,34 +139,21 @@ public final class DisruptionController extends Controller {
         : Optional.empty();
   }
 
-  private final class PodHandler implements ResourceHandler<Pod> {
-    @Override
-    public void added(Pod pod) {
-      enqueue(pod);
+  private void podUpdated(Pod old, Pod pod) {
+    if (!LabelSelectors.labels(old).equals(LabelSelectors.labels(pod))) {
+      podChanged(old);
     }
+    podChanged(pod);
+  }
 
-    @Override
-    public void updated(Pod old, Pod pod) {
-      if (!LabelSelectors.labels(old).equals(LabelSelectors.labels(pod))) {
-        enqueue(old);
+  private void podChanged(Pod pod) {
+    for (PodDisruptionBudget budget : budgetStore.inNamespace(pod.getMetadata().getNamespace())) {
+      if (LabelSelectors.matches(budget.getSpec().getSelector(), pod)) {
+        enqueue(budget);
       }
-      enqueue(pod);
     }
-
-    @Override
-    public void deleted(Pod pod) {
-      enqueue(pod);
-    }
-
-    private void enqueue(Pod pod) {
-      for (PodDisruptionBudget budget : budgetStore.inNamespace(pod.getMetadata().getNamespace())) {
-        if (LabelSelectors.matches(budget.getSpec().getSelector(), pod)) {
-          queue.add(Store.key(budget));
-        }
-      }
-      if (targetSince(pod).isPresent()) {
-        staleTargetQueue.add(Store.key(pod));
-      }
+    if (targetSince(pod).isPresent()) {
+      staleTargetQueue.add(Store.key(pod));
     }
   }
 }

@@ -5,10 +5,7 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import java.time.Duration;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -24,37 +21,19 @@ public final class DnsServiceController extends Controller {
   private static final String NAME = "kube-dns";
   private static final int PORT = 53;
 
-  private final Resource<Service> services;
-  private final Store<Service> store;
+  private final Resource<Service> services = client.resource(Service.class);
+  private final Store<Service> store = cluster.services.store();
   private final String address;
-  private final WorkQueue<String> queue;
 
   /** Creates a controller for a Service with this cluster IP. */
   public DnsServiceController(ControllerContext context, String address) {
     super("dns-service", context);
-    this.services = context.client().resource(Service.class);
-    this.store = context.cluster().services.store();
     this.address = address;
-    this.queue = new WorkQueue<>(clock);
-    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
-    context
-        .cluster()
-        .namespaces
-        .handler(
-            ResourceHandler.each(namespace -> {
-              if (NAMESPACE.equals(namespace.getMetadata().getName())) {
-                queue.add(NAME);
-              }
-            }));
-    context
-        .cluster()
-        .services
-        .handler(
-            ResourceHandler.each(service -> {
-              if (Store.key(service).equals(NAMESPACE + "/" + NAME)) {
-                queue.add(NAME);
-              }
-            }));
+    addLoop(this::reconcile);
+    enqueueChanges(
+        cluster.namespaces, namespace -> Store.key(namespace).equals(NAMESPACE), _ -> NAME);
+    enqueueChanges(
+        cluster.services, service -> Store.key(service).equals(NAMESPACE + "/" + NAME), _ -> NAME);
   }
 
   private @Nullable Duration reconcile(String name) {

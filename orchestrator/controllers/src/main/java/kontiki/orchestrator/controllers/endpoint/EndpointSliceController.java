@@ -10,8 +10,6 @@ import java.util.function.Predicate;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -21,51 +19,37 @@ import org.jspecify.annotations.Nullable;
  * the selector is removed, the slices remain and the user manages them from then on.
  */
 public final class EndpointSliceController extends Controller {
-  private final Store<Service> services;
-  private final Store<Pod> pods;
-  private final Store<Node> nodes;
+  private final Store<Service> services = cluster.services.store();
+  private final Store<Pod> pods = cluster.pods.store();
+  private final Store<Node> nodes = cluster.nodes.store();
   private final EndpointSliceReconciler slices;
-  private final Events events;
-  private final WorkLoop<String> loop;
+  private final Events events = eventRecorder("endpoint-slice-controller");
 
   public EndpointSliceController(ControllerContext context) {
     super("endpointslice", context);
-    this.services = context.cluster().services.store();
-    this.pods = context.cluster().pods.store();
-    this.nodes = context.cluster().nodes.store();
-    this.events = context.events().apply("endpoint-slice-controller");
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    this.loop = context.loop(name(), context.cluster().services, queue, this::reconcile);
-    new ServiceEnqueuer(context.cluster(), queue);
+    addLoop(cluster.services, this::reconcile);
+    new ServiceEnqueuer(cluster, queue);
     this.slices = new EndpointSliceReconciler(context, EndpointSlicePlan.CONTROLLER, queue);
-    context.cluster().nodes.handler(new NodeHandler());
-    addLoop(loop);
+    cluster.nodes.handler(
+        ResourceHandler.of(this::nodeAddedOrDeleted, this::nodeUpdated, this::nodeAddedOrDeleted));
   }
 
-  /** Endpoints carry their node's zone, and topology hints depend on the zones of all nodes. */
-  private final class NodeHandler implements ResourceHandler<Node> {
-    @Override
-    public void added(Node node) {
-      enqueue(TopologyHints::isEnabled);
-    }
+  /** Topology hints depend on the zones of all nodes. */
+  private void nodeAddedOrDeleted(Node node) {
+    enqueueAll(TopologyHints::isEnabled);
+  }
 
-    @Override
-    public void updated(Node old, Node node) {
-      if (!ZoneCpuDistribution.zone(old).equals(ZoneCpuDistribution.zone(node))) {
-        enqueue(EndpointPod::hasSelector);
-      } else if (!ZoneCpuDistribution.weight(old).equals(ZoneCpuDistribution.weight(node))) {
-        enqueue(TopologyHints::isEnabled);
-      }
+  /** Endpoints carry their node's zone. */
+  private void nodeUpdated(Node old, Node node) {
+    if (!ZoneCpuDistribution.zone(old).equals(ZoneCpuDistribution.zone(node))) {
+      enqueueAll(EndpointPod::hasSelector);
+    } else if (!ZoneCpuDistribution.weight(old).equals(ZoneCpuDistribution.weight(node))) {
+      enqueueAll(TopologyHints::isEnabled);
     }
+  }
 
-    @Override
-    public void deleted(Node node) {
-      enqueue(TopologyHints::isEnabled);
-    }
-
-    private void enqueue(Predicate<Service> affected) {
-      services.list().stream().filter(affected).map(Store::key).forEach(loop.queue()::add);
-    }
+  private void enqueueAll(Predicate<Service> affected) {
+    services.list().stream().filter(affected).forEach(this::enqueue);
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -7,9 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.LabelSelectors;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -22,26 +20,16 @@ public final class EndpointSliceMirroringController extends Controller {
   private static final String SKIP = "endpointslice.kubernetes.io/skip-mirror";
   private static final String LEADER = "control-plane.alpha.kubernetes.io/leader";
 
-  private final Store<Service> services;
-  private final Store<Endpoints> endpoints;
+  private final Store<Service> services = cluster.services.store();
+  private final Store<Endpoints> endpoints = cluster.endpoints.store();
   private final EndpointSliceReconciler slices;
-  private final Events events;
+  private final Events events = eventRecorder("endpoint-slice-mirroring-controller");
 
   public EndpointSliceMirroringController(ControllerContext context) {
     super("endpointslice-mirroring", context);
-    this.services = context.cluster().services.store();
-    this.endpoints = context.cluster().endpoints.store();
-    this.events = context.events().apply("endpoint-slice-mirroring-controller");
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().services, queue, this::reconcile));
-    context
-        .cluster()
-        .services
-        .handler(ResourceHandler.each(service -> queue.add(Store.key(service))));
-    context
-        .cluster()
-        .endpoints
-        .handler(ResourceHandler.each(object -> queue.add(Store.key(object))));
+    addLoop(cluster.services, this::reconcile);
+    enqueueChanges(cluster.services);
+    enqueueChanges(cluster.endpoints);
     this.slices =
         new EndpointSliceReconciler(context, EndpointSliceMirroringPlan.CONTROLLER, queue);
   }

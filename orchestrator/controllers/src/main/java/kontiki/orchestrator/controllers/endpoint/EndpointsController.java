@@ -13,31 +13,23 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /** Maintains the Endpoints of each Service with a selector. Level-triggered by Service key. */
 public final class EndpointsController extends Controller {
-  private final Resource<Endpoints> endpoints;
-  private final Store<Endpoints> endpointStore;
-  private final Store<Service> services;
-  private final Store<Pod> pods;
-  private final WorkQueue<String> queue;
+  private final Resource<Endpoints> endpoints = client.resource(Endpoints.class);
+  private final Store<Endpoints> endpointStore = cluster.endpoints.store();
+  private final Store<Service> services = cluster.services.store();
+  private final Store<Pod> pods = cluster.pods.store();
 
   public EndpointsController(ControllerContext context) {
     super("endpoint", context);
-    this.endpoints = context.client().resource(Endpoints.class);
-    this.endpointStore = context.cluster().endpoints.store();
-    this.services = context.cluster().services.store();
-    this.pods = context.cluster().pods.store();
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().services, queue, this::reconcile));
-    new ServiceEnqueuer(context.cluster(), queue);
-    context.cluster().endpoints.handler(ResourceHandler.each(e -> queue.add(Store.key(e))));
+    addLoop(cluster.services, this::reconcile);
+    new ServiceEnqueuer(cluster, queue);
+    enqueueChanges(cluster.endpoints);
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -20,52 +20,37 @@ final class ServiceEnqueuer {
     this.services = cluster.services.store();
     this.queue = queue;
     cluster.services.handler(ResourceHandler.each(service -> queue.add(Store.key(service))));
-    cluster.pods.handler(new PodHandler());
+    cluster.pods.handler(ResourceHandler.of(this::enqueue, this::podUpdated, this::enqueue));
   }
 
-  private final class PodHandler implements ResourceHandler<Pod> {
-    @Override
-    public void added(Pod pod) {
+  private void podUpdated(Pod old, Pod pod) {
+    boolean relabelled = !LabelSelectors.labels(old).equals(LabelSelectors.labels(pod));
+    if (relabelled) {
+      enqueue(old);
+    }
+    if (relabelled || changed(old, pod)) {
       enqueue(pod);
     }
+  }
 
-    @Override
-    public void updated(Pod old, Pod pod) {
-      boolean relabelled = !LabelSelectors.labels(old).equals(LabelSelectors.labels(pod));
-      if (relabelled) {
-        enqueue(old);
-      }
-      if (relabelled || changed(old, pod)) {
-        enqueue(pod);
-      }
-    }
+  private static boolean changed(Pod old, Pod pod) {
+    return Pods.isReady(old) != Pods.isReady(pod)
+        || Pods.isFinished(old) != Pods.isFinished(pod)
+        || Pods.isTerminating(old) != Pods.isTerminating(pod)
+        || !Pods.nodeName(old).equals(Pods.nodeName(pod))
+        || !Objects.equals(addresses(old), addresses(pod));
+  }
 
-    @Override
-    public void deleted(Pod pod) {
-      enqueue(pod);
-    }
+  private static Object addresses(Pod pod) {
+    return pod.getStatus() == null ? "" : pod.getStatus().getPodIPs() + pod.getStatus().getPodIP();
+  }
 
-    private boolean changed(Pod old, Pod pod) {
-      return Pods.isReady(old) != Pods.isReady(pod)
-          || Pods.isFinished(old) != Pods.isFinished(pod)
-          || Pods.isTerminating(old) != Pods.isTerminating(pod)
-          || !Pods.nodeName(old).equals(Pods.nodeName(pod))
-          || !Objects.equals(addresses(old), addresses(pod));
-    }
-
-    private Object addresses(Pod pod) {
-      return pod.getStatus() == null
-          ? ""
-          : pod.getStatus().getPodIPs() + pod.getStatus().getPodIP();
-    }
-
-    private void enqueue(Pod pod) {
-      Map<String, String> labels = LabelSelectors.labels(pod);
-      for (Service service : services.inNamespace(pod.getMetadata().getNamespace())) {
-        if (EndpointPod.hasSelector(service)
-            && LabelSelectors.matches(service.getSpec().getSelector(), labels)) {
-          queue.add(Store.key(service));
-        }
+  private void enqueue(Pod pod) {
+    Map<String, String> labels = LabelSelectors.labels(pod);
+    for (Service service : services.inNamespace(pod.getMetadata().getNamespace())) {
+      if (EndpointPod.hasSelector(service)
+          && LabelSelectors.matches(service.getSpec().getSelector(), labels)) {
+        queue.add(Store.key(service));
       }
     }
   }

@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Discovery;
@@ -46,13 +45,10 @@ public final class GarbageCollector extends Controller {
    */
   static final int MAX_OWNER_LOOKUPS = 100;
 
-  private final ApiClient client;
   private final OwnerGraph graph = new OwnerGraph();
   private final MetadataInformers metadataInformers;
   private final Consumer<Informer<PartialObjectMetadata>> informerStarter;
-  private final WorkQueue<String> queue;
-  private final WorkLoop<String> loop;
-  private final WorkLoop<String> discoveryLoop;
+
   private volatile Map<String, ResourceRef> kinds = Map.of();
 
   /**
@@ -66,17 +62,14 @@ public final class GarbageCollector extends Controller {
       Consumer<Informer<PartialObjectMetadata>> informerStarter,
       Function<ResourceRef, ResourceHandler<HasMetadata>> observer) {
     super("garbage-collector", context);
-    this.client = context.client();
     this.informerStarter = informerStarter;
-    this.queue = new WorkQueue<>(clock);
-    this.loop = new WorkLoop<>(name(), queue, this::reconcile);
     WorkQueue<String> refresh = new WorkQueue<>(clock);
-    this.discoveryLoop = new WorkLoop<>("garbage-collector-kinds", refresh, key -> refresh());
+    addLoop(new WorkLoop<>("garbage-collector-kinds", refresh, _ -> refresh()));
+    addLoop(this::reconcile);
     refresh.add(KINDS);
     Set<String> watched = new LinkedHashSet<>();
-    for (Informer<? extends HasMetadata> informer : context.cluster().informers().all()) {
-      if (informer == context.cluster().tokenSecrets
-          || informer == context.cluster().bootstrapTokens) {
+    for (Informer<? extends HasMetadata> informer : cluster.informers().all()) {
+      if (informer == cluster.tokenSecrets || informer == cluster.bootstrapTokens) {
         continue; // these informers see only some Secrets
       }
       informer.handler(new Handler(informer.ref()));
@@ -84,8 +77,6 @@ public final class GarbageCollector extends Controller {
     }
     this.metadataInformers =
         new MetadataInformers(context, watched, List.of(Handler::new, observer));
-    addLoop(discoveryLoop);
-    addLoop(loop);
   }
 
   private @Nullable Duration refresh() {

@@ -14,10 +14,7 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerExpectations;
@@ -40,46 +37,35 @@ public final class JobController extends Controller {
   private static final String NAME_ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
   private static final int NAME_SUFFIX_LENGTH = 5;
 
-  private final Resource<Job> jobs;
-  private final Store<Job> jobStore;
-  private final Store<Pod> podStore;
-  private final ControllerExpectations expectations;
+  private final Resource<Job> jobs = client.resource(Job.class);
+  private final Store<Job> jobStore = cluster.jobs.store();
+  private final Store<Pod> podStore = cluster.pods.store();
+  private final ControllerExpectations expectations = new ControllerExpectations(clock);
   private final PodControl podControl;
-  private final Events events;
+  private final Events events = eventRecorder("job-controller");
   private final Random random;
   private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
-  private final WorkLoop<String> loop;
-  private final OrphanedJobPodCleaner orphans;
+
   private final JobCacheSyncGate syncGate;
 
   public JobController(ControllerContext context) {
     super("job", context);
-    this.jobs = context.client().resource(Job.class);
-    this.jobStore = context.cluster().jobs.store();
-    this.podStore = context.cluster().pods.store();
     this.random = new Random(context.random().nextLong());
-    this.events = context.events().apply("job-controller");
-    this.expectations = new ControllerExpectations(clock);
     this.podControl =
         new PodControl(
-            context.client().resource(Pod.class),
+            client.resource(Pod.class),
             events,
             expectations,
             context.parallelizer(),
             List.of(JobPods.FINALIZER),
             ControllerPodEventMessages.standard());
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    this.loop = context.loop(name(), context.cluster().jobs, queue, this::reconcile);
-    this.orphans = new OrphanedJobPodCleaner(context, podControl);
-    this.syncGate = new JobCacheSyncGate(context.client(), podStore);
-    context.cluster().jobs.handler(ResourceHandler.each(job -> queue.add(Store.key(job))));
-    context
-        .cluster()
-        .pods
-        .handler(
-            new OwnedPodHandler<>(
-                Job.class, jobStore, j -> j.getSpec().getSelector(), expectations, queue));
-    addLoop(loop);
+    addLoop(cluster.jobs, this::reconcile);
+    OrphanedJobPodCleaner orphans = new OrphanedJobPodCleaner(context, podControl);
+    this.syncGate = new JobCacheSyncGate(client, podStore);
+    enqueueChanges(cluster.jobs);
+    cluster.pods.handler(
+        new OwnedPodHandler<>(
+            Job.class, jobStore, j -> j.getSpec().getSelector(), expectations, queue));
     addLoop(orphans.loop());
   }
 

@@ -12,6 +12,7 @@ import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.ControllerSharedInformers;
 import kontiki.orchestrator.controllers.pod.PodControl;
 import org.jspecify.annotations.Nullable;
 
@@ -27,30 +28,25 @@ final class OrphanedJobPodCleaner {
   private final WorkLoop<String> loop;
 
   OrphanedJobPodCleaner(ControllerContext context, PodControl podControl) {
+    ControllerSharedInformers cluster = context.cluster();
     this.jobs = context.client().resource(Job.class);
-    this.jobStore = context.cluster().jobs.store();
-    this.podStore = context.cluster().pods.store();
+    this.jobStore = cluster.jobs.store();
+    this.podStore = cluster.pods.store();
     this.podControl = podControl;
     WorkQueue<String> queue = new WorkQueue<>(context.clock());
-    this.loop = context.loop("job-orphans", context.cluster().pods, queue, this::reconcile);
-    context
-        .cluster()
-        .pods
-        .handler(
-            ResourceHandler.each(pod -> {
-              if (JobPods.isTracked(pod) && !hasCachedJob(pod)) {
-                queue.add(Store.key(pod));
-              }
-            }));
-    context
-        .cluster()
-        .jobs
-        .handler(
-            ResourceHandler.each(job -> {
-              if (jobStore.get(Store.key(job)).isEmpty()) {
-                podStore.ownedBy(job).forEach(pod -> queue.add(Store.key(pod)));
-              }
-            }));
+    this.loop = context.loop("job-orphans", cluster.pods, queue, this::reconcile);
+    cluster.pods.handler(
+        ResourceHandler.each(pod -> {
+          if (JobPods.isTracked(pod) && !hasCachedJob(pod)) {
+            queue.add(Store.key(pod));
+          }
+        }));
+    cluster.jobs.handler(
+        ResourceHandler.each(job -> {
+          if (jobStore.get(Store.key(job)).isEmpty()) {
+            podStore.ownedBy(job).forEach(pod -> queue.add(Store.key(pod)));
+          }
+        }));
   }
 
   WorkLoop<String> loop() {

@@ -6,10 +6,8 @@ import java.time.Instant;
 import java.util.Optional;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -19,24 +17,13 @@ import org.jspecify.annotations.Nullable;
  * live object first, in case the TTL was extended.
  */
 public final class TtlAfterFinishedController extends Controller {
-  private final Resource<Job> jobs;
-  private final Store<Job> jobStore;
+  private final Resource<Job> jobs = client.resource(Job.class);
+  private final Store<Job> jobStore = cluster.jobs.store();
 
   public TtlAfterFinishedController(ControllerContext context) {
     super("ttl-after-finished", context);
-    this.jobs = context.client().resource(Job.class);
-    this.jobStore = context.cluster().jobs.store();
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().jobs, queue, this::reconcile));
-    context
-        .cluster()
-        .jobs
-        .handler(
-            ResourceHandler.each(job -> {
-              if (expiry(job).isPresent()) {
-                queue.add(Store.key(job));
-              }
-            }));
+    addLoop(cluster.jobs, this::reconcile);
+    enqueueChanges(cluster.jobs, job -> expiry(job).isPresent());
   }
 
   private @Nullable Duration reconcile(String key) {

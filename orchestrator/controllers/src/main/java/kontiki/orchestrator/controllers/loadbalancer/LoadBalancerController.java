@@ -16,8 +16,6 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -33,23 +31,18 @@ public final class LoadBalancerController extends Controller {
 
   private static final String ALL = "services";
 
-  private final Resource<Service> services;
-  private final Store<Service> store;
-  private final Events events;
+  private final Resource<Service> services = client.resource(Service.class);
+  private final Store<Service> store = cluster.services.store();
+  private final Events events = eventRecorder("service-controller");
   private final LoadBalancerAddressPool pool;
   private final Map<String, List<String>> assigned = new HashMap<>();
   private final Map<String, String> lastErrors = new HashMap<>();
-  private final WorkQueue<String> queue;
 
   public LoadBalancerController(ControllerContext context, LoadBalancerAddressPool pool) {
     super("load-balancer", context);
-    this.services = context.client().resource(Service.class);
-    this.store = context.cluster().services.store();
-    this.events = context.events().apply("service-controller");
     this.pool = pool;
-    this.queue = new WorkQueue<>(clock);
-    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
-    context.cluster().services.handler(ResourceHandler.each(service -> queue.add(ALL)));
+    addLoop(this::reconcile);
+    cluster.services.handler(ResourceHandler.each(service -> queue.add(ALL)));
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -11,16 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Discovery;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.ResourceList;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -34,22 +31,13 @@ public final class NamespaceController extends Controller {
   private static final String FINALIZER = "kubernetes";
   private static final Duration RECHECK_DELAY = Duration.ofMillis(300);
 
-  private final ApiClient client;
-  private final Resource<Namespace> namespaces;
-  private final Store<Namespace> store;
-  private final WorkQueue<String> queue;
+  private final Resource<Namespace> namespaces = client.resource(Namespace.class);
+  private final Store<Namespace> store = cluster.namespaces.store();
 
   public NamespaceController(ControllerContext context) {
     super("namespace", context);
-    this.client = context.client();
-    this.namespaces = client.resource(Namespace.class);
-    this.store = context.cluster().namespaces.store();
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().namespaces, queue, this::reconcile));
-    context
-        .cluster()
-        .namespaces
-        .handler(ResourceHandler.each(namespace -> queue.add(namespace.getMetadata().getName())));
+    addLoop(cluster.namespaces, this::reconcile);
+    enqueueChanges(cluster.namespaces);
   }
 
   private @Nullable Duration reconcile(String name) {

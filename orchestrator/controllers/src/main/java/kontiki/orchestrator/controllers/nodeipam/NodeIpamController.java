@@ -11,10 +11,7 @@ import java.util.Set;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -28,29 +25,18 @@ public final class NodeIpamController extends Controller {
   private static final String ALL = "nodes";
   private static final Duration EXHAUSTED_RETRY = Duration.ofSeconds(10);
 
-  private final Resource<Node> nodes;
-  private final Store<Node> nodeStore;
-  private final Events events;
+  private final Resource<Node> nodes = client.resource(Node.class);
+  private final Store<Node> nodeStore = cluster.nodes.store();
+  private final Events events = eventRecorder("cidrAllocator");
   private final List<PodCidrSet> clusterCidrs;
   private final Map<String, List<String>> assigned = new HashMap<>();
-  private final WorkQueue<String> queue;
 
   public NodeIpamController(ControllerContext context, List<PodCidrSet> clusterCidrs) {
     super("node-ipam", context);
-    this.nodes = context.client().resource(Node.class);
-    this.nodeStore = context.cluster().nodes.store();
-    this.events = context.events().apply("cidrAllocator");
     this.clusterCidrs = clusterCidrs;
-    this.queue = new WorkQueue<>(clock);
-    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
-    context.cluster().nodes.handler(ResourceHandler.each(this::onNodeChanged));
-  }
-
-  /** A sync scans all nodes, so only a node that needs a CIDR triggers one. */
-  private void onNodeChanged(Node node) {
-    if (podCidrs(node).isEmpty()) {
-      queue.add(ALL);
-    }
+    addLoop(this::reconcile);
+    // A sync scans all nodes, so only a node that needs a CIDR triggers one.
+    enqueueChanges(cluster.nodes, node -> podCidrs(node).isEmpty(), _ -> ALL);
   }
 
   private @Nullable Duration reconcile(String key) {

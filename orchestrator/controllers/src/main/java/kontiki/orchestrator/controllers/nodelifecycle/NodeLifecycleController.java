@@ -22,10 +22,8 @@ import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Indexes;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -42,34 +40,23 @@ public final class NodeLifecycleController extends Controller {
   /** The last heartbeat and when it was observed. */
   private record Heartbeat(Object content, Instant observedAt) {}
 
-  private final Resource<Node> nodes;
-  private final Resource<Pod> pods;
-  private final Store<Node> nodeStore;
-  private final Store<Lease> leaseStore;
-  private final Store<Pod> podStore;
-  private final Events events;
+  private final Resource<Node> nodes = client.resource(Node.class);
+  private final Resource<Pod> pods = client.resource(Pod.class);
+  private final Store<Node> nodeStore = cluster.nodes.store();
+  private final Store<Lease> leaseStore = cluster.leases.store();
+  private final Store<Pod> podStore = cluster.pods.store();
+  private final Events events = eventRecorder("node-controller");
   private final Duration gracePeriod;
   private final NodeEvictionRateLimiter rateLimiter;
   private final Map<String, Heartbeat> heartbeats = new ConcurrentHashMap<>();
-  private final WorkQueue<String> queue;
 
   public NodeLifecycleController(
       ControllerContext context, Duration gracePeriod, NodeEvictionOptions evictions) {
     super("node-lifecycle", context);
-    this.nodes = context.client().resource(Node.class);
-    this.pods = context.client().resource(Pod.class);
-    this.nodeStore = context.cluster().nodes.store();
-    this.leaseStore = context.cluster().leases.store();
-    this.podStore = context.cluster().pods.store();
-    this.events = context.events().apply("node-controller");
     this.gracePeriod = gracePeriod;
     this.rateLimiter = new NodeEvictionRateLimiter(evictions, gracePeriod, nodeStore::list);
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().nodes, queue, this::reconcile));
-    context
-        .cluster()
-        .nodes
-        .handler(ResourceHandler.each(node -> queue.add(node.getMetadata().getName())));
+    addLoop(cluster.nodes, this::reconcile);
+    enqueueChanges(cluster.nodes);
   }
 
   private @Nullable Duration reconcile(String name) {

@@ -12,7 +12,6 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.pod.DisruptionTargetCondition;
@@ -23,36 +22,21 @@ import org.jspecify.annotations.Nullable;
  * Level-triggered by pod key; a pod with a future deadline is requeued for that time.
  */
 public final class TaintEvictionController extends Controller {
-  private final Resource<Pod> pods;
-  private final Store<Pod> podStore;
-  private final Store<Node> nodeStore;
-  private final Events events;
+  private final Resource<Pod> pods = client.resource(Pod.class);
+  private final Store<Pod> podStore = cluster.pods.store();
+  private final Store<Node> nodeStore = cluster.nodes.store();
+  private final Events events = eventRecorder("taint-eviction-controller");
   private final TaintTimeTracker taints = new TaintTimeTracker();
-  private final WorkQueue<String> queue;
 
   public TaintEvictionController(ControllerContext context) {
     super("taint-eviction", context);
-    this.pods = context.client().resource(Pod.class);
-    this.podStore = context.cluster().pods.store();
-    this.nodeStore = context.cluster().nodes.store();
-    this.events = context.events().apply("taint-eviction-controller");
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().pods, queue, this::reconcile));
-    context.cluster().nodes.handler(ResourceHandler.each(this::nodeChanged));
-    context
-        .cluster()
-        .pods
-        .handler(
-            ResourceHandler.each(pod -> {
-              boolean tainted =
-                  nodeStore
-                      .get(Pods.nodeName(pod))
-                      .filter(TaintEvictionController::hasNoExecuteTaint)
-                      .isPresent();
-              if (tainted) {
-                queue.add(Store.key(pod));
-              }
-            }));
+    addLoop(cluster.pods, this::reconcile);
+    cluster.nodes.handler(ResourceHandler.each(this::nodeChanged));
+    enqueueChanges(cluster.pods, this::isOnTaintedNode);
+  }
+
+  private boolean isOnTaintedNode(Pod pod) {
+    return nodeStore.get(Pods.nodeName(pod)).filter(node -> hasNoExecuteTaint(node)).isPresent();
   }
 
   private static boolean hasNoExecuteTaint(Node node) {
@@ -66,9 +50,7 @@ public final class TaintEvictionController extends Controller {
       taints.forget(node.getMetadata().getName());
     }
     if (hasNoExecuteTaint(node)) {
-      podStore
-          .byIndex(Indexes.NODE, node.getMetadata().getName())
-          .forEach(pod -> queue.add(Store.key(pod)));
+      podStore.byIndex(Indexes.NODE, node.getMetadata().getName()).forEach(this::enqueue);
     }
   }
 

@@ -12,9 +12,7 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -25,26 +23,15 @@ import org.jspecify.annotations.Nullable;
  * Level-triggered by pod key.
  */
 public final class EphemeralVolumeController extends Controller {
-  private final Resource<PersistentVolumeClaim> claims;
-  private final Store<PersistentVolumeClaim> claimStore;
-  private final Store<Pod> podStore;
+  private final Resource<PersistentVolumeClaim> claims =
+      client.resource(PersistentVolumeClaim.class);
+  private final Store<PersistentVolumeClaim> claimStore = cluster.volumeClaims.store();
+  private final Store<Pod> podStore = cluster.pods.store();
 
   public EphemeralVolumeController(ControllerContext context) {
     super("ephemeral-volume", context);
-    this.claims = context.client().resource(PersistentVolumeClaim.class);
-    this.claimStore = context.cluster().volumeClaims.store();
-    this.podStore = context.cluster().pods.store();
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().pods, queue, this::reconcile));
-    context
-        .cluster()
-        .pods
-        .handler(
-            ResourceHandler.each(pod -> {
-              if (ephemeral(pod).findAny().isPresent()) {
-                queue.add(Store.key(pod));
-              }
-            }));
+    addLoop(cluster.pods, this::reconcile);
+    enqueueChanges(cluster.pods, pod -> ephemeral(pod).findAny().isPresent());
   }
 
   private static Stream<Volume> ephemeral(Pod pod) {

@@ -49,70 +49,42 @@ public final class NodeDiskProvisioner extends Controller {
   private static final Duration COPY_POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration COPY_RETRY_DELAY = Duration.ofSeconds(30);
 
-  private final Resource<PersistentVolumeClaim> claims;
-  private final Resource<PersistentVolume> volumes;
-  private final Resource<StorageClass> classes;
-  private final Resource<Node> nodes;
-  private final Store<PersistentVolumeClaim> claimStore;
-  private final Store<PersistentVolume> volumeStore;
-  private final Store<StorageClass> classStore;
-  private final Store<Pod> podStore;
-  private final Events events;
+  private final Resource<PersistentVolumeClaim> claims =
+      client.resource(PersistentVolumeClaim.class);
+  private final Resource<PersistentVolume> volumes = client.resource(PersistentVolume.class);
+  private final Resource<StorageClass> classes = client.resource(StorageClass.class);
+  private final Resource<Node> nodes = client.resource(Node.class);
+  private final Store<PersistentVolumeClaim> claimStore = cluster.volumeClaims.store();
+  private final Store<PersistentVolume> volumeStore = cluster.volumes.store();
+  private final Store<StorageClass> classStore = cluster.storageClasses.store();
+  private final Store<Pod> podStore = cluster.pods.store();
+  private final Events events = eventRecorder(NodeDisk.DRIVER);
 
   /**
    * @param className the name of the StorageClass to maintain
    */
   public NodeDiskProvisioner(ControllerContext context, String className) {
     super("node-disk-provisioner", context);
-    this.volumes = context.client().resource(PersistentVolume.class);
-    this.claims = context.client().resource(PersistentVolumeClaim.class);
-    this.classes = context.client().resource(StorageClass.class);
-    this.nodes = context.client().resource(Node.class);
-    this.claimStore = context.cluster().volumeClaims.store();
-    this.volumeStore = context.cluster().volumes.store();
-    this.classStore = context.cluster().storageClasses.store();
-    this.podStore = context.cluster().pods.store();
-    this.events = context.events().apply(NodeDisk.DRIVER);
     WorkQueue<String> classQueue = new WorkQueue<>(clock);
-    WorkQueue<String> claimQueue = new WorkQueue<>(clock);
     WorkQueue<String> volumeQueue = new WorkQueue<>(clock);
     addLoop(new WorkLoop<>("node-disk-class", classQueue, this::ensureStorageClass));
-    addLoop(
-        context.loop(
-            "node-disk-claims", context.cluster().volumeClaims, claimQueue, this::provision));
-    addLoop(
-        context.loop(
-            "node-disk-volumes", context.cluster().volumes, volumeQueue, this::syncVolume));
+    addLoop(context.loop("node-disk-claims", cluster.volumeClaims, queue, this::provision));
+    addLoop(context.loop("node-disk-volumes", cluster.volumes, volumeQueue, this::syncVolume));
     classQueue.add(className);
-    context.cluster().storageClasses.handler(ResourceHandler.each(_ -> classQueue.add(className)));
-    context
-        .cluster()
-        .volumeClaims
-        .handler(
-            ResourceHandler.each(claim -> {
-              if (needsProvisioning(claim)) {
-                claimQueue.add(Store.key(claim));
-              }
-            }));
-    context
-        .cluster()
-        .volumes
-        .handler(
-            ResourceHandler.each(volume -> {
-              if (NodeDiskStep.of(volume, List::of) != NodeDiskStep.NOTHING
-                  || isNewlyUsed(volume)) {
-                volumeQueue.add(Store.key(volume));
-              }
-            }));
-    context
-        .cluster()
-        .pods
-        .handler(
-            ResourceHandler.each(pod ->
-                Indexes.claims(pod).stream()
-                    .flatMap(claim -> volumeStore.byIndex(Indexes.CLAIM, claim).stream())
-                    .filter(this::isNewlyUsed)
-                    .forEach(volume -> volumeQueue.add(Store.key(volume)))));
+    cluster.storageClasses.handler(ResourceHandler.each(_ -> classQueue.add(className)));
+    enqueueChanges(cluster.volumeClaims, NodeDiskProvisioner::needsProvisioning);
+    cluster.volumes.handler(
+        ResourceHandler.each(volume -> {
+          if (NodeDiskStep.of(volume, List::of) != NodeDiskStep.NOTHING || isNewlyUsed(volume)) {
+            volumeQueue.add(Store.key(volume));
+          }
+        }));
+    cluster.pods.handler(
+        ResourceHandler.each(pod ->
+            Indexes.claims(pod).stream()
+                .flatMap(claim -> volumeStore.byIndex(Indexes.CLAIM, claim).stream())
+                .filter(this::isNewlyUsed)
+                .forEach(volume -> volumeQueue.add(Store.key(volume)))));
   }
 
   /** Creates the StorageClass if it is missing. User changes to it are preserved. */

@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Indexes;
@@ -35,78 +34,57 @@ public final class PersistentVolumeController extends Controller {
   private static final String BETA_PROVISIONER = "volume.beta.kubernetes.io/storage-provisioner";
   static final String PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
 
-  private final Resource<PersistentVolume> volumes;
-  private final Resource<PersistentVolumeClaim> claims;
-  private final Store<PersistentVolume> volumeStore;
-  private final Store<PersistentVolumeClaim> claimStore;
-  private final Store<StorageClass> classStore;
-  private final Events events;
+  private final Resource<PersistentVolume> volumes = client.resource(PersistentVolume.class);
+  private final Resource<PersistentVolumeClaim> claims =
+      client.resource(PersistentVolumeClaim.class);
+  private final Store<PersistentVolume> volumeStore = cluster.volumes.store();
+  private final Store<PersistentVolumeClaim> claimStore = cluster.volumeClaims.store();
+  private final Store<StorageClass> classStore = cluster.storageClasses.store();
+  private final Events events = eventRecorder("persistentvolume-controller");
   private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
   private final PersistentVolumeBinder binder;
   private final VolumeRecycler recycler;
+  private final WorkQueue<String> volumeQueue = new WorkQueue<>(clock);
 
   public PersistentVolumeController(ControllerContext context) {
     super("persistentvolume-binder", context);
-    this.volumes = context.client().resource(PersistentVolume.class);
-    this.claims = context.client().resource(PersistentVolumeClaim.class);
-    this.volumeStore = context.cluster().volumes.store();
-    this.claimStore = context.cluster().volumeClaims.store();
-    this.classStore = context.cluster().storageClasses.store();
-    this.events = context.events().apply("persistentvolume-controller");
-    this.binder = new PersistentVolumeBinder(context.client(), writtenVersions);
+    this.binder = new PersistentVolumeBinder(client, writtenVersions);
     this.recycler = new VolumeRecycler(context, events);
-    WorkQueue<String> claimQueue = new WorkQueue<>(clock);
-    WorkQueue<String> volumeQueue = new WorkQueue<>(clock);
+    addLoop(context.loop("persistentvolume-claims", cluster.volumeClaims, queue, this::syncClaim));
     addLoop(
-        context.loop(
-            "persistentvolume-claims",
-            context.cluster().volumeClaims,
-            claimQueue,
-            this::syncClaim));
-    addLoop(
-        context.loop(
-            "persistentvolume-volumes", context.cluster().volumes, volumeQueue, this::syncVolume));
-    context
-        .cluster()
-        .volumeClaims
-        .handler(
-            ResourceHandler.each(claim -> {
-              claimQueue.add(Store.key(claim));
-              // Include PVs that the PVC does not name: it may have bound another PV or been
-              // deleted.
-              volumeStore
-                  .byIndex(Indexes.CLAIM, Store.key(claim))
-                  .forEach(volume -> volumeQueue.add(Store.key(volume)));
-            }));
-    context
-        .cluster()
-        .volumes
-        .handler(
-            ResourceHandler.each(volume -> {
-              volumeQueue.add(Store.key(volume));
-              ObjectReference claim = volume.getSpec().getClaimRef();
-              if (claim != null) {
-                claimQueue.add(Store.key(claim.getNamespace(), claim.getName()));
-              } else if (VolumeMatch.phase(volume).equals("Available")) {
-                unboundClaimKeys(VolumeMatch.storageClass(volume)).forEach(claimQueue::add);
-              }
-            }));
-    context
-        .cluster()
-        .storageClasses
-        .handler(
-            ResourceHandler.each(found -> {
-              unboundClaimKeys(found.getMetadata().getName()).forEach(claimQueue::add);
-              unboundClaimKeys("").forEach(claimQueue::add);
-            }));
+        context.loop("persistentvolume-volumes", cluster.volumes, volumeQueue, this::syncVolume));
+    cluster.volumeClaims.handler(ResourceHandler.each(this::claimChanged));
+    cluster.volumes.handler(ResourceHandler.each(this::volumeChanged));
+    cluster.storageClasses.handler(
+        ResourceHandler.each(found -> {
+          enqueueUnboundClaims(found.getMetadata().getName());
+          enqueueUnboundClaims("");
+        }));
   }
 
-  private List<String> unboundClaimKeys(String storageClass) {
-    return claimStore.list().stream()
+  private void claimChanged(PersistentVolumeClaim claim) {
+    enqueue(claim);
+    // Include PVs that the PVC does not name: it may have bound another PV or been deleted.
+    volumeStore
+        .byIndex(Indexes.CLAIM, Store.key(claim))
+        .forEach(volume -> volumeQueue.add(Store.key(volume)));
+  }
+
+  private void volumeChanged(PersistentVolume volume) {
+    volumeQueue.add(Store.key(volume));
+    ObjectReference claim = volume.getSpec().getClaimRef();
+    if (claim != null) {
+      queue.add(Store.key(claim.getNamespace(), claim.getName()));
+    } else if (VolumeMatch.phase(volume).equals("Available")) {
+      enqueueUnboundClaims(VolumeMatch.storageClass(volume));
+    }
+  }
+
+  private void enqueueUnboundClaims(String storageClass) {
+    claimStore.list().stream()
         .filter(claim -> Claims.volumeName(claim).isEmpty())
         .filter(claim -> Claims.storageClass(claim).equals(storageClass))
-        .map(Store::key)
-        .toList();
+        .forEach(this::enqueue);
   }
 
   private @Nullable Duration syncClaim(String key) {

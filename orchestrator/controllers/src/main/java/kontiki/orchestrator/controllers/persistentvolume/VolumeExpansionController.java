@@ -9,9 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.controllers.Controller;
@@ -24,30 +22,17 @@ import org.jspecify.annotations.Nullable;
  * drivers. Level-triggered by PVC key.
  */
 public final class VolumeExpansionController extends Controller {
-  private final Resource<PersistentVolume> volumes;
-  private final Resource<PersistentVolumeClaim> claims;
-  private final Store<PersistentVolume> volumeStore;
-  private final Store<PersistentVolumeClaim> claimStore;
-  private final Events events;
+  private final Resource<PersistentVolume> volumes = client.resource(PersistentVolume.class);
+  private final Resource<PersistentVolumeClaim> claims =
+      client.resource(PersistentVolumeClaim.class);
+  private final Store<PersistentVolume> volumeStore = cluster.volumes.store();
+  private final Store<PersistentVolumeClaim> claimStore = cluster.volumeClaims.store();
+  private final Events events = eventRecorder("volume_expand");
 
   public VolumeExpansionController(ControllerContext context) {
     super("persistentvolume-expander", context);
-    this.volumes = context.client().resource(PersistentVolume.class);
-    this.claims = context.client().resource(PersistentVolumeClaim.class);
-    this.volumeStore = context.cluster().volumes.store();
-    this.claimStore = context.cluster().volumeClaims.store();
-    this.events = context.events().apply("volume_expand");
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    addLoop(context.loop("volume-expand", context.cluster().volumeClaims, queue, this::reconcile));
-    context
-        .cluster()
-        .volumeClaims
-        .handler(
-            ResourceHandler.each(claim -> {
-              if (needsExpansion(claim)) {
-                queue.add(Store.key(claim));
-              }
-            }));
+    addLoop(context.loop("volume-expand", cluster.volumeClaims, queue, this::reconcile));
+    enqueueChanges(cluster.volumeClaims, VolumeExpansionController::needsExpansion);
   }
 
   /** Returns whether a bound PVC requests more than the capacity in its status. */

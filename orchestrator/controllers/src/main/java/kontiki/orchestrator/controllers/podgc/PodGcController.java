@@ -16,10 +16,8 @@ import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.pod.DisruptionTargetCondition;
@@ -39,34 +37,19 @@ public final class PodGcController extends Controller {
   private static final Duration RETRY = Duration.ofSeconds(5);
   private static final String ALL = "pods";
 
-  private final Resource<Pod> pods;
-  private final Resource<Node> nodes;
-  private final Store<Pod> podStore;
-  private final Store<Node> nodeStore;
-  private final Events events;
+  private final Resource<Pod> pods = client.resource(Pod.class);
+  private final Resource<Node> nodes = client.resource(Node.class);
+  private final Store<Pod> podStore = cluster.pods.store();
+  private final Store<Node> nodeStore = cluster.nodes.store();
+  private final Events events = eventRecorder("pod-garbage-collector");
   private final Map<String, Instant> missingSince = new HashMap<>();
-  private final WorkLoop<String> loop;
 
   public PodGcController(ControllerContext context) {
     super("pod-garbage-collector", context);
-    this.pods = context.client().resource(Pod.class);
-    this.nodes = context.client().resource(Node.class);
-    this.podStore = context.cluster().pods.store();
-    this.nodeStore = context.cluster().nodes.store();
-    this.events = context.events().apply("pod-garbage-collector");
-    WorkQueue<String> queue = new WorkQueue<>(clock);
-    this.loop = new WorkLoop<>("podgc", queue, this::reconcile);
+    addLoop(new WorkLoop<>("podgc", queue, this::reconcile));
     queue.addAfter(ALL, Duration.ofSeconds(1));
-    context
-        .cluster()
-        .pods
-        .handler(
-            ResourceHandler.each(pod -> {
-              if (Pods.isTerminating(pod) && Pods.nodeName(pod).isEmpty()) {
-                queue.add(ALL);
-              }
-            }));
-    addLoop(loop);
+    enqueueChanges(
+        cluster.pods, pod -> Pods.isTerminating(pod) && Pods.nodeName(pod).isEmpty(), _ -> ALL);
   }
 
   private @Nullable Duration reconcile(String key) {
@@ -122,7 +105,7 @@ public final class PodGcController extends Controller {
     try {
       removal.run();
     } catch (RuntimeException e) {
-      loop.queue().addAfter(ALL, RETRY);
+      queue.addAfter(ALL, RETRY);
       if (!(e instanceof ApiException apiError && apiError.isConflict())) {
         events.warning(
             pod, "FailedDelete", "The pod garbage collector will retry: " + e.getMessage());

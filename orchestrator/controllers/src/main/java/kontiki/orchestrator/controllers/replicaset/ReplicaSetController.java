@@ -12,11 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Indexes;
+import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerExpectations;
@@ -33,34 +32,26 @@ public final class ReplicaSetController<T extends HasMetadata> extends Controlle
   private final ReplicaSetAdapter<T> kind;
   private final Resource<T> owners;
   private final Store<T> ownerStore;
-  private final Store<Pod> podStore;
-  private final ControllerExpectations expectations;
+  private final Store<Pod> podStore = cluster.pods.store();
+  private final ControllerExpectations expectations = new ControllerExpectations(clock);
   private final PodControl podControl;
-  private final WorkQueue<String> queue;
 
   private ReplicaSetController(ReplicaSetAdapter<T> kind, ControllerContext context) {
     super(kind.name(), context);
     this.kind = kind;
-    this.owners = context.client().resource(kind.type());
-    this.ownerStore = kind.informer().apply(context.cluster()).store();
-    this.podStore = context.cluster().pods.store();
-    this.expectations = new ControllerExpectations(clock);
+    this.owners = client.resource(kind.type());
+    Informer<T> informer = kind.informer().apply(cluster);
+    this.ownerStore = informer.store();
     this.podControl =
         new PodControl(
-            context.client().resource(Pod.class),
-            context.events().apply(kind.component()),
+            client.resource(Pod.class),
+            eventRecorder(kind.component()),
             expectations,
             context.parallelizer());
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), kind.informer().apply(context.cluster()), queue, this::reconcile));
-    kind.informer()
-        .apply(context.cluster())
-        .handler(ResourceHandler.each(owner -> queue.add(Store.key(owner))));
-    context
-        .cluster()
-        .pods
-        .handler(
-            new OwnedPodHandler<>(kind.type(), ownerStore, kind::selector, expectations, queue));
+    addLoop(informer, this::reconcile);
+    enqueueChanges(informer);
+    cluster.pods.handler(
+        new OwnedPodHandler<>(kind.type(), ownerStore, kind::selector, expectations, queue));
   }
 
   public static Controller ofReplicaSets(ControllerContext context) {

@@ -22,8 +22,6 @@ import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.ResourceRef;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -49,45 +47,31 @@ public final class ResourceQuotaController extends Controller {
   /** The resource version of a quota whose usage is to be lowered, and when it was first seen. */
   private record PendingDecrease(String version, Instant since) {}
 
-  private final Resource<ResourceQuota> quotas;
-  private final Store<ResourceQuota> store;
-  private final QuotaObjectLister lister;
+  private final Resource<ResourceQuota> quotas = client.resource(ResourceQuota.class);
+  private final Store<ResourceQuota> store = cluster.resourceQuotas.store();
+  private final QuotaObjectLister lister = new QuotaObjectLister(client);
   private final Map<String, Map<String, PendingDecrease>> pendingDecreases =
       new ConcurrentHashMap<>();
-  private final WorkQueue<String> queue;
 
   public ResourceQuotaController(ControllerContext context) {
     super("resourcequota", context);
-    this.quotas = context.client().resource(ResourceQuota.class);
-    this.store = context.cluster().resourceQuotas.store();
-    this.lister = new QuotaObjectLister(context.client());
-    this.queue = new WorkQueue<>(clock);
-    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
-    context.cluster().resourceQuotas.handler(new QuotaHandler());
-    for (Informer<? extends HasMetadata> informer : context.cluster().informers().all()) {
+    addLoop(this::reconcile);
+    cluster.resourceQuotas.handler(
+        ResourceHandler.of(this::enqueueNamespace, this::quotaUpdated, this::enqueueNamespace));
+    for (Informer<? extends HasMetadata> informer : cluster.informers().all()) {
       informer.handler(observer(informer.ref()));
     }
   }
 
-  private final class QuotaHandler implements ResourceHandler<ResourceQuota> {
-    @Override
-    public void added(ResourceQuota quota) {
-      queue.add(quota.getMetadata().getNamespace());
-    }
+  private void enqueueNamespace(ResourceQuota quota) {
+    queue.add(quota.getMetadata().getNamespace());
+  }
 
-    @Override
-    public void updated(ResourceQuota old, ResourceQuota quota) {
-      String namespace = quota.getMetadata().getNamespace();
-      if (Objects.equals(old.getSpec(), quota.getSpec())) {
-        queue.addAfter(namespace, RECOUNT_AFTER_CHARGE);
-      } else {
-        queue.add(namespace);
-      }
-    }
-
-    @Override
-    public void deleted(ResourceQuota quota) {
-      queue.add(quota.getMetadata().getNamespace());
+  private void quotaUpdated(ResourceQuota old, ResourceQuota quota) {
+    if (Objects.equals(old.getSpec(), quota.getSpec())) {
+      queue.addAfter(quota.getMetadata().getNamespace(), RECOUNT_AFTER_CHARGE);
+    } else {
+      enqueueNamespace(quota);
     }
   }
 

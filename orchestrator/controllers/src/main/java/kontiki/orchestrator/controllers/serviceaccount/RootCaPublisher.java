@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -28,36 +26,22 @@ public final class RootCaPublisher extends Controller {
           + " endpoints such as the internal service IP or kubernetes.default.svc. No other usage"
           + " is guaranteed across distributions of Kubernetes clusters.";
 
-  private final Resource<ConfigMap> configMaps;
-  private final Store<ConfigMap> configMapStore;
-  private final Store<Namespace> namespaces;
+  private final Resource<ConfigMap> configMaps = client.resource(ConfigMap.class);
+  private final Store<ConfigMap> configMapStore = cluster.configMaps.store();
+  private final Store<Namespace> namespaces = cluster.namespaces.store();
   private final RootCaBundle certificates;
-  private final WorkQueue<String> queue;
 
   /** Creates a publisher for this CA bundle, including later updates to it. */
   public RootCaPublisher(ControllerContext context, RootCaBundle certificates) {
     super("root-ca-certificate-publisher", context);
-    this.configMaps = context.client().resource(ConfigMap.class);
-    this.configMapStore = context.cluster().configMaps.store();
-    this.namespaces = context.cluster().namespaces.store();
     this.certificates = certificates;
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().namespaces, queue, this::reconcile));
-    context
-        .cluster()
-        .namespaces
-        .handler(ResourceHandler.each(namespace -> queue.add(namespace.getMetadata().getName())));
-    context
-        .cluster()
-        .configMaps
-        .handler(
-            ResourceHandler.each(map -> {
-              if (NAME.equals(map.getMetadata().getName())) {
-                queue.add(map.getMetadata().getNamespace());
-              }
-            }));
-    certificates.onChange(
-        () -> namespaces.list().forEach(namespace -> queue.add(namespace.getMetadata().getName())));
+    addLoop(cluster.namespaces, this::reconcile);
+    enqueueChanges(cluster.namespaces);
+    enqueueChanges(
+        cluster.configMaps,
+        map -> NAME.equals(map.getMetadata().getName()),
+        map -> map.getMetadata().getNamespace());
+    certificates.onChange(() -> namespaces.list().forEach(this::enqueue));
   }
 
   private @Nullable Duration reconcile(String name) {

@@ -8,7 +8,6 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -17,26 +16,16 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceAccountController extends Controller {
   private static final String DEFAULT = "default";
 
-  private final Resource<ServiceAccount> accounts;
-  private final Store<ServiceAccount> accountStore;
-  private final Store<Namespace> namespaces;
-  private final WorkQueue<String> queue;
+  private final Resource<ServiceAccount> accounts = client.resource(ServiceAccount.class);
+  private final Store<ServiceAccount> accountStore = cluster.serviceAccounts.store();
+  private final Store<Namespace> namespaces = cluster.namespaces.store();
 
   public ServiceAccountController(ControllerContext context) {
     super("serviceaccount", context);
-    this.accounts = context.client().resource(ServiceAccount.class);
-    this.accountStore = context.cluster().serviceAccounts.store();
-    this.namespaces = context.cluster().namespaces.store();
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().namespaces, queue, this::reconcile));
-    context
-        .cluster()
-        .namespaces
-        .handler(ResourceHandler.each(namespace -> queue.add(namespace.getMetadata().getName())));
-    context
-        .cluster()
-        .serviceAccounts
-        .handler(ResourceHandler.each(account -> queue.add(account.getMetadata().getNamespace())));
+    addLoop(cluster.namespaces, this::reconcile);
+    enqueueChanges(cluster.namespaces);
+    cluster.serviceAccounts.handler(
+        ResourceHandler.each(account -> queue.add(account.getMetadata().getNamespace())));
   }
 
   private @Nullable Duration reconcile(String name) {

@@ -14,7 +14,6 @@ import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -29,38 +28,29 @@ public final class ServiceAccountTokenController extends Controller {
   private static final String ACCOUNT = "kubernetes.io/service-account.name";
   private static final String ACCOUNT_UID = "kubernetes.io/service-account.uid";
 
-  private final Resource<Secret> secrets;
-  private final Resource<ServiceAccount> accounts;
-  private final Store<Secret> secretStore;
-  private final Store<ServiceAccount> accountStore;
+  private final Resource<Secret> secrets = client.resource(Secret.class);
+  private final Resource<ServiceAccount> accounts = client.resource(ServiceAccount.class);
+  private final Store<Secret> secretStore = cluster.tokenSecrets.store();
+  private final Store<ServiceAccount> accountStore = cluster.serviceAccounts.store();
   private final LegacyTokenSigner signer;
   private final RootCaBundle rootCa;
-  private final WorkQueue<String> queue;
 
   /** Creates a controller that writes this CA bundle, including later updates to it. */
   public ServiceAccountTokenController(
       ControllerContext context, LegacyTokenSigner signer, RootCaBundle rootCa) {
     super("serviceaccount-token", context);
-    this.secrets = context.client().resource(Secret.class);
-    this.accounts = context.client().resource(ServiceAccount.class);
-    this.secretStore = context.cluster().tokenSecrets.store();
-    this.accountStore = context.cluster().serviceAccounts.store();
     this.signer = signer;
     this.rootCa = rootCa;
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().tokenSecrets, queue, this::reconcile));
-    context
-        .cluster()
-        .tokenSecrets
-        .handler(ResourceHandler.each(secret -> queue.add(Store.key(secret))));
-    context.cluster().serviceAccounts.handler(ResourceHandler.each(this::accountChanged));
-    rootCa.onChange(() -> secretStore.list().forEach(secret -> queue.add(Store.key(secret))));
+    addLoop(cluster.tokenSecrets, this::reconcile);
+    enqueueChanges(cluster.tokenSecrets);
+    cluster.serviceAccounts.handler(ResourceHandler.each(this::accountChanged));
+    rootCa.onChange(() -> secretStore.list().forEach(this::enqueue));
   }
 
   private void accountChanged(ServiceAccount account) {
     for (Secret secret : secretStore.inNamespace(account.getMetadata().getNamespace())) {
       if (account.getMetadata().getName().equals(annotation(secret, ACCOUNT))) {
-        queue.add(Store.key(secret));
+        enqueue(secret);
       }
     }
   }

@@ -13,8 +13,6 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -24,35 +22,24 @@ import org.jspecify.annotations.Nullable;
  * other ServiceCIDR covers.
  */
 public final class ServiceCidrController extends Controller {
-  private final Resource<ServiceCIDR> serviceCidrs;
-  private final Resource<IPAddress> addresses;
-  private final Store<ServiceCIDR> serviceCidrStore;
-  private final Store<IPAddress> addressStore;
-  private final WorkQueue<String> queue;
+  private final Resource<ServiceCIDR> serviceCidrs = client.resource(ServiceCIDR.class);
+  private final Resource<IPAddress> addresses = client.resource(IPAddress.class);
+  private final Store<ServiceCIDR> serviceCidrStore = cluster.serviceCidrs.store();
+  private final Store<IPAddress> addressStore = cluster.ipAddresses.store();
 
   public ServiceCidrController(ControllerContext context) {
     super("service-cidr", context);
-    this.serviceCidrs = context.client().resource(ServiceCIDR.class);
-    this.addresses = context.client().resource(IPAddress.class);
-    this.serviceCidrStore = context.cluster().serviceCidrs.store();
-    this.addressStore = context.cluster().ipAddresses.store();
-    this.queue = new WorkQueue<>(clock);
-    addLoop(new WorkLoop<>(name(), queue, this::reconcile));
-    context
-        .cluster()
-        .serviceCidrs
-        .handler(
-            ResourceHandler.each(serviceCidr -> {
-              queue.add(Store.key(serviceCidr));
-              enqueueTerminating();
-            }));
-    context.cluster().ipAddresses.handler(ResourceHandler.each(_ -> enqueueTerminating()));
+    addLoop(this::reconcile);
+    cluster.serviceCidrs.handler(
+        ResourceHandler.each(serviceCidr -> {
+          enqueue(serviceCidr);
+          enqueueTerminating();
+        }));
+    cluster.ipAddresses.handler(ResourceHandler.each(_ -> enqueueTerminating()));
   }
 
   private void enqueueTerminating() {
-    serviceCidrStore.list().stream()
-        .filter(ServiceCidrPlan::isBeingDeleted)
-        .forEach(serviceCidr -> queue.add(Store.key(serviceCidr)));
+    serviceCidrStore.list().stream().filter(ServiceCidrPlan::isBeingDeleted).forEach(this::enqueue);
   }
 
   private @Nullable Duration reconcile(String key) {

@@ -20,7 +20,6 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerExpectations;
@@ -33,14 +32,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Manages each StatefulSet's pods and PVCs. Level-triggered by key, with one worker per key. */
 public final class StatefulSetController extends Controller {
-  private final Resource<StatefulSet> sets;
+  private final Resource<StatefulSet> sets = client.resource(StatefulSet.class);
   private final RevisionHistory history;
-  private final Store<StatefulSet> setStore;
-  private final Store<Pod> podStore;
-  private final ControllerExpectations expectations;
+  private final Store<StatefulSet> setStore = cluster.statefulSets.store();
+  private final Store<Pod> podStore = cluster.pods.store();
+  private final ControllerExpectations expectations = new ControllerExpectations(clock);
   private final PodControl podControl;
   private final StatefulSetPvcControl pvcControl;
-  private final WorkQueue<String> queue;
 
   /** The current and update revisions of a StatefulSet. */
   private record RevisionPair(ControllerRevision current, ControllerRevision update) {
@@ -55,15 +53,11 @@ public final class StatefulSetController extends Controller {
 
   public StatefulSetController(ControllerContext context) {
     super("statefulset", context);
-    this.sets = context.client().resource(StatefulSet.class);
     this.history = new RevisionHistory(context);
-    this.setStore = context.cluster().statefulSets.store();
-    this.podStore = context.cluster().pods.store();
-    this.expectations = new ControllerExpectations(clock);
-    Events events = context.events().apply("statefulset-controller");
+    Events events = eventRecorder("statefulset-controller");
     this.podControl =
         new PodControl(
-            context.client().resource(Pod.class),
+            client.resource(Pod.class),
             events,
             expectations,
             context.parallelizer(),
@@ -71,19 +65,13 @@ public final class StatefulSetController extends Controller {
             new StatefulSetEventMessages());
     this.pvcControl =
         new StatefulSetPvcControl(
-            context.client().resource(PersistentVolumeClaim.class),
-            context.cluster().volumeClaims.store(),
-            events);
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name(), context.cluster().statefulSets, queue, this::reconcile));
-    context.cluster().statefulSets.handler(ResourceHandler.each(s -> queue.add(Store.key(s))));
-    context.cluster().volumeClaims.handler(ResourceHandler.onDelete(this::claimDeleted));
-    context
-        .cluster()
-        .pods
-        .handler(
-            new OwnedPodHandler<>(
-                StatefulSet.class, setStore, s -> s.getSpec().getSelector(), expectations, queue));
+            client.resource(PersistentVolumeClaim.class), cluster.volumeClaims.store(), events);
+    addLoop(cluster.statefulSets, this::reconcile);
+    enqueueChanges(cluster.statefulSets);
+    cluster.volumeClaims.handler(ResourceHandler.onDelete(this::claimDeleted));
+    cluster.pods.handler(
+        new OwnedPodHandler<>(
+            StatefulSet.class, setStore, s -> s.getSpec().getSelector(), expectations, queue));
   }
 
   private @Nullable Duration reconcile(String key) {
@@ -213,6 +201,6 @@ public final class StatefulSetController extends Controller {
   private void claimDeleted(PersistentVolumeClaim claim) {
     setStore.inNamespace(claim.getMetadata().getNamespace()).stream()
         .filter(set -> StatefulSetPvcs.belongsTo(set, claim))
-        .forEach(set -> queue.add(Store.key(set)));
+        .forEach(this::enqueue);
   }
 }

@@ -10,13 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import kontiki.orchestrator.client.Indexes;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkQueue;
-import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerSharedInformers;
@@ -31,23 +30,21 @@ public final class StorageProtectionController<T extends HasMetadata> extends Co
   private final Resource<T> resource;
   private final Store<T> store;
   private final Predicate<T> inUse;
-  private final WorkQueue<String> queue;
 
   /** The finalizer is the controller's name prefixed with {@code kubernetes.io/}. */
   private StorageProtectionController(
       String name,
       ControllerContext context,
-      Resource<T> resource,
+      Class<T> type,
       Informer<T> informer,
       Predicate<T> inUse) {
     super(name, context);
     this.finalizer = "kubernetes.io/" + name;
-    this.resource = resource;
+    this.resource = client.resource(type);
     this.store = informer.store();
     this.inUse = inUse;
-    this.queue = new WorkQueue<>(clock);
-    addLoop(context.loop(name, informer, queue, this::reconcile));
-    informer.handler(ResourceHandler.each(object -> queue.add(Store.key(object))));
+    addLoop(informer, this::reconcile);
+    enqueueChanges(informer);
   }
 
   /** Creates the controller for PVCs, which are in use while a pod mounts them. */
@@ -57,7 +54,7 @@ public final class StorageProtectionController<T extends HasMetadata> extends Co
         new StorageProtectionController<>(
             "pvc-protection",
             context,
-            context.client().resource(PersistentVolumeClaim.class),
+            PersistentVolumeClaim.class,
             context.cluster().volumeClaims,
             // The cache may be stale, so list the pods from the API server.
             claim ->
@@ -67,15 +64,8 @@ public final class StorageProtectionController<T extends HasMetadata> extends Co
                     .items()
                     .stream()
                     .anyMatch(pod -> PvcUsage.uses(pod, claim)));
-    context
-        .cluster()
-        .pods
-        .handler(
-            ResourceHandler.each(pod ->
-                Claims.of(pod)
-                    .forEach(name ->
-                        protection.enqueueIfTerminating(
-                            Store.key(pod.getMetadata().getNamespace(), name)))));
+    protection.cluster.pods.handler(
+        ResourceHandler.each(pod -> Indexes.claims(pod).forEach(protection::enqueueIfTerminating)));
     return protection;
   }
 
@@ -84,7 +74,7 @@ public final class StorageProtectionController<T extends HasMetadata> extends Co
     return new StorageProtectionController<>(
         "pv-protection",
         context,
-        context.client().resource(PersistentVolume.class),
+        PersistentVolume.class,
         context.cluster().volumes,
         volume -> volume.getStatus() != null && "Bound".equals(volume.getStatus().getPhase()));
   }
@@ -96,36 +86,22 @@ public final class StorageProtectionController<T extends HasMetadata> extends Co
         new StorageProtectionController<>(
             "vac-protection",
             context,
-            context.client().resource(VolumeAttributesClass.class),
+            VolumeAttributesClass.class,
             cluster.volumeAttributesClasses,
-            found -> {
-              String name = found.getMetadata().getName();
-              return cluster.volumes.store().list().stream()
-                      .anyMatch(
-                          volume -> VolumeAttributesClassReferences.names(volume).contains(name))
-                  || cluster.volumeClaims.store().list().stream()
-                      .anyMatch(
-                          claim -> VolumeAttributesClassReferences.names(claim).contains(name));
-            });
+            found -> VolumeAttributesClassReferences.exist(found.getMetadata().getName(), cluster));
     cluster.volumes.handler(ResourceHandler.each(_ -> protection.enqueueAllTerminating()));
     cluster.volumeClaims.handler(ResourceHandler.each(_ -> protection.enqueueAllTerminating()));
     return protection;
   }
 
-  private static boolean isBeingDeleted(HasMetadata object) {
-    return object.getMetadata().getDeletionTimestamp() != null;
-  }
-
   private void enqueueIfTerminating(String key) {
-    if (store.get(key).filter(StorageProtectionController::isBeingDeleted).isPresent()) {
+    if (store.get(key).filter(HasMetadata::isMarkedForDeletion).isPresent()) {
       queue.add(key);
     }
   }
 
   private void enqueueAllTerminating() {
-    store.list().stream()
-        .filter(StorageProtectionController::isBeingDeleted)
-        .forEach(object -> queue.add(Store.key(object)));
+    store.list().stream().filter(HasMetadata::isMarkedForDeletion).forEach(this::enqueue);
   }
 
   private @Nullable Duration reconcile(String key) {
@@ -135,7 +111,7 @@ public final class StorageProtectionController<T extends HasMetadata> extends Co
     }
     T object = cached.get();
     boolean hasFinalizer = object.getMetadata().getFinalizers().contains(finalizer);
-    if (isBeingDeleted(object) ? hasFinalizer && !inUse.test(object) : !hasFinalizer) {
+    if (object.isMarkedForDeletion() ? hasFinalizer && !inUse.test(object) : !hasFinalizer) {
       toggleFinalizer(object);
     }
     return null;
@@ -143,9 +119,8 @@ public final class StorageProtectionController<T extends HasMetadata> extends Co
 
   /** Adds or removes the finalizer, unless the object has changed since it was cached. */
   private void toggleFinalizer(T object) {
-    String namespace = object.getMetadata().getNamespace();
-    Resource<T> client = namespace == null ? resource : resource.inNamespace(namespace);
-    Optional<T> live = client.find(object.getMetadata().getName());
+    Resource<T> namespaced = resource.inNamespace(object.getMetadata().getNamespace());
+    Optional<T> live = namespaced.find(object.getMetadata().getName());
     boolean same =
         live.isPresent()
             && live.get()
@@ -162,6 +137,6 @@ public final class StorageProtectionController<T extends HasMetadata> extends Co
       finalizers.add(finalizer);
     }
     changed.getMetadata().setFinalizers(finalizers);
-    client.update(changed);
+    namespaced.update(changed);
   }
 }

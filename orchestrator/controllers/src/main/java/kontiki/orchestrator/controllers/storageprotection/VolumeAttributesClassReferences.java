@@ -2,42 +2,28 @@ package kontiki.orchestrator.controllers.storageprotection;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaimStatus;
-import java.util.Set;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import kontiki.orchestrator.controllers.ControllerSharedInformers;
 
 /** Finds the VolumeAttributesClasses that PVCs and PVs refer to. */
 final class VolumeAttributesClassReferences {
   private VolumeAttributesClassReferences() {}
 
-  /** Returns the PVC's desired, current and in-progress target class names. */
-  static Set<String> names(PersistentVolumeClaim claim) {
-    Set<String> names = new TreeSet<>();
-    if (claim.getSpec() != null) {
-      add(names, claim.getSpec().getVolumeAttributesClassName());
-    }
-    PersistentVolumeClaimStatus status = claim.getStatus();
-    if (status != null) {
-      add(names, status.getCurrentVolumeAttributesClassName());
-      if (status.getModifyVolumeStatus() != null) {
-        add(names, status.getModifyVolumeStatus().getTargetVolumeAttributesClassName());
-      }
-    }
-    return names;
+  /** Returns whether a cached PV or PVC refers to the class. */
+  static boolean exist(String name, ControllerSharedInformers cluster) {
+    return cluster.volumes.store().list().stream().anyMatch(volume -> refersTo(volume, name))
+        || cluster.volumeClaims.store().list().stream().anyMatch(claim -> refersTo(claim, name));
   }
 
-  static Set<String> names(PersistentVolume volume) {
-    Set<String> names = new TreeSet<>();
-    if (volume.getSpec() != null) {
-      add(names, volume.getSpec().getVolumeAttributesClassName());
-    }
-    return names;
+  /** Checks the PVC's desired, current and in-progress target classes. */
+  private static boolean refersTo(PersistentVolumeClaim claim, String name) {
+    var status = claim.getStatus();
+    var modification = status == null ? null : status.getModifyVolumeStatus();
+    return (claim.getSpec() != null && name.equals(claim.getSpec().getVolumeAttributesClassName()))
+        || (status != null && name.equals(status.getCurrentVolumeAttributesClassName()))
+        || (modification != null && name.equals(modification.getTargetVolumeAttributesClassName()));
   }
 
-  private static void add(Set<String> names, @Nullable String name) {
-    if (name != null && !name.isEmpty()) {
-      names.add(name);
-    }
+  private static boolean refersTo(PersistentVolume volume, String name) {
+    return volume.getSpec() != null && name.equals(volume.getSpec().getVolumeAttributesClassName());
   }
 }
