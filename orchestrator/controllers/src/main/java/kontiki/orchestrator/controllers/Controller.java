@@ -53,7 +53,7 @@ public abstract class Controller {
     loops.add(loop);
   }
 
-  /** Adds the main loop, with keys that do not identify the objects of an informer. */
+  /** Adds the main loop. Its failures are logged, but not recorded as events. */
   protected final void addLoop(WorkLoop.Reconcile<String> reconcile) {
     addLoop(new WorkLoop<>(name, queue, reconcile));
   }

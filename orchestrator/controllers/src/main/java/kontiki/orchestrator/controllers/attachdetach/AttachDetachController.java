@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Indexes;
@@ -33,6 +32,7 @@ import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerSharedInformers;
@@ -217,9 +217,8 @@ public final class AttachDetachController extends Controller {
       case AttachStep.ReportAttached report -> {
         String node = report.node().getMetadata().getName();
         if (liveAttachments(name)
-            .noneMatch(each ->
-                each.getSpec().getNodeName().equals(node)
-                    && each.getMetadata().getDeletionTimestamp() == null)) {
+            .noneMatch(
+                each -> each.getSpec().getNodeName().equals(node) && !each.isMarkedForDeletion())) {
           return null;
         }
         updateVolumesAttached(report.node(), plan.volume(), true);
@@ -274,25 +273,20 @@ public final class AttachDetachController extends Controller {
 
   private void attach(PersistentVolume volume, String node) {
     var csi = volume.getSpec().getCsi();
-    try {
-      attachments.create(
-          new VolumeAttachmentBuilder()
-              .withNewMetadata()
-              .withName(VolumeAttachments.name(csi.getDriver(), csi.getVolumeHandle(), node))
-              .endMetadata()
-              .withNewSpec()
-              .withAttacher(csi.getDriver())
-              .withNodeName(node)
-              .withNewSource()
-              .withPersistentVolumeName(volume.getMetadata().getName())
-              .endSource()
-              .endSpec()
-              .build());
-    } catch (ApiException e) {
-      if (!e.isAlreadyExists()) {
-        throw e;
-      }
-    }
+    ApiCalls.createIfAbsent(
+        attachments,
+        new VolumeAttachmentBuilder()
+            .withNewMetadata()
+            .withName(VolumeAttachments.name(csi.getDriver(), csi.getVolumeHandle(), node))
+            .endMetadata()
+            .withNewSpec()
+            .withAttacher(csi.getDriver())
+            .withNodeName(node)
+            .withNewSource()
+            .withPersistentVolumeName(volume.getMetadata().getName())
+            .endSource()
+            .endSpec()
+            .build());
   }
 
   /**

@@ -2,7 +2,6 @@ package kontiki.orchestrator.controllers.attachdetach;
 
 import io.fabric8.kubernetes.api.model.AttachedVolume;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import kontiki.orchestrator.controllers.nodelifecycle.NodeHealth;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,15 +36,13 @@ record AttachPlan(
   /** How long to wait for a NotReady node to unmount a volume before force-detaching it. */
   static final Duration MAX_WAIT_FOR_UNMOUNT = Duration.ofMinutes(6);
 
-  private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
-
   List<AttachStep> decide(Instant now) {
     List<AttachStep> steps = new ArrayList<>();
     Set<String> attachedNodes = new TreeSet<>();
     for (VolumeAttachment each : attachments) {
       String node = each.getSpec().getNodeName();
       attachedNodes.add(node);
-      if (each.getMetadata().getDeletionTimestamp() != null) {
+      if (each.isMarkedForDeletion()) {
         continue;
       }
       if (!needed.contains(node)) {
@@ -73,7 +71,7 @@ record AttachPlan(
     Instant since = idleSince.getOrDefault(attachment.getMetadata().getName(), now);
     Duration remaining = Duration.between(now, since.plus(MAX_WAIT_FOR_UNMOUNT));
     boolean forceDetach =
-        remaining.compareTo(Duration.ZERO) <= 0 && node.filter(AttachPlan::isReady).isEmpty();
+        remaining.compareTo(Duration.ZERO) <= 0 && node.filter(NodeHealth::isReady).isEmpty();
     return forceDetach || node.filter(this::isSafeToDetach).isPresent()
         ? new AttachStep.Detach(attachment, node)
         : new AttachStep.WaitForUnmount(
@@ -81,14 +79,8 @@ record AttachPlan(
   }
 
   private boolean isSafeToDetach(Node node) {
-    List<Taint> taints = node.getSpec() == null ? null : node.getSpec().getTaints();
     return !orEmpty(node.getStatus().getVolumesInUse()).contains(volume)
-        || orEmpty(taints).stream().anyMatch(taint -> OUT_OF_SERVICE.equals(taint.getKey()));
-  }
-
-  private static boolean isReady(Node node) {
-    return orEmpty(node.getStatus().getConditions()).stream()
-        .anyMatch(each -> each.getType().equals("Ready") && each.getStatus().equals("True"));
+        || NodeHealth.hasOutOfServiceTaint(node);
   }
 
   static boolean isAttached(VolumeAttachment attachment) {

@@ -1,19 +1,19 @@
 package kontiki.orchestrator.controllers.autoscaling;
 
+import static kontiki.orchestrator.controllers.autoscaling.AutoscalerStatusDraft.ABLE_TO_SCALE;
+
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import kontiki.orchestrator.controllers.autoscaling.HpaLimitedReplicaCount.Cause;
+import kontiki.orchestrator.controllers.PendingEvent;
 
 /** The next action for an HPA. */
 sealed interface AutoscalerPlan {
   /** The status to write, the events to record and the history to keep. */
   record Outcome(
-      HorizontalPodAutoscalerStatus status,
-      List<AutoscalerStatusDraft.PendingEvent> events,
-      ScalingHistory history) {}
+      HorizontalPodAutoscalerStatus status, List<PendingEvent> events, ScalingHistory history) {}
 
   /** The workload needs no scaling. */
   record NoChange(Outcome outcome) implements AutoscalerPlan {}
@@ -37,11 +37,10 @@ sealed interface AutoscalerPlan {
     Outcome succeeded(Instant now) {
       AutoscalerStatusDraft after = draft.copy();
       after.setCondition(
-          AutoscalerStatusDraft.ABLE_TO_SCALE,
+          ABLE_TO_SCALE,
           true,
-          new Cause(
-              "SucceededRescale",
-              "the HPA controller was able to update the target scale to " + to));
+          "SucceededRescale",
+          "the HPA controller was able to update the target scale to " + to);
       after.normal("SuccessfulRescale", "New size: " + to + "; reason: " + reason);
       return new Outcome(
           after.decided(from, to, metrics, true),
@@ -55,11 +54,10 @@ sealed interface AutoscalerPlan {
       after.warning(
           "FailedRescale", "New size: " + to + "; reason: " + reason + "; error: " + error);
       after.setCondition(
-          AutoscalerStatusDraft.ABLE_TO_SCALE,
+          ABLE_TO_SCALE,
           false,
-          new Cause(
-              "FailedUpdateScale",
-              "the HPA controller was unable to update the target scale: " + error));
+          "FailedUpdateScale",
+          "the HPA controller was unable to update the target scale: " + error);
       return new Outcome(after.undecided(from, metrics), after.events(), history);
     }
   }

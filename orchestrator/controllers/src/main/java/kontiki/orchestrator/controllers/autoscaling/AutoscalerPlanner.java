@@ -1,8 +1,13 @@
 package kontiki.orchestrator.controllers.autoscaling;
 
+import static kontiki.orchestrator.controllers.autoscaling.AutoscalerStatusDraft.ABLE_TO_SCALE;
+import static kontiki.orchestrator.controllers.autoscaling.AutoscalerStatusDraft.SCALING_ACTIVE;
+import static kontiki.orchestrator.controllers.autoscaling.AutoscalerStatusDraft.SCALING_LIMITED;
+
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerBehavior;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerSpec;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricSpec;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatusBuilder;
@@ -51,11 +56,10 @@ final class AutoscalerPlanner {
     AutoscalerStatusDraft draft = new AutoscalerStatusDraft(autoscaler, now);
     draft.warning("FailedGetScale", error);
     draft.setCondition(
-        AutoscalerStatusDraft.ABLE_TO_SCALE,
+        ABLE_TO_SCALE,
         false,
-        new Cause(
-            "FailedGetScale",
-            "the HPA controller was unable to get the target's current scale: " + error));
+        "FailedGetScale",
+        "the HPA controller was unable to get the target's current scale: " + error);
     return new Outcome(draft.unchanged(), draft.events(), history);
   }
 
@@ -75,19 +79,17 @@ final class AutoscalerPlanner {
     ScalingHistory history = previousHistory.withInitialRecommendation(current, now);
     AutoscalerStatusDraft draft = new AutoscalerStatusDraft(autoscaler, now);
     draft.setCondition(
-        AutoscalerStatusDraft.ABLE_TO_SCALE,
+        ABLE_TO_SCALE,
         true,
-        new Cause(
-            "SucceededGetScale", "the HPA controller was able to get the target's current scale"));
+        "SucceededGetScale",
+        "the HPA controller was able to get the target's current scale");
     if (current == 0) {
       draft.setCondition(
-          AutoscalerStatusDraft.SCALING_ACTIVE,
+          SCALING_ACTIVE,
           false,
-          new Cause(
-              "ScalingDisabled",
-              "scaling is disabled since the replica count of the target is zero"));
-      return new AutoscalerPlan.NoChange(
-          new Outcome(draft.decided(0, 0, List.of(), false), draft.events(), history));
+          "ScalingDisabled",
+          "scaling is disabled since the replica count of the target is zero");
+      return noChange(draft.decided(0, 0, List.of(), false), draft, history);
     }
     if (!isWithinBounds(spec, current)) {
       boolean above = current > spec.getMaxReplicas();
@@ -103,9 +105,7 @@ final class AutoscalerPlanner {
     }
     Recommendation recommendation = recommend(autoscaler, workload, readings, draft, now);
     if (recommendation.desired() == null) {
-      return new AutoscalerPlan.NoChange(
-          new Outcome(
-              draft.undecided(current, recommendation.statuses()), draft.events(), history));
+      return noChange(draft.undecided(current, recommendation.statuses()), draft, history);
     }
     return applyBehavior(autoscaler, current, recommendation, draft, history, now);
   }
@@ -124,14 +124,13 @@ final class AutoscalerPlanner {
             current, minReplicas(spec), spec.getMaxReplicas(), desired);
     HpaLimitedReplicaCount scaling =
         HpaLimitedReplicaCount.of(request, spec.getBehavior(), history, options.stabilization, now);
-    draft.setCondition(AutoscalerStatusDraft.ABLE_TO_SCALE, true, scaling.ableToScale());
-    draft.setCondition(AutoscalerStatusDraft.SCALING_LIMITED, scaling.isLimited(), scaling.limit());
+    draft.setCondition(ABLE_TO_SCALE, true, scaling.ableToScale());
+    draft.setCondition(SCALING_LIMITED, scaling.isLimited(), scaling.limit());
     if (scaling.replicas() == current) {
-      return new AutoscalerPlan.NoChange(
-          new Outcome(
-              draft.decided(current, current, recommendation.statuses(), false),
-              draft.events(),
-              scaling.history()));
+      return noChange(
+          draft.decided(current, current, recommendation.statuses(), false),
+          draft,
+          scaling.history());
     }
     return new AutoscalerPlan.Rescale(
         current,
@@ -141,6 +140,11 @@ final class AutoscalerPlanner {
         draft,
         scaling.history(),
         historyRetention(spec.getBehavior()));
+  }
+
+  private static AutoscalerPlan noChange(
+      HorizontalPodAutoscalerStatus status, AutoscalerStatusDraft draft, ScalingHistory history) {
+    return new AutoscalerPlan.NoChange(new Outcome(status, draft.events(), history));
   }
 
   private Duration historyRetention(@Nullable HorizontalPodAutoscalerBehavior behavior) {
@@ -207,11 +211,10 @@ final class AutoscalerPlanner {
       return new Recommendation(null, "", statuses);
     }
     draft.setCondition(
-        AutoscalerStatusDraft.SCALING_ACTIVE,
+        SCALING_ACTIVE,
         true,
-        new Cause(
-            "ValidMetricFound",
-            "the HPA was able to successfully calculate a replica count from " + highest));
+        "ValidMetricFound",
+        "the HPA was able to successfully calculate a replica count from " + highest);
     return new Recommendation(desired, highest, statuses);
   }
 
@@ -226,10 +229,10 @@ final class AutoscalerPlanner {
     }
     MetricResult.Invalid first = unknown.getFirst();
     draft.setCondition(
-        AutoscalerStatusDraft.SCALING_ACTIVE,
+        SCALING_ACTIVE,
         false,
-        new Cause(
-            first.reason(), "the HPA was unable to compute the replica count: " + first.cause()));
+        first.reason(),
+        "the HPA was unable to compute the replica count: " + first.cause());
     draft.warning(
         "FailedComputeMetricsReplicas",
         "invalid metrics (%d invalid out of %d), first error is: %s"
@@ -239,7 +242,7 @@ final class AutoscalerPlanner {
   private static void reportFailure(Cause problem, AutoscalerStatusDraft draft) {
     draft.warning(problem.reason(), problem.message());
     draft.setCondition(
-        AutoscalerStatusDraft.SCALING_ACTIVE,
+        SCALING_ACTIVE,
         false,
         problem.reason().equals("SelectorRequired")
             ? new Cause("InvalidSelector", "the HPA target's scale is missing a selector")

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.controllers.PendingEvent;
 
 /** Accumulates an HPA's status and events during one reconciliation. Not thread-safe. */
 final class AutoscalerStatusDraft {
@@ -22,9 +23,6 @@ final class AutoscalerStatusDraft {
   private final List<HorizontalPodAutoscalerCondition> conditions;
   private final List<PendingEvent> events;
   private final Instant now;
-
-  /** An event to record on the HPA. */
-  record PendingEvent(boolean warning, String reason, String message) {}
 
   AutoscalerStatusDraft(HorizontalPodAutoscaler autoscaler, Instant now) {
     this.before =
@@ -47,8 +45,12 @@ final class AutoscalerStatusDraft {
     return new AutoscalerStatusDraft(this);
   }
 
-  /** Sets a condition. Its transition time changes only if its status does. */
   void setCondition(String type, boolean value, HpaLimitedReplicaCount.Cause cause) {
+    setCondition(type, value, cause.reason(), cause.message());
+  }
+
+  /** Sets a condition. Its transition time changes only if its status does. */
+  void setCondition(String type, boolean value, String reason, String message) {
     String status = value ? "True" : "False";
     int at = 0;
     while (at < conditions.size() && !conditions.get(at).getType().equals(type)) {
@@ -60,8 +62,8 @@ final class AutoscalerStatusDraft {
         new HorizontalPodAutoscalerConditionBuilder()
             .withType(type)
             .withStatus(status)
-            .withReason(cause.reason())
-            .withMessage(cause.message())
+            .withReason(reason)
+            .withMessage(message)
             .withLastTransitionTime(
                 same ? conditions.get(at).getLastTransitionTime() : Timestamps.format(now))
             .build();
@@ -73,11 +75,11 @@ final class AutoscalerStatusDraft {
   }
 
   void warning(String reason, String message) {
-    events.add(new PendingEvent(true, reason, message));
+    events.add(PendingEvent.warning(reason, message));
   }
 
   void normal(String reason, String message) {
-    events.add(new PendingEvent(false, reason, message));
+    events.add(PendingEvent.normal(reason, message));
   }
 
   List<PendingEvent> events() {

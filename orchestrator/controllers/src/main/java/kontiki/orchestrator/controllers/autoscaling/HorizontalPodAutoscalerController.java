@@ -62,13 +62,7 @@ public final class HorizontalPodAutoscalerController extends Controller {
     HorizontalPodAutoscaler autoscaler = found.get();
     Outcome outcome = reconcileAutoscaler(key, autoscaler);
     histories.put(key, outcome.history());
-    for (AutoscalerStatusDraft.PendingEvent event : outcome.events()) {
-      if (event.warning()) {
-        events.warning(autoscaler, event.reason(), event.message());
-      } else {
-        events.normal(autoscaler, event.reason(), event.message());
-      }
-    }
+    outcome.events().forEach(event -> event.record(events, autoscaler));
     if (!outcome.status().equals(autoscaler.getStatus())) {
       autoscalers.updateStatus(
           new HorizontalPodAutoscalerBuilder(autoscaler).withStatus(outcome.status()).build());
@@ -143,7 +137,7 @@ public final class HorizontalPodAutoscalerController extends Controller {
     return selector.matches(labels::get);
   }
 
-  /** Enqueues HPAs, ignoring status-only updates such as this controller's own. */
+  /** Ignores status-only updates, such as this controller's own. */
   private static boolean specChanged(HorizontalPodAutoscaler old, HorizontalPodAutoscaler now) {
     return !old.getSpec().equals(now.getSpec());
   }

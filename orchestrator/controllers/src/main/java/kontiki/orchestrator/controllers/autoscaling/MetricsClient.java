@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.CrossVersionObjectReference;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricIdentifier;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricSpec;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.ObjectMetricSource;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -50,13 +51,11 @@ final class MetricsClient {
         .map(metric ->
             switch (metric.getType()) {
               case "Resource", "ContainerResource" -> usages.of(metric);
-              case "Pods" -> pods(metric.getPods().getMetric(), namespace, selector);
-              case "Object" ->
-                  object(
-                      metric.getObject().getMetric(),
-                      metric.getObject().getDescribedObject(),
-                      namespace);
-              case "External" -> external(metric.getExternal().getMetric(), namespace);
+              case "Pods" ->
+                  fetch("custom", () -> pods(metric.getPods().getMetric(), namespace, selector));
+              case "Object" -> fetch("custom", () -> object(metric.getObject(), namespace));
+              case "External" ->
+                  fetch("external", () -> external(metric.getExternal().getMetric(), namespace));
               default -> new MetricReading.Failed("unknown metric source type");
             })
         .toList();
@@ -73,60 +72,34 @@ final class MetricsClient {
   }
 
   private MetricReading pods(MetricIdentifier metric, String namespace, String selector) {
-    return fetch(
-        "custom",
-        () ->
-            MetricValueParser.ofPods(
-                get(
-                    customMetricsPath()
-                        + "/namespaces/"
-                        + encoded(namespace)
-                        + "/pods/*/"
-                        + encoded(metric.getName())
-                        + query(
-                            "labelSelector",
-                            selector,
-                            "metricLabelSelector",
-                            selectorString(metric)))));
+    String path = metricPath(customMetricsPath(), namespace, "pods/*/", metric);
+    String query = query("labelSelector", selector, "metricLabelSelector", selectorString(metric));
+    return MetricValueParser.ofPods(get(path + query));
   }
 
-  private MetricReading object(
-      MetricIdentifier metric, CrossVersionObjectReference describedObject, String namespace) {
-    return fetch(
-        "custom",
-        () -> {
-          // Metrics that describe the namespace itself are served under "metrics".
-          String resourcePath =
-              describedObject.getKind().equals("Namespace")
-                  ? "metrics"
-                  : restMapper
-                          .find(describedObject.getApiVersion(), describedObject.getKind())
-                          .qualifiedName()
-                      + "/"
-                      + encoded(describedObject.getName());
-          return MetricValueParser.ofObject(
-              get(
-                  customMetricsPath()
-                      + "/namespaces/"
-                      + encoded(namespace)
-                      + "/"
-                      + resourcePath
-                      + "/"
-                      + encoded(metric.getName())
-                      + query("metricLabelSelector", selectorString(metric))));
-        });
+  private MetricReading object(ObjectMetricSource source, String namespace) {
+    CrossVersionObjectReference object = source.getDescribedObject();
+    // Metrics that describe the namespace itself are served under "metrics".
+    String resource =
+        object.getKind().equals("Namespace")
+            ? "metrics/"
+            : restMapper.find(object.getApiVersion(), object.getKind()).qualifiedName()
+                + "/"
+                + encoded(object.getName())
+                + "/";
+    String path = metricPath(customMetricsPath(), namespace, resource, source.getMetric());
+    String query = query("metricLabelSelector", selectorString(source.getMetric()));
+    return MetricValueParser.ofObject(get(path + query));
   }
 
   private MetricReading external(MetricIdentifier metric, String namespace) {
-    String path = "/apis/external.metrics.k8s.io/v1beta1/namespaces/" + encoded(namespace) + "/";
-    return fetch(
-        "external",
-        () ->
-            MetricValueParser.sum(
-                get(
-                    path
-                        + encoded(metric.getName())
-                        + query("labelSelector", selectorString(metric)))));
+    String path = metricPath("/apis/external.metrics.k8s.io/v1beta1", namespace, "", metric);
+    return MetricValueParser.sum(get(path + query("labelSelector", selectorString(metric))));
+  }
+
+  private static String metricPath(
+      String api, String namespace, String resource, MetricIdentifier metric) {
+    return api + "/namespaces/" + encoded(namespace) + "/" + resource + encoded(metric.getName());
   }
 
   /** Runs a request. An error or a malformed response fails only this metric. */

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.autoscaling;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.autoscaling.v1.Scale;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.CrossVersionObjectReference;
 import kontiki.orchestrator.client.ApiClient;
@@ -21,13 +23,11 @@ final class ScaleClient {
   /** A Scale object and its API path. */
   record TargetScale(String path, Scale scale) {
     int replicas() {
-      Integer replicas = scale.getSpec() == null ? null : scale.getSpec().getReplicas();
-      return replicas == null ? 0 : replicas;
+      return scale.getSpec() == null ? 0 : orZero(scale.getSpec().getReplicas());
     }
 
     int statusReplicas() {
-      Integer running = scale.getStatus() == null ? null : scale.getStatus().getReplicas();
-      return running == null ? 0 : running;
+      return scale.getStatus() == null ? 0 : orZero(scale.getStatus().getReplicas());
     }
 
     /** Returns the pod selector, or an empty string if there is none. */

@@ -4,21 +4,20 @@ import io.fabric8.kubernetes.api.model.Secret;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes expired bootstrap tokens. Level-triggered by Secret key. */
 public final class TokenCleaner extends Controller {
-  private final Resource<Secret> secrets;
+  private final Resource<Secret> secrets = client.resource(Secret.class);
   private final Store<Secret> store = cluster.bootstrapTokens.store();
 
   public TokenCleaner(ControllerContext context) {
     super("token-cleaner", context);
-    this.secrets = client.resource(Secret.class).inNamespace(BootstrapToken.NAMESPACE);
     addLoop(this::reconcile);
     enqueueChanges(cluster.bootstrapTokens);
   }
@@ -36,8 +35,7 @@ public final class TokenCleaner extends Controller {
     if (remaining.isPositive()) {
       return remaining;
     }
-    secrets.deleteIfPresent(
-        secret.getMetadata().getName(), DeleteOptions.ofUid(secret.getMetadata().getUid()));
+    ApiCalls.delete(secrets, secret);
     return null;
   }
 }

@@ -21,6 +21,7 @@ import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.certificates.CsrApprovalRule.KnownNode;
+import kontiki.orchestrator.controllers.nodelifecycle.NodeHealth;
 import kontiki.pki.ca.CertificateRequest;
 import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
@@ -82,9 +83,7 @@ public final class CsrApprovingController extends Controller {
     NodeStatus status = node.getStatus();
     return new KnownNode(
         CsrSigner.NODE_PREFIX + node.getMetadata().getName(),
-        status != null
-            && status.getConditions().stream()
-                .anyMatch(one -> "Ready".equals(one.getType()) && "True".equals(one.getStatus())),
+        NodeHealth.isReady(node),
         status == null
             ? List.of()
             : status.getAddresses().stream().map(NodeAddress::getAddress).toList());

@@ -3,9 +3,9 @@ package kontiki.orchestrator.controllers.certificates;
 import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
 import java.time.Duration;
 import java.time.Instant;
-import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ public final class CsrCleanerController extends Controller {
     if (remaining.isPositive()) {
       return remaining;
     }
-    requests.deleteIfPresent(name, DeleteOptions.ofUid(request.getMetadata().getUid()));
+    ApiCalls.delete(requests, request);
     return null;
   }
 }

@@ -13,6 +13,7 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.pki.ca.CertificateRequest;
@@ -51,14 +52,8 @@ public final class CsrSigningController extends Controller {
     if (ca == null) {
       return null;
     }
-    try {
-      sign(request, signer.get(), ca);
-      requests.updateStatus(request);
-    } catch (ApiException e) {
-      if (!e.isNotFound()) {
-        throw e;
-      }
-    }
+    sign(request, signer.get(), ca);
+    ApiCalls.ignoring(ApiException::isNotFound, () -> requests.updateStatus(request));
     return null;
   }
 

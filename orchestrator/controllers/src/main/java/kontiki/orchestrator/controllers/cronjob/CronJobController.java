@@ -25,7 +25,6 @@ import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.WrittenVersionTracker;
-import kontiki.orchestrator.controllers.cronjob.CronJobPlan.PendingEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,7 +66,7 @@ public final class CronJobController extends Controller {
       return null;
     }
     CronJobPlan plan = CronJobPlan.decide(cronJob, jobsOf(key, cronJob), clock.instant());
-    plan.followUp().events().forEach(event -> recordEvent(cronJob, event));
+    plan.events().forEach(event -> event.record(events, cronJob));
     plan.replace().forEach(job -> delete(cronJob, job));
     CronJobStatus status = plan.status();
     if (plan.start().isPresent()) {
@@ -80,7 +79,7 @@ public final class CronJobController extends Controller {
     updateStatus(cronJob, status);
     started.remove(key);
     plan.expired().forEach(job -> delete(cronJob, job));
-    return plan.followUp().requeueAfter().orElse(null);
+    return plan.requeueAfter().orElse(null);
   }
 
   /** Returns a CronJob's Jobs, reading expected but uncached ones from the API server. */
@@ -156,14 +155,6 @@ public final class CronJobController extends Controller {
     } catch (ApiException e) {
       events.warning(cronJob, "FailedDelete", "Deleted job: " + e.getMessage());
       throw e;
-    }
-  }
-
-  private void recordEvent(CronJob cronJob, PendingEvent event) {
-    if (event.warning()) {
-      events.warning(cronJob, event.reason(), event.message());
-    } else {
-      events.normal(cronJob, event.reason(), event.message());
     }
   }
 }

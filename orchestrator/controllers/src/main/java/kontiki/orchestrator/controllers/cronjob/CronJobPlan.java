@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import kontiki.orchestrator.controllers.PendingEvent;
 
 /**
  * The next actions for one CronJob, in order: delete replaced Jobs, start a Job, update the status,
@@ -18,23 +19,15 @@ import java.util.Optional;
  * @param start the Job to start, if any
  * @param replace running Jobs that the new one replaces
  * @param expired finished Jobs beyond the history limits
+ * @param requeueAfter the time until the next scheduled run
  */
 record CronJobPlan(
     CronJobStatus status,
     Optional<Job> start,
     List<Job> replace,
     List<Job> expired,
-    FollowUp followUp) {
-
-  /** An event to record on the CronJob. */
-  record PendingEvent(boolean warning, String reason, String message) {}
-
-  /**
-   * The events to record and when to reconcile next.
-   *
-   * @param requeueAfter the time until the next scheduled run
-   */
-  record FollowUp(List<PendingEvent> events, Optional<Duration> requeueAfter) {}
+    List<PendingEvent> events,
+    Optional<Duration> requeueAfter) {
 
   /** Computes the plan from all Jobs that the CronJob controls. */
   static CronJobPlan decide(CronJob cronJob, List<Job> jobs, Instant now) {
@@ -55,6 +48,7 @@ record CronJobPlan(
         next.start(),
         replace,
         JobHistoryLimits.surplus(cronJob, jobs),
-        new FollowUp(events, next.requeueAfter()));
+        events,
+        next.requeueAfter());
   }
 }

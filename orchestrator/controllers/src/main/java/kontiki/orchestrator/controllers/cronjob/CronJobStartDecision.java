@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.controllers.cronjob.CronJobPlan.PendingEvent;
+import kontiki.orchestrator.controllers.PendingEvent;
 
 /**
  * Decides whether a CronJob starts a Job now. If several scheduled times were missed, only the most
@@ -33,7 +33,7 @@ record CronJobStartDecision(
   /** Computes the decision. The status must be up to date. */
   static CronJobStartDecision decide(CronJob cronJob, CronJobStatus status, Instant now) {
     CronJobSpec spec = cronJob.getSpec();
-    boolean deleting = cronJob.getMetadata().getDeletionTimestamp() != null;
+    boolean deleting = cronJob.isMarkedForDeletion();
     Optional<PendingEvent> problem = ZonedCronSchedule.validate(spec);
     if (deleting || problem.isPresent() || Boolean.TRUE.equals(spec.getSuspend())) {
       List<PendingEvent> events = deleting ? List.of() : problem.stream().toList();
@@ -54,8 +54,7 @@ record CronJobStartDecision(
     if (due.isPresent()
         && schedule.hasMoreRunsThan(MAX_MISSED_SCHEDULES, notBefore(spec, last, now), now)) {
       events.add(
-          new PendingEvent(
-              true,
+          PendingEvent.warning(
               "TooManyMissedTimes",
               "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check"
                   + " clock skew"));
@@ -63,8 +62,7 @@ record CronJobStartDecision(
     Optional<Instant> next = schedule.next(now);
     if (next.isEmpty()) {
       events.add(
-          new PendingEvent(
-              true,
+          PendingEvent.warning(
               "InvalidSchedule",
               "invalid schedule: \"" + spec.getSchedule() + "\" : it matches no date"));
     }
@@ -86,12 +84,11 @@ record CronJobStartDecision(
     Long deadline = spec.getStartingDeadlineSeconds();
     if (deadline != null && Timestamps.plusSeconds(due, deadline).isBefore(now)) {
       String text = "Missed scheduled time to start a job: " + RFC1123Z.format(due);
-      return Optional.of(new PendingEvent(true, "MissSchedule", text));
+      return Optional.of(PendingEvent.warning("MissSchedule", text));
     }
     if ("Forbid".equals(spec.getConcurrencyPolicy()) && !status.getActive().isEmpty()) {
       return Optional.of(
-          new PendingEvent(
-              false,
+          PendingEvent.normal(
               "JobAlreadyActive",
               "Not starting job because prior execution is running and concurrency policy is"
                   + " Forbid"));

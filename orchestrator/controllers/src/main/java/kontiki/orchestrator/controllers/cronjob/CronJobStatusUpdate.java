@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.orchestrator.controllers.cronjob.CronJobPlan.PendingEvent;
+import kontiki.orchestrator.controllers.PendingEvent;
 import kontiki.orchestrator.controllers.job.JobConditions;
 
 /** A CronJob's status recomputed from its Jobs, with events for what changed. Pure. */
@@ -36,7 +36,7 @@ record CronJobStatusUpdate(CronJobStatus status, List<PendingEvent> events) {
         if (active.remove(uid) != null) {
           String message =
               "Saw completed job: %s, condition: %s".formatted(name, end.get().getType());
-          events.add(new PendingEvent(false, "SawCompletedJob", message));
+          events.add(PendingEvent.normal("SawCompletedJob", message));
         }
         success = later(success, Timestamps.parse(job.getStatus().getCompletionTime()));
       } else if (!active.containsKey(uid)) {
@@ -47,14 +47,13 @@ record CronJobStatusUpdate(CronJobStatus status, List<PendingEvent> events) {
           active.put(uid, ScheduledJobs.reference(job));
         } else if (time.isEmpty() && !ScheduledJobs.isManual(job)) {
           String message = "Saw a job that the controller did not create or forgot: " + name;
-          events.add(new PendingEvent(true, "UnexpectedJob", message));
+          events.add(PendingEvent.warning("UnexpectedJob", message));
         }
       }
     }
     for (ObjectReference gone : missing.values()) {
       active.remove(gone.getUid());
-      events.add(
-          new PendingEvent(false, "MissingJob", "Active job went missing: " + gone.getName()));
+      events.add(PendingEvent.normal("MissingJob", "Active job went missing: " + gone.getName()));
     }
     CronJobStatus status =
         new CronJobStatusBuilder(old)

@@ -22,8 +22,7 @@ final class JobHistoryLimits {
     List<Job> succeeded = new ArrayList<>();
     List<Job> failed = new ArrayList<>();
     for (Job job : jobs) {
-      if (JobConditions.finishedCondition(job).isPresent()
-          && job.getMetadata().getDeletionTimestamp() == null) {
+      if (JobConditions.finishedCondition(job).isPresent() && !job.isMarkedForDeletion()) {
         (JobConditions.isComplete(job) ? succeeded : failed).add(job);
       }
     }

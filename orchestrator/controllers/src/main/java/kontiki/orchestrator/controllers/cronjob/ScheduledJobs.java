@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.cronjob;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
@@ -14,9 +16,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Timestamps;
-import org.jspecify.annotations.Nullable;
 
 /** Builds a CronJob's Jobs, named after their scheduled time so that no time runs twice. Pure. */
 final class ScheduledJobs {
@@ -34,14 +36,14 @@ final class ScheduledJobs {
   static Job build(CronJob owner, Instant time, ZoneId zone) {
     var template = owner.getSpec().getJobTemplate();
     ObjectMeta meta = template.getMetadata();
-    Map<String, String> annotations = copy(meta == null ? null : meta.getAnnotations());
+    Map<String, String> annotations = new LinkedHashMap<>(annotations(meta));
     annotations.put(
         SCHEDULED_TIMESTAMP, DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(time.atZone(zone)));
     return new JobBuilder()
         .withNewMetadata()
         .withName(name(owner, time))
         .withNamespace(owner.getMetadata().getNamespace())
-        .withLabels(copy(meta == null ? null : meta.getLabels()))
+        .withLabels(LabelSelectors.labels(meta))
         .withAnnotations(annotations)
         .withOwnerReferences(Owners.controller(owner))
         .endMetadata()
@@ -51,12 +53,12 @@ final class ScheduledJobs {
 
   /** Returns the Job's scheduled time; empty if the Job was not created by the schedule. */
   static Optional<Instant> scheduledTime(Job job) {
-    return Timestamps.parse(copy(job.getMetadata().getAnnotations()).get(SCHEDULED_TIMESTAMP));
+    return Timestamps.parse(annotations(job).get(SCHEDULED_TIMESTAMP));
   }
 
   /** Returns whether the Job was created manually, as by {@code kubectl create job --from}. */
   static boolean isManual(Job job) {
-    return "manual".equals(copy(job.getMetadata().getAnnotations()).get(INSTANTIATE));
+    return "manual".equals(annotations(job).get(INSTANTIATE));
   }
 
   static ObjectReference reference(Job job) {
@@ -68,9 +70,5 @@ final class ScheduledJobs {
         .withUid(job.getMetadata().getUid())
         .withResourceVersion(job.getMetadata().getResourceVersion())
         .build();
-  }
-
-  private static Map<String, String> copy(@Nullable Map<String, String> map) {
-    return map == null ? new LinkedHashMap<>() : new LinkedHashMap<>(map);
   }
 }

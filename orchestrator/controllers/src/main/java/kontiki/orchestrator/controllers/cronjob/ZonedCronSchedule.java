@@ -6,7 +6,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Optional;
 import kontiki.orchestrator.api.value.CronSchedule;
-import kontiki.orchestrator.controllers.cronjob.CronJobPlan.PendingEvent;
+import kontiki.orchestrator.controllers.PendingEvent;
 
 /** A cron schedule with its time zone, which defaults to UTC. */
 record ZonedCronSchedule(CronSchedule schedule, ZoneId zone) {
@@ -16,12 +16,12 @@ record ZonedCronSchedule(CronSchedule schedule, ZoneId zone) {
     String error = name == null ? null : CronSchedule.zoneProblem(name);
     if (error != null) {
       return Optional.of(
-          new PendingEvent(
-              true, "UnknownTimeZone", "invalid timeZone: \"%s\": %s".formatted(name, error)));
+          PendingEvent.warning(
+              "UnknownTimeZone", "invalid timeZone: \"%s\": %s".formatted(name, error)));
     }
     return Optional.ofNullable(CronSchedule.problem(spec.getSchedule()))
         .map(problem -> "unparseable schedule: \"%s\" : %s".formatted(spec.getSchedule(), problem))
-        .map(text -> new PendingEvent(true, "UnparseableSchedule", text));
+        .map(text -> PendingEvent.warning("UnparseableSchedule", text));
   }
 
   /** Parses a spec that has passed validation. */

@@ -3,7 +3,6 @@ package kontiki.orchestrator.controllers.daemonset;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeAffinityBuilder;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirementBuilder;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
@@ -52,26 +51,24 @@ final class DaemonPods {
             .build();
     AffinityBuilder builder =
         affinity == null ? new AffinityBuilder() : new AffinityBuilder(affinity);
+    List<NodeSelectorTerm> terms = new ArrayList<>(requiredTerms(affinity));
+    if (terms.isEmpty()) {
+      terms.add(new NodeSelectorTerm());
+    }
+    terms.replaceAll(term -> new NodeSelectorTermBuilder(term).addToMatchFields(rule).build());
+    return builder
+        .editOrNewNodeAffinity()
+        .withNewRequiredDuringSchedulingIgnoredDuringExecution()
+        .withNodeSelectorTerms(terms)
+        .endRequiredDuringSchedulingIgnoredDuringExecution()
+        .endNodeAffinity()
+        .build();
+  }
+
+  private static List<NodeSelectorTerm> requiredTerms(@Nullable Affinity affinity) {
     var nodes = affinity == null ? null : affinity.getNodeAffinity();
     var required = nodes == null ? null : nodes.getRequiredDuringSchedulingIgnoredDuringExecution();
-    List<NodeSelectorTerm> terms = new ArrayList<>();
-    if (required == null || required.getNodeSelectorTerms().isEmpty()) {
-      terms.add(new NodeSelectorTermBuilder().withMatchFields(rule).build());
-    } else {
-      for (NodeSelectorTerm term : required.getNodeSelectorTerms()) {
-        terms.add(new NodeSelectorTermBuilder(term).addToMatchFields(rule).build());
-      }
-    }
-    NodeAffinityBuilder affinities =
-        nodes == null ? new NodeAffinityBuilder() : new NodeAffinityBuilder(nodes);
-    return builder
-        .withNodeAffinity(
-            affinities
-                .withNewRequiredDuringSchedulingIgnoredDuringExecution()
-                .withNodeSelectorTerms(terms)
-                .endRequiredDuringSchedulingIgnoredDuringExecution()
-                .build())
-        .build();
+    return required == null ? List.of() : required.getNodeSelectorTerms();
   }
 
   /** Returns the node that a pod is bound or pinned to; empty if it cannot be determined. */
@@ -80,15 +77,10 @@ final class DaemonPods {
     if (bound != null && !bound.isEmpty()) {
       return bound;
     }
-    Affinity affinity = pod.getSpec().getAffinity();
-    var nodes = affinity == null ? null : affinity.getNodeAffinity();
-    var required = nodes == null ? null : nodes.getRequiredDuringSchedulingIgnoredDuringExecution();
-    if (required != null) {
-      for (NodeSelectorTerm term : required.getNodeSelectorTerms()) {
-        for (NodeSelectorRequirement rule : term.getMatchFields()) {
-          if (NAME_FIELD.equals(rule.getKey()) && rule.getValues().size() == 1) {
-            return rule.getValues().get(0);
-          }
+    for (NodeSelectorTerm term : requiredTerms(pod.getSpec().getAffinity())) {
+      for (NodeSelectorRequirement rule : term.getMatchFields()) {
+        if (NAME_FIELD.equals(rule.getKey()) && rule.getValues().size() == 1) {
+          return rule.getValues().get(0);
         }
       }
     }

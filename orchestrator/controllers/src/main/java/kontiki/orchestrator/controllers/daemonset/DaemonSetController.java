@@ -1,11 +1,14 @@
 package kontiki.orchestrator.controllers.daemonset;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -60,7 +63,7 @@ public final class DaemonSetController extends Controller {
       return null;
     }
     DaemonSet set = found.get();
-    if (set.getMetadata().getDeletionTimestamp() != null) {
+    if (set.isMarkedForDeletion()) {
       return null;
     }
     history.adopt(sets, set, set.getSpec().getSelector());
@@ -79,7 +82,7 @@ public final class DaemonSetController extends Controller {
     DaemonSetPlan plan =
         DaemonSetPlan.decide(set, nodes.list(), claim.owned(), hash, clock.instant());
     Optional<ApiException> failure =
-        expectationsSatisfied ? syncPods(key, set, plan, hash) : Optional.empty();
+        expectationsSatisfied ? syncPods(set, plan, hash) : Optional.empty();
     if (differs(set.getStatus(), plan.status())) {
       sets.updateStatus(new DaemonSetBuilder(set).withStatus(plan.status()).build());
     }
@@ -91,23 +94,14 @@ public final class DaemonSetController extends Controller {
     if (failure.isPresent()) {
       throw failure.get();
     }
-    Integer minReady = set.getSpec().getMinReadySeconds();
-    return plan.awaitsMinReady() && minReady != null && minReady > 0
-        ? Duration.ofSeconds(minReady)
-        : null;
+    int minReady = orZero(set.getSpec().getMinReadySeconds());
+    return plan.awaitsMinReady() && minReady > 0 ? Duration.ofSeconds(minReady) : null;
   }
 
-  private Optional<ApiException> syncPods(
-      String key, DaemonSet set, DaemonSetPlan plan, String hash) {
-    if (plan.create().isEmpty() && plan.delete().isEmpty()) {
-      return Optional.empty();
-    }
-    expectations.expect(key, plan.create().size(), plan.delete().stream().map(Store::key).toList());
-    Optional<ApiException> failure =
-        podControl.create(
-            set, plan.create().stream().map(node -> DaemonPods.build(set, node, hash)).toList());
-    Optional<ApiException> second = podControl.delete(set, plan.delete());
-    return failure.or(() -> second);
+  private Optional<ApiException> syncPods(DaemonSet set, DaemonSetPlan plan, String hash) {
+    List<Pod> create =
+        plan.create().stream().map(node -> DaemonPods.build(set, node, hash)).toList();
+    return podControl.createAndDelete(set, create, plan.delete());
   }
 
   private static boolean differs(@Nullable DaemonSetStatus now, DaemonSetStatus desired) {
@@ -120,10 +114,6 @@ public final class DaemonSetController extends Controller {
         || orZero(now.getUpdatedNumberScheduled()) != desired.getUpdatedNumberScheduled()
         || orZero(now.getNumberAvailable()) != desired.getNumberAvailable()
         || orZero(now.getNumberUnavailable()) != desired.getNumberUnavailable();
-  }
-
-  private static int orZero(@Nullable Integer value) {
-    return value == null ? 0 : value;
   }
 
   private static boolean affectsPlacement(Node old, Node node) {

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.daemonset;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -75,8 +77,7 @@ record DaemonSetPlan(
       this.set = set;
       this.hash = hash;
       this.now = now;
-      Integer seconds = set.getSpec().getMinReadySeconds();
-      this.minReady = seconds == null ? 0 : seconds;
+      this.minReady = orZero(set.getSpec().getMinReadySeconds());
     }
 
     void addNode(Node node, List<Pod> pods) {

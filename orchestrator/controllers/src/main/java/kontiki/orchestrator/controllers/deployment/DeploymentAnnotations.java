@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.deployment;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
@@ -27,13 +29,8 @@ final class DeploymentAnnotations {
 
   private DeploymentAnnotations() {}
 
-  static Map<String, String> of(HasMetadata object) {
-    Map<String, String> found = object.getMetadata().getAnnotations();
-    return found == null ? Map.of() : found;
-  }
-
   static long revision(HasMetadata object) {
-    return revision(of(object));
+    return revision(annotations(object));
   }
 
   static long revision(Map<String, String> annotations) {
@@ -50,8 +47,8 @@ final class DeploymentAnnotations {
   /** Returns the annotations for the new ReplicaSet: the Deployment's own plus the revision. */
   static Map<String, String> forNewReplicaSet(
       Deployment deployment, @Nullable ReplicaSet set, long revision) {
-    Map<String, String> out = new LinkedHashMap<>(set == null ? Map.of() : of(set));
-    of(deployment)
+    Map<String, String> out = new LinkedHashMap<>(set == null ? Map.of() : annotations(set));
+    annotations(deployment)
         .forEach((key, value) -> {
           if (!NOT_COPIED.contains(key)) {
             out.put(key, value);

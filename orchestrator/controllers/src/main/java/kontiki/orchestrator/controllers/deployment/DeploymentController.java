@@ -1,5 +1,9 @@
 package kontiki.orchestrator.controllers.deployment;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
@@ -12,13 +16,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -42,20 +46,14 @@ public final class DeploymentController extends Controller {
 
   private void setChanged(ReplicaSet set) {
     String namespace = set.getMetadata().getNamespace();
-    Owners.controllerOf(set)
-        .ifPresentOrElse(
-            owner -> {
-              if (owner.getKind().equals("Deployment")) {
-                queue.add(Store.key(namespace, owner.getName()));
-              }
-            },
-            () -> {
-              for (Deployment deployment : deploymentStore.inNamespace(namespace)) {
-                if (LabelSelectors.matches(deployment.getSpec().getSelector(), set)) {
-                  enqueue(deployment);
-                }
-              }
-            });
+    Optional<OwnerReference> owner = Owners.controllerOf(set);
+    if (owner.isEmpty()) {
+      deploymentStore.inNamespace(namespace).stream()
+          .filter(deployment -> LabelSelectors.matches(deployment.getSpec().getSelector(), set))
+          .forEach(this::enqueue);
+    } else if (owner.get().getKind().equals("Deployment")) {
+      queue.add(Store.key(namespace, owner.get().getName()));
+    }
   }
 
   /** Resumes a Recreate rollout when its last old pod is deleted. */
@@ -103,7 +101,7 @@ public final class DeploymentController extends Controller {
   /** Adopts and releases ReplicaSets, and returns those that the Deployment controls. */
   private List<ReplicaSet> claimReplicaSets(Deployment deployment) {
     List<ReplicaSet> owned = new ArrayList<>();
-    boolean deleting = deployment.getMetadata().getDeletionTimestamp() != null;
+    boolean deleting = deployment.isMarkedForDeletion();
     for (ReplicaSet set : setStore.inNamespace(deployment.getMetadata().getNamespace())) {
       boolean matches = LabelSelectors.matches(deployment.getSpec().getSelector(), set);
       if (Owners.isControlledBy(set, deployment)) {
@@ -133,7 +131,7 @@ public final class DeploymentController extends Controller {
   }
 
   private static boolean isAdoptable(ReplicaSet set) {
-    return Owners.controllerOf(set).isEmpty() && set.getMetadata().getDeletionTimestamp() == null;
+    return Owners.controllerOf(set).isEmpty() && !set.isMarkedForDeletion();
   }
 
   /**
@@ -150,27 +148,17 @@ public final class DeploymentController extends Controller {
         sets.update(set);
         int size = RolloutCalculator.replicas(set);
         if (size != update.before()) {
-          String direction = size > update.before() ? "up" : "down";
-          recordScaleEvent(deployment, set, direction, update.before(), size);
+          recordScaleEvent(deployment, set, update.before(), size);
         }
       }
-      case DeploymentPlan.Step.Delete delete -> {
-        var meta = delete.set().getMetadata();
-        sets.inNamespace(meta.getNamespace())
-            .deleteIfPresent(meta.getName(), DeleteOptions.ofUid(meta.getUid()));
+      case DeploymentPlan.Step.Delete delete -> ApiCalls.delete(sets, delete.set());
+      case DeploymentPlan.Step.SetRevision(long revision) -> {
+        var annotations = Map.of(DeploymentAnnotations.REVISION, Long.toString(revision));
+        ObjectMeta meta = deployment.getMetadata();
+        deployments
+            .inNamespace(meta.getNamespace())
+            .mergePatch(meta.getName(), Map.of("metadata", Map.of("annotations", annotations)));
       }
-      case DeploymentPlan.Step.SetRevision revision ->
-          deployments
-              .inNamespace(deployment.getMetadata().getNamespace())
-              .mergePatch(
-                  deployment.getMetadata().getName(),
-                  Map.of(
-                      "metadata",
-                      Map.of(
-                          "annotations",
-                          Map.of(
-                              DeploymentAnnotations.REVISION,
-                              Long.toString(revision.revision())))));
     }
     return false;
   }
@@ -190,18 +178,17 @@ public final class DeploymentController extends Controller {
       return !own;
     }
     if (RolloutCalculator.replicas(set) > 0) {
-      recordScaleEvent(deployment, set, "up", 0, RolloutCalculator.replicas(set));
+      recordScaleEvent(deployment, set, 0, RolloutCalculator.replicas(set));
     }
     return false;
   }
 
-  private void recordScaleEvent(
-      Deployment deployment, ReplicaSet set, String direction, int before, int after) {
+  private void recordScaleEvent(Deployment deployment, ReplicaSet set, int before, int after) {
     events.normal(
         deployment,
         "ScalingReplicaSet",
         "Scaled %s replica set %s from %d to %d"
-            .formatted(direction, set.getMetadata().getName(), before, after));
+            .formatted(after > before ? "up" : "down", set.getMetadata().getName(), before, after));
   }
 
   private void updateStatus(
@@ -232,13 +219,11 @@ public final class DeploymentController extends Controller {
 
   private static boolean differs(@Nullable DeploymentStatus now, DeploymentStatus desired) {
     return now == null
-        || RolloutCalculator.orDefault(now.getReplicas(), 0) != desired.getReplicas()
-        || RolloutCalculator.orDefault(now.getUpdatedReplicas(), 0) != desired.getUpdatedReplicas()
-        || RolloutCalculator.orDefault(now.getReadyReplicas(), 0) != desired.getReadyReplicas()
-        || RolloutCalculator.orDefault(now.getAvailableReplicas(), 0)
-            != desired.getAvailableReplicas()
-        || RolloutCalculator.orDefault(now.getUnavailableReplicas(), 0)
-            != desired.getUnavailableReplicas()
+        || orZero(now.getReplicas()) != desired.getReplicas()
+        || orZero(now.getUpdatedReplicas()) != desired.getUpdatedReplicas()
+        || orZero(now.getReadyReplicas()) != desired.getReadyReplicas()
+        || orZero(now.getAvailableReplicas()) != desired.getAvailableReplicas()
+        || orZero(now.getUnavailableReplicas()) != desired.getUnavailableReplicas()
         || !Objects.equals(now.getObservedGeneration(), desired.getObservedGeneration())
         || !Objects.equals(now.getCollisionCount(), desired.getCollisionCount())
         || !Objects.equals(now.getConditions(), desired.getConditions());

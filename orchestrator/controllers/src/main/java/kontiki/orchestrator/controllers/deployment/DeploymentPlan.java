@@ -1,5 +1,9 @@
 package kontiki.orchestrator.controllers.deployment;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+import static kontiki.orchestrator.controllers.OptionalFields.orDefault;
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
@@ -42,24 +46,23 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
 
   static DeploymentPlan decide(Deployment deployment, List<ReplicaSet> sets, List<Pod> pods) {
     Optional<ReplicaSet> newest = DeploymentTemplates.newest(deployment, sets);
-    List<Step> steps = new ArrayList<>();
-    if (deployment.getMetadata().getDeletionTimestamp() != null) {
-      return new DeploymentPlan(newest, steps);
+    if (deployment.isMarkedForDeletion()) {
+      return new DeploymentPlan(newest, List.of());
     }
     Planner planner = new Planner(deployment, sets, newest, pods);
     boolean paused = Boolean.TRUE.equals(deployment.getSpec().getPaused());
     if (paused || planner.isScalingEvent()) {
-      planner.scale(steps);
+      planner.scale();
     } else {
-      planner.syncRevision(steps);
-      if (steps.isEmpty()) {
-        planner.advanceRollout(steps);
+      planner.syncRevision();
+      if (planner.steps.isEmpty()) {
+        planner.advanceRollout();
       }
     }
-    if (steps.isEmpty()) {
-      planner.cleanUpHistory(steps);
+    if (planner.steps.isEmpty()) {
+      planner.cleanUpHistory();
     }
-    return new DeploymentPlan(newest, steps);
+    return new DeploymentPlan(newest, planner.steps);
   }
 
   private static final class Planner {
@@ -69,6 +72,7 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
     private final List<ReplicaSet> old;
     private final List<Pod> pods;
     private final RolloutCalculator rollout;
+    private final List<Step> steps = new ArrayList<>();
 
     Planner(
         Deployment deployment, List<ReplicaSet> sets, Optional<ReplicaSet> newest, List<Pod> pods) {
@@ -91,63 +95,53 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
     /** Returns whether the replica count changed since the ReplicaSets were last sized. */
     boolean isScalingEvent() {
       return active().stream()
-          .anyMatch(set -> {
-            String annotatedReplicas =
-                DeploymentAnnotations.of(set).get(DeploymentAnnotations.DESIRED_REPLICAS);
-            return annotatedReplicas != null
-                && DeploymentAnnotations.parseInt(annotatedReplicas, rollout.desired())
-                    != rollout.desired();
-          });
+          .anyMatch(set -> annotatedReplicas(set, rollout.desired()) != rollout.desired());
     }
 
-    void scale(List<Step> steps) {
+    void scale() {
       List<ReplicaSet> active = active();
       if (active.size() <= 1) {
         Optional<ReplicaSet> only =
             active.isEmpty()
                 ? newest.or(() -> old.stream().max(byRevision()))
                 : Optional.of(active.get(0));
-        only.ifPresent(set -> resize(set, rollout.desired(), steps));
+        only.ifPresent(set -> resize(set, rollout.desired()));
         return;
       }
       if (newest.filter(this::isSaturated).isPresent()) {
-        active.stream()
-            .filter(set -> !isSame(set, newest.get()))
-            .forEach(set -> resize(set, 0, steps));
+        active.stream().filter(set -> !isSame(set, newest.get())).forEach(set -> resize(set, 0));
         return;
       }
       if (!RolloutCalculator.isRecreate(deployment)) {
         int status =
-            deployment.getStatus() == null
-                ? 0
-                : RolloutCalculator.orDefault(deployment.getStatus().getReplicas(), 0);
-        rollout
-            .scaleProportionally(active, status)
-            .forEach((set, size) -> resize(set, size, steps));
+            deployment.getStatus() == null ? 0 : orZero(deployment.getStatus().getReplicas());
+        rollout.scaleProportionally(active, status).forEach(this::resize);
       }
     }
 
+    private static int annotatedReplicas(ReplicaSet set, int fallback) {
+      return DeploymentAnnotations.parseInt(
+          annotations(set).get(DeploymentAnnotations.DESIRED_REPLICAS), fallback);
+    }
+
     private boolean isSaturated(ReplicaSet set) {
-      int annotatedReplicas =
-          DeploymentAnnotations.parseInt(
-              DeploymentAnnotations.of(set).get(DeploymentAnnotations.DESIRED_REPLICAS), -1);
       return RolloutCalculator.replicas(set) == rollout.desired()
-          && annotatedReplicas == rollout.desired()
+          && annotatedReplicas(set, -1) == rollout.desired()
           && RolloutCalculator.available(set) == rollout.desired();
     }
 
     /** Sets the revision of the new ReplicaSet, creating the ReplicaSet if necessary. */
-    void syncRevision(List<Step> steps) {
+    void syncRevision() {
       long revision = old.stream().mapToLong(DeploymentAnnotations::revision).max().orElse(0) + 1;
       if (newest.isEmpty()) {
-        create(revision, steps);
+        create(revision);
         return;
       }
       ReplicaSet set = newest.get();
       Map<String, String> desired =
           DeploymentAnnotations.forNewReplicaSet(deployment, set, revision);
       Integer minReady = deployment.getSpec().getMinReadySeconds();
-      if (!desired.equals(DeploymentAnnotations.of(set))
+      if (!desired.equals(annotations(set))
           || !Objects.equals(minReady, set.getSpec().getMinReadySeconds())) {
         ReplicaSet changed =
             new ReplicaSetBuilder(set)
@@ -166,10 +160,10 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
       }
     }
 
-    private void create(long revision, List<Step> steps) {
+    private void create(long revision) {
       if (RolloutCalculator.isRecreate(deployment)) {
         for (ReplicaSet set : active()) {
-          resize(set, 0, steps);
+          resize(set, 0);
         }
         if (!steps.isEmpty() || hasOldPodsRunning()) {
           return;
@@ -193,29 +187,27 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
           .anyMatch(pod -> old.stream().anyMatch(set -> Owners.isControlledBy(pod, set)));
     }
 
-    void advanceRollout(List<Step> steps) {
+    void advanceRollout() {
       if (newest.isEmpty()) {
         return;
       }
       ReplicaSet set = newest.get();
       if (RolloutCalculator.isRecreate(deployment)) {
-        old.forEach(one -> resize(one, 0, steps));
+        old.forEach(one -> resize(one, 0));
         if (steps.isEmpty() && !hasOldPodsRunning()) {
-          resize(set, rollout.desired(), steps);
+          resize(set, rollout.desired());
         }
         return;
       }
       resize(
-          set,
-          rollout.newestSize(RolloutCalculator.replicas(set), RolloutCalculator.total(sets)),
-          steps);
+          set, rollout.newestSize(RolloutCalculator.replicas(set), RolloutCalculator.total(sets)));
       if (steps.isEmpty()) {
-        rollout.scaleDownOld(newest, old).forEach((one, size) -> resize(one, size, steps));
+        rollout.scaleDownOld(newest, old).forEach(this::resize);
       }
     }
 
-    private void resize(ReplicaSet set, int size, List<Step> steps) {
-      Map<String, String> now = DeploymentAnnotations.of(set);
+    private void resize(ReplicaSet set, int size) {
+      Map<String, String> now = annotations(set);
       Map<String, String> desired =
           DeploymentAnnotations.withReplicaCounts(now, rollout.desired(), rollout.maxReplicas());
       int before = RolloutCalculator.replicas(set);
@@ -236,7 +228,7 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
     }
 
     /** Deletes the oldest empty ReplicaSets beyond {@code revisionHistoryLimit}. */
-    void cleanUpHistory(List<Step> steps) {
+    void cleanUpHistory() {
       if (!DeploymentStatusCalculator.isComplete(deployment)) {
         return;
       }
@@ -244,9 +236,9 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
       for (ReplicaSet set : old) {
         boolean idle =
             RolloutCalculator.replicas(set) == 0
-                && set.getMetadata().getDeletionTimestamp() == null
+                && !set.isMarkedForDeletion()
                 && set.getStatus() != null
-                && RolloutCalculator.orDefault(set.getStatus().getReplicas(), 0) == 0
+                && orZero(set.getStatus().getReplicas()) == 0
                 && Objects.equals(
                     set.getStatus().getObservedGeneration(), set.getMetadata().getGeneration());
         if (idle) {
@@ -254,7 +246,7 @@ record DeploymentPlan(Optional<ReplicaSet> newest, List<Step> steps) {
         }
       }
       empty.sort(byRevision());
-      int keep = RolloutCalculator.orDefault(deployment.getSpec().getRevisionHistoryLimit(), 10);
+      int keep = orDefault(deployment.getSpec().getRevisionHistoryLimit(), 10);
       for (int i = 0; i < empty.size() - keep; i++) {
         steps.add(new Step.Delete(empty.get(i)));
       }

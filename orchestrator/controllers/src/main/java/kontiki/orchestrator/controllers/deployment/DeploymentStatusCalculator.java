@@ -1,5 +1,8 @@
 package kontiki.orchestrator.controllers.deployment;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orDefault;
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentCondition;
 import io.fabric8.kubernetes.api.model.apps.DeploymentConditionBuilder;
@@ -38,15 +41,15 @@ final class DeploymentStatusCalculator {
     int available = 0;
     for (ReplicaSet set : sets) {
       if (set.getStatus() != null) {
-        replicas += RolloutCalculator.orDefault(set.getStatus().getReplicas(), 0);
-        ready += RolloutCalculator.orDefault(set.getStatus().getReadyReplicas(), 0);
-        available += RolloutCalculator.orDefault(set.getStatus().getAvailableReplicas(), 0);
+        replicas += orZero(set.getStatus().getReplicas());
+        ready += orZero(set.getStatus().getReadyReplicas());
+        available += orZero(set.getStatus().getAvailableReplicas());
       }
     }
     int updated =
         newest
             .filter(set -> set.getStatus() != null)
-            .map(set -> RolloutCalculator.orDefault(set.getStatus().getReplicas(), 0))
+            .map(set -> orZero(set.getStatus().getReplicas()))
             .orElse(0);
     DeploymentStatus counts =
         new DeploymentStatusBuilder()
@@ -84,10 +87,10 @@ final class DeploymentStatusCalculator {
   }
 
   private static boolean isComplete(Deployment deployment, DeploymentStatus status) {
-    int desired = RolloutCalculator.orDefault(deployment.getSpec().getReplicas(), 1);
-    return RolloutCalculator.orDefault(status.getUpdatedReplicas(), 0) == desired
-        && RolloutCalculator.orDefault(status.getReplicas(), 0) == desired
-        && RolloutCalculator.orDefault(status.getAvailableReplicas(), 0) == desired
+    int desired = orDefault(deployment.getSpec().getReplicas(), 1);
+    return orZero(status.getUpdatedReplicas()) == desired
+        && orZero(status.getReplicas()) == desired
+        && orZero(status.getAvailableReplicas()) == desired
         && Objects.equals(status.getObservedGeneration(), deployment.getMetadata().getGeneration());
   }
 
@@ -123,9 +126,7 @@ final class DeploymentStatusCalculator {
             .orElse("Deployment \"" + deployment.getMetadata().getName() + "\"");
     boolean wasDone =
         before.filter(c -> NEW_REPLICA_SET_AVAILABLE.equals(c.getReason())).isPresent();
-    boolean noneOld =
-        RolloutCalculator.orDefault(status.getReplicas(), 0)
-            == RolloutCalculator.orDefault(status.getUpdatedReplicas(), 0);
+    boolean noneOld = orZero(status.getReplicas()) == orZero(status.getUpdatedReplicas());
     boolean sameSet =
         before.filter(c -> c.getMessage() != null && c.getMessage().contains(subject)).isPresent();
     if (wasDone && noneOld && sameSet) {
@@ -167,19 +168,12 @@ final class DeploymentStatusCalculator {
     if (old == null) {
       return true;
     }
-    int previousOldReplicas =
-        RolloutCalculator.orDefault(old.getReplicas(), 0)
-            - RolloutCalculator.orDefault(old.getUpdatedReplicas(), 0);
-    int currentOldReplicas =
-        RolloutCalculator.orDefault(status.getReplicas(), 0)
-            - RolloutCalculator.orDefault(status.getUpdatedReplicas(), 0);
-    return RolloutCalculator.orDefault(status.getUpdatedReplicas(), 0)
-            > RolloutCalculator.orDefault(old.getUpdatedReplicas(), 0)
+    int previousOldReplicas = orZero(old.getReplicas()) - orZero(old.getUpdatedReplicas());
+    int currentOldReplicas = orZero(status.getReplicas()) - orZero(status.getUpdatedReplicas());
+    return orZero(status.getUpdatedReplicas()) > orZero(old.getUpdatedReplicas())
         || currentOldReplicas < previousOldReplicas
-        || RolloutCalculator.orDefault(status.getReadyReplicas(), 0)
-            > RolloutCalculator.orDefault(old.getReadyReplicas(), 0)
-        || RolloutCalculator.orDefault(status.getAvailableReplicas(), 0)
-            > RolloutCalculator.orDefault(old.getAvailableReplicas(), 0);
+        || orZero(status.getReadyReplicas()) > orZero(old.getReadyReplicas())
+        || orZero(status.getAvailableReplicas()) > orZero(old.getAvailableReplicas());
   }
 
   /** Returns the time until the progress deadline; empty if the rollout cannot time out. */

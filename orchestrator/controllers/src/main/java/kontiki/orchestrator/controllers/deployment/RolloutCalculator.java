@@ -1,5 +1,9 @@
 package kontiki.orchestrator.controllers.deployment;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+import static kontiki.orchestrator.controllers.OptionalFields.orDefault;
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
@@ -11,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.IntOrPercent;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the next size of each ReplicaSet of a Deployment, by the rules of the Kubernetes
@@ -48,16 +51,12 @@ record RolloutCalculator(int desired, int surge, int unavailable) {
         && "Recreate".equals(deployment.getSpec().getStrategy().getType());
   }
 
-  static int orDefault(@Nullable Integer value, int fallback) {
-    return value == null ? fallback : value;
-  }
-
   static int replicas(ReplicaSet set) {
     return orDefault(set.getSpec().getReplicas(), 1);
   }
 
   static int available(ReplicaSet set) {
-    return set.getStatus() == null ? 0 : orDefault(set.getStatus().getAvailableReplicas(), 0);
+    return set.getStatus() == null ? 0 : orZero(set.getStatus().getAvailableReplicas());
   }
 
   static int total(List<ReplicaSet> sets) {
@@ -158,8 +157,7 @@ record RolloutCalculator(int desired, int surge, int unavailable) {
     } else {
       int before =
           DeploymentAnnotations.parseInt(
-              DeploymentAnnotations.of(set).get(DeploymentAnnotations.MAX_REPLICAS),
-              statusReplicas);
+              annotations(set).get(DeploymentAnnotations.MAX_REPLICAS), statusReplicas);
       double size = before == 0 ? 0 : (double) replicas(set) * maxReplicas() / before;
       fraction = clamp(Math.round(size)) - replicas(set);
     }

@@ -44,7 +44,7 @@ final class WorkloadScaleFinder {
 
   /** A workload's UID and desired replicas. */
   private record Scale(String uid, int replicas) {
-    static Scale expectedScale(HasMetadata owner, @Nullable Integer replicas) {
+    static Scale of(HasMetadata owner, @Nullable Integer replicas) {
       return new Scale(owner.getMetadata().getUid(), replicas == null ? 1 : replicas);
     }
   }
@@ -106,7 +106,7 @@ final class WorkloadScaleFinder {
     return store
         .get(namespace, owner.getName())
         .filter(found -> found.getMetadata().getUid().equals(owner.getUid()))
-        .map(found -> Scale.expectedScale(found, replicas.apply(found)));
+        .map(found -> Scale.of(found, replicas.apply(found)));
   }
 
   private Optional<Scale> fromScaleSubresource(String namespace, OwnerReference owner) {
@@ -120,11 +120,8 @@ final class WorkloadScaleFinder {
                 new ApiException(
                     404,
                     "NotFound",
-                    "no matches for kind \""
-                        + owner.getKind()
-                        + "\" in version \""
-                        + owner.getApiVersion()
-                        + "\""));
+                    "no matches for kind \"%s\" in version \"%s\""
+                        .formatted(owner.getKind(), owner.getApiVersion())));
     JsonNode scale = Json.tree(client.get(kind.path(namespace, owner.getName(), "scale")));
     String uid = scale.path("metadata").path("uid").asString("");
     return uid.equals(owner.getUid())

@@ -3,9 +3,9 @@ package kontiki.orchestrator.controllers.dnsservice;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import java.time.Duration;
-import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +38,7 @@ public final class DnsServiceController extends Controller {
 
   private @Nullable Duration reconcile(String name) {
     if (store.get(NAMESPACE, name).isEmpty()) {
-      try {
-        services.create(buildService());
-      } catch (ApiException e) {
-        if (!e.isAlreadyExists()) {
-          throw e;
-        }
-      }
+      ApiCalls.createIfAbsent(services, buildService());
     }
     return null;
   }

@@ -2,6 +2,8 @@ package kontiki.orchestrator.controllers.endpoint;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.Service;
@@ -9,6 +11,7 @@ import io.fabric8.kubernetes.api.model.ServicePort;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -168,8 +171,31 @@ record EndpointPod(
     return numbers;
   }
 
-  static boolean isHeadless(Service service) {
-    return "None".equals(service.getSpec().getClusterIP());
+  /** Returns the pod's hostname if the Service is its subdomain, or else null. */
+  @Nullable String hostname(Service service) {
+    return service.getMetadata().getName().equals(pod.getSpec().getSubdomain())
+        ? pod.getSpec().getHostname()
+        : null;
+  }
+
+  ObjectReference reference() {
+    return new ObjectReferenceBuilder()
+        .withKind("Pod")
+        .withNamespace(pod.getMetadata().getNamespace())
+        .withName(pod.getMetadata().getName())
+        .withUid(pod.getMetadata().getUid())
+        .build();
+  }
+
+  /** Returns a copy of the Service's labels, with the headless label if it has no cluster IP. */
+  static Map<String, String> inheritedLabels(Service service) {
+    Map<String, String> labels = new LinkedHashMap<>(LabelSelectors.labels(service));
+    if ("None".equals(service.getSpec().getClusterIP())) {
+      labels.put(EndpointSlicePlan.HEADLESS, "");
+    } else {
+      labels.remove(EndpointSlicePlan.HEADLESS);
+    }
+    return labels;
   }
 
   /** Returns whether the Service's endpoints are derived from a selector. */

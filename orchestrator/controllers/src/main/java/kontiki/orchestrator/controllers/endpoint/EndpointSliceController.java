@@ -60,7 +60,7 @@ public final class EndpointSliceController extends Controller {
       return null;
     }
     Service service = found.get();
-    boolean skip = !slices.isUpToDate(key) || service.getMetadata().getDeletionTimestamp() != null;
+    boolean skip = !slices.isUpToDate(key) || service.isMarkedForDeletion();
     if (!EndpointPod.hasSelector(service) || skip) {
       return null;
     }

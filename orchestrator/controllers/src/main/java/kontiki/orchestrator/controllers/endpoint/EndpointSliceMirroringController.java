@@ -1,9 +1,10 @@
 package kontiki.orchestrator.controllers.endpoint;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+
 import io.fabric8.kubernetes.api.model.Endpoints;
 import io.fabric8.kubernetes.api.model.Service;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.LabelSelectors;
@@ -60,8 +61,7 @@ public final class EndpointSliceMirroringController extends Controller {
   }
 
   private static boolean shouldMirror(Endpoints object) {
-    Map<String, String> annotations = object.getMetadata().getAnnotations();
     return !"true".equals(LabelSelectors.labels(object).get(SKIP))
-        && (annotations == null || !annotations.containsKey(LEADER));
+        && !annotations(object).containsKey(LEADER);
   }
 }

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.endpoint;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+
 import io.fabric8.kubernetes.api.model.EndpointAddress;
 import io.fabric8.kubernetes.api.model.EndpointSubset;
 import io.fabric8.kubernetes.api.model.Endpoints;
@@ -8,14 +10,12 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPortBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
-import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.LabelSelectors;
-import kontiki.orchestrator.client.Owners;
 
 /** Computes the EndpointSlices that mirror a user-managed Endpoints object. Pure. */
 final class EndpointSliceMirroringPlan {
@@ -107,21 +107,9 @@ final class EndpointSliceMirroringPlan {
     Map<String, String> labels = new LinkedHashMap<>(LabelSelectors.labels(endpoints));
     labels.put(EndpointSlicePlan.SERVICE_NAME, endpoints.getMetadata().getName());
     labels.put(EndpointSlicePlan.MANAGED_BY, CONTROLLER);
-    Map<String, String> annotations = new LinkedHashMap<>();
-    if (endpoints.getMetadata().getAnnotations() != null) {
-      annotations.putAll(endpoints.getMetadata().getAnnotations());
-      annotations.remove(LAST_APPLIED);
-    }
-    EndpointSliceBuilder builder =
-        old.map(EndpointSliceBuilder::new)
-            .orElseGet(() ->
-                new EndpointSliceBuilder()
-                    .withNewMetadata()
-                    .withGenerateName(endpoints.getMetadata().getName() + "-")
-                    .withNamespace(endpoints.getMetadata().getNamespace())
-                    .withOwnerReferences(Owners.controller(endpoints))
-                    .endMetadata());
-    return builder
+    Map<String, String> annotations = new LinkedHashMap<>(annotations(endpoints));
+    annotations.remove(LAST_APPLIED);
+    return EndpointSlicePlan.builder(endpoints, old.orElse(null))
         .editMetadata()
         .withLabels(labels)
         .withAnnotations(annotations)

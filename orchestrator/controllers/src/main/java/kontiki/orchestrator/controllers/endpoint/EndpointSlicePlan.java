@@ -1,5 +1,6 @@
 package kontiki.orchestrator.controllers.endpoint;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
@@ -132,17 +133,7 @@ record EndpointSlicePlan(
   private static EndpointSlice slice(
       Group group, @Nullable EndpointSlice old, List<Endpoint> endpoints) {
     Service service = group.service();
-    EndpointSliceBuilder builder =
-        old == null ? new EndpointSliceBuilder() : new EndpointSliceBuilder(old);
-    if (old == null) {
-      builder
-          .withNewMetadata()
-          .withGenerateName(service.getMetadata().getName() + "-")
-          .withNamespace(service.getMetadata().getNamespace())
-          .withOwnerReferences(Owners.controller(service))
-          .endMetadata();
-    }
-    return builder
+    return builder(service, old)
         .editMetadata()
         .withLabels(labels(service))
         .endMetadata()
@@ -152,15 +143,22 @@ record EndpointSlicePlan(
         .build();
   }
 
+  /** Returns a builder for a copy of the old slice, or for a new slice of the owner. */
+  static EndpointSliceBuilder builder(HasMetadata owner, @Nullable EndpointSlice old) {
+    return old != null
+        ? new EndpointSliceBuilder(old)
+        : new EndpointSliceBuilder()
+            .withNewMetadata()
+            .withGenerateName(owner.getMetadata().getName() + "-")
+            .withNamespace(owner.getMetadata().getNamespace())
+            .withOwnerReferences(Owners.controller(owner))
+            .endMetadata();
+  }
+
   private static Map<String, String> labels(Service service) {
-    Map<String, String> labels = new LinkedHashMap<>(LabelSelectors.labels(service));
+    Map<String, String> labels = EndpointPod.inheritedLabels(service);
     labels.put(SERVICE_NAME, service.getMetadata().getName());
     labels.put(MANAGED_BY, CONTROLLER);
-    if (EndpointPod.isHeadless(service)) {
-      labels.put(HEADLESS, "");
-    } else {
-      labels.remove(HEADLESS);
-    }
     return labels;
   }
 
@@ -184,13 +182,9 @@ record EndpointSlicePlan(
 
   private static Endpoint endpoint(
       Service service, EndpointPod backend, Function<String, Optional<Node>> nodes) {
-    Pod pod = backend.pod();
-    String nodeName = Pods.nodeName(pod);
+    String nodeName = Pods.nodeName(backend.pod());
     String zone =
         nodes.apply(nodeName).map(node -> LabelSelectors.labels(node).get(ZONE)).orElse(null);
-    boolean hasHostname =
-        pod.getSpec().getHostname() != null
-            && service.getMetadata().getName().equals(pod.getSpec().getSubdomain());
     return new EndpointBuilder()
         .withAddresses(backend.address())
         .withNewConditions()
@@ -198,15 +192,10 @@ record EndpointSlicePlan(
         .withServing(backend.serving())
         .withTerminating(backend.terminating())
         .endConditions()
-        .withHostname(hasHostname ? pod.getSpec().getHostname() : null)
+        .withHostname(backend.hostname(service))
         .withNodeName(nodeName.isEmpty() ? null : nodeName)
         .withZone(zone)
-        .withNewTargetRef()
-        .withKind("Pod")
-        .withNamespace(pod.getMetadata().getNamespace())
-        .withName(pod.getMetadata().getName())
-        .withUid(pod.getMetadata().getUid())
-        .endTargetRef()
+        .withTargetRef(backend.reference())
         .build();
   }
 }

@@ -3,12 +3,12 @@ package kontiki.orchestrator.controllers.endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.List;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkQueue;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerExpectations;
 
@@ -117,12 +117,7 @@ final class EndpointSliceReconciler {
   }
 
   void delete(EndpointSlice slice) {
-    boolean existed =
-        slices
-            .inNamespace(slice.getMetadata().getNamespace())
-            .deleteIfPresent(
-                slice.getMetadata().getName(), DeleteOptions.ofUid(slice.getMetadata().getUid()));
-    if (!existed) {
+    if (!ApiCalls.delete(slices, slice)) {
       expectations.deletionObserved(serviceOf(slice), Store.key(slice));
     }
   }

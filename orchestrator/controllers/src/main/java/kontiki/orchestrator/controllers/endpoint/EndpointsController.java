@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +36,13 @@ public final class EndpointsController extends Controller {
     Optional<Service> found = services.get(key);
     Optional<Endpoints> existing = endpointStore.get(key);
     if (found.isEmpty()) {
-      existing.filter(EndpointsController::isManaged).ifPresent(this::delete);
+      existing
+          .filter(EndpointsController::isManaged)
+          .ifPresent(old -> ApiCalls.delete(endpoints, old));
       return null;
     }
     Service service = found.get();
-    if (!EndpointPod.hasSelector(service) || service.getMetadata().getDeletionTimestamp() != null) {
+    if (!EndpointPod.hasSelector(service) || service.isMarkedForDeletion()) {
       return null;
     }
     List<EndpointSubset> subsets =
@@ -92,12 +94,5 @@ public final class EndpointsController extends Controller {
   private static boolean isManaged(Endpoints endpoints) {
     return "endpoint-controller"
         .equals(LabelSelectors.labels(endpoints).get("endpoints.kubernetes.io/managed-by"));
-  }
-
-  private void delete(Endpoints existing) {
-    endpoints
-        .inNamespace(existing.getMetadata().getNamespace())
-        .deleteIfPresent(
-            existing.getMetadata().getName(), DeleteOptions.ofUid(existing.getMetadata().getUid()));
   }
 }

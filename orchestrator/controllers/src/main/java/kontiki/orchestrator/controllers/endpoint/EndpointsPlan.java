@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
 
 /** Computes the content of a Service's legacy Endpoints object. Pure. */
@@ -23,13 +22,8 @@ final class EndpointsPlan {
   private EndpointsPlan() {}
 
   static Map<String, String> labels(Service service) {
-    Map<String, String> labels = new LinkedHashMap<>(LabelSelectors.labels(service));
+    Map<String, String> labels = EndpointPod.inheritedLabels(service);
     labels.put("endpoints.kubernetes.io/managed-by", "endpoint-controller");
-    if (EndpointPod.isHeadless(service)) {
-      labels.put(EndpointSlicePlan.HEADLESS, "");
-    } else {
-      labels.remove(EndpointSlicePlan.HEADLESS);
-    }
     return labels;
   }
 
@@ -72,20 +66,12 @@ final class EndpointsPlan {
   }
 
   private static EndpointAddress address(Service service, EndpointPod backend) {
-    Pod pod = backend.pod();
-    boolean hasHostname =
-        pod.getSpec().getHostname() != null
-            && service.getMetadata().getName().equals(pod.getSpec().getSubdomain());
+    String nodeName = Pods.nodeName(backend.pod());
     return new EndpointAddressBuilder()
         .withIp(backend.address())
-        .withHostname(hasHostname ? pod.getSpec().getHostname() : null)
-        .withNodeName(Pods.nodeName(pod).isEmpty() ? null : Pods.nodeName(pod))
-        .withNewTargetRef()
-        .withKind("Pod")
-        .withNamespace(pod.getMetadata().getNamespace())
-        .withName(pod.getMetadata().getName())
-        .withUid(pod.getMetadata().getUid())
-        .endTargetRef()
+        .withHostname(backend.hostname(service))
+        .withNodeName(nodeName.isEmpty() ? null : nodeName)
+        .withTargetRef(backend.reference())
         .build();
   }
 }

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.endpoint;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
@@ -23,8 +25,7 @@ final class TopologyHints {
   }
 
   private static boolean isAuto(Service service) {
-    Map<String, String> annotations =
-        Objects.requireNonNullElse(service.getMetadata().getAnnotations(), Map.of());
+    Map<String, String> annotations = annotations(service);
     String mode = annotations.getOrDefault("service.kubernetes.io/topology-mode", "");
     return "Auto"
         .equalsIgnoreCase(

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.controllers.nodelifecycle.NodeHealth;
 
 /**
  * The expected share of traffic from each zone, proportional to the allocatable CPU of its ready
@@ -45,9 +46,7 @@ record ZoneCpuDistribution(SortedMap<String, Double> cpus) {
     Map<String, String> labels = LabelSelectors.labels(node);
     if (labels.containsKey("node-role.kubernetes.io/control-plane")
         || labels.containsKey("node-role.kubernetes.io/master")
-        || node.getStatus() == null
-        || node.getStatus().getConditions().stream()
-            .noneMatch(one -> "Ready".equals(one.getType()) && "True".equals(one.getStatus()))) {
+        || !NodeHealth.isReady(node)) {
       return Optional.empty();
     }
     Quantity cpu = node.getStatus().getAllocatable().get("cpu");

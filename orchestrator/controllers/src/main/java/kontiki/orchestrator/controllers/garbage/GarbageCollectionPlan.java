@@ -2,7 +2,6 @@ package kontiki.orchestrator.controllers.garbage;
 
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The garbage collector's next action for one object. Pure. */
@@ -83,15 +82,13 @@ sealed interface GarbageCollectionPlan {
       boolean waiting = ownDependents.stream().anyMatch(OwnerGraph.Item::isForeground);
       return waiting ? new UnblockOwners() : new Delete("Foreground");
     }
-    return new Delete(ownPolicy(item).orElse("Background"));
+    return new Delete(ownPolicy(item));
   }
 
-  private static Optional<String> ownPolicy(OwnerGraph.Item item) {
+  private static String ownPolicy(OwnerGraph.Item item) {
     if (item.finalizers().contains(OwnerGraph.ORPHAN)) {
-      return Optional.of("Orphan");
+      return "Orphan";
     }
-    return item.finalizers().contains(OwnerGraph.FOREGROUND)
-        ? Optional.of("Foreground")
-        : Optional.empty();
+    return item.finalizers().contains(OwnerGraph.FOREGROUND) ? "Foreground" : "Background";
   }
 }

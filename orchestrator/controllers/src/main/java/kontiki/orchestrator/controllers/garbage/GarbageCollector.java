@@ -1,14 +1,12 @@
 package kontiki.orchestrator.controllers.garbage;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +24,11 @@ import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.ResourceRef;
 import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.garbage.GarbageCollectionPlan.ClassifiedOwner;
+import kontiki.orchestrator.controllers.garbage.GarbageCollectionPlan.OwnerState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,14 +110,14 @@ public final class GarbageCollector extends Controller {
 
     @Override
     public void deleted(HasMetadata object) {
-      OwnerGraph.Item item = OwnerGraph.Item.siblings(ref, object);
+      OwnerGraph.Item item = OwnerGraph.Item.of(ref, object);
       graph.remove(item.uid());
       graph.dependentsOf(item.uid()).forEach(dependent -> queue.add(dependent.uid()));
       item.owners().forEach(owner -> queue.add(owner.getUid()));
     }
 
     private void put(HasMetadata object) {
-      OwnerGraph.Item item = OwnerGraph.Item.siblings(ref, object);
+      OwnerGraph.Item item = OwnerGraph.Item.of(ref, object);
       Optional<OwnerGraph.Item> old = graph.put(item);
       boolean same =
           old.filter(o ->
@@ -127,7 +128,7 @@ public final class GarbageCollector extends Controller {
       if (same) {
         return;
       }
-      if (!item.owners().isEmpty() || item.isForeground() || item.isOrphaning()) {
+      if (!item.isIdle()) {
         queue.add(item.uid());
       }
       for (OwnerReference owner : item.owners()) {
@@ -142,17 +143,10 @@ public final class GarbageCollector extends Controller {
 
   private @Nullable Duration reconcile(String uid) {
     Optional<OwnerGraph.Item> cached = graph.get(uid);
-    if (cached.isEmpty()) {
+    if (cached.isEmpty() || cached.get().isIdle()) {
       return null;
     }
-    boolean idle =
-        cached.get().owners().isEmpty()
-            && !cached.get().isForeground()
-            && !cached.get().isOrphaning();
-    if (idle) {
-      return null;
-    }
-    List<GarbageCollectionPlan.ClassifiedOwner> known = owners(cached.get());
+    List<ClassifiedOwner> known = owners(cached.get());
     Supplier<List<OwnerGraph.Item>> dependents = () -> graph.dependentsOf(uid);
     if (GarbageCollectionPlan.decide(cached.get(), dependents, known)
         instanceof GarbageCollectionPlan.Keep) {
@@ -163,8 +157,9 @@ public final class GarbageCollector extends Controller {
     if (live.isEmpty()) {
       return null;
     }
-    OwnerGraph.Item item = OwnerGraph.Item.siblings(cached.get().ref(), live.get());
-    perform(item, live.get(), GarbageCollectionPlan.decide(item, dependents, owners(item)));
+    OwnerGraph.Item item = OwnerGraph.Item.of(cached.get().ref(), live.get());
+    GarbageCollectionPlan plan = GarbageCollectionPlan.decide(item, dependents, owners(item));
+    ApiCalls.ignoring(ApiException::isNotFound, () -> perform(item, live.get(), plan));
     return null;
   }
 
@@ -180,32 +175,28 @@ public final class GarbageCollector extends Controller {
         .filter(object -> item.uid().equals(object.getMetadata().getUid()));
   }
 
-  private List<GarbageCollectionPlan.ClassifiedOwner> owners(OwnerGraph.Item item) {
-    List<GarbageCollectionPlan.ClassifiedOwner> out = new ArrayList<>();
+  private List<ClassifiedOwner> owners(OwnerGraph.Item item) {
+    List<ClassifiedOwner> out = new ArrayList<>();
     int lookups = 0;
     for (OwnerReference reference : item.owners()) {
       boolean deferred = graph.get(reference.getUid()).isEmpty() && ++lookups > MAX_OWNER_LOOKUPS;
-      out.add(
-          new GarbageCollectionPlan.ClassifiedOwner(
-              reference,
-              deferred ? GarbageCollectionPlan.OwnerState.SOLID : state(item, reference)));
+      out.add(new ClassifiedOwner(reference, deferred ? OwnerState.SOLID : state(item, reference)));
     }
     return out;
   }
 
-  private GarbageCollectionPlan.OwnerState state(OwnerGraph.Item item, OwnerReference reference) {
+  private OwnerState state(OwnerGraph.Item item, OwnerReference reference) {
     Optional<OwnerGraph.Item> owner = graph.get(reference.getUid());
     if (owner.isPresent()) {
       return owner.get().isForeground() && item.blocks(reference.getUid())
-          ? GarbageCollectionPlan.OwnerState.WAITING_FOR_DEPENDENTS
-          : GarbageCollectionPlan.OwnerState.SOLID;
+          ? OwnerState.WAITING_FOR_DEPENDENTS
+          : OwnerState.SOLID;
     }
     ResourceRef ref = kinds.get(reference.getApiVersion() + "/" + reference.getKind());
     if (ref == null || (ref.namespaced() && item.namespace() == null)) {
       // An unknown kind may be discovered later, and a namespaced owner of a cluster-scoped object
       // cannot be looked up. Never delete in either case.
-
-      return GarbageCollectionPlan.OwnerState.SOLID;
+      return OwnerState.SOLID;
     }
     OwnerGraph.Item ownerItem =
         new OwnerGraph.Item(
@@ -216,46 +207,34 @@ public final class GarbageCollector extends Controller {
             List.of(),
             List.of(),
             false);
-    return fetchLive(ownerItem).isPresent()
-        ? GarbageCollectionPlan.OwnerState.SOLID
-        : GarbageCollectionPlan.OwnerState.DANGLING;
+    return fetchLive(ownerItem).isPresent() ? OwnerState.SOLID : OwnerState.DANGLING;
   }
 
   private void perform(
       OwnerGraph.Item item, PartialObjectMetadata live, GarbageCollectionPlan plan) {
-    try {
-      switch (plan) {
-        case GarbageCollectionPlan.Keep keep -> {}
-        case GarbageCollectionPlan.Delete delete ->
-            resource(item)
-                .deleteIfPresent(
-                    item.name(), new DeleteOptions(null, item.uid(), null, delete.propagation()));
-        case GarbageCollectionPlan.RemoveOwnerReferences drop ->
-            dropOwners(item, live, drop.uids());
-        case GarbageCollectionPlan.UnblockOwners unblock -> {
-          List<OwnerReference> owners =
-              live.getMetadata().getOwnerReferences().stream()
-                  .map(o -> new OwnerReferenceBuilder(o).withBlockOwnerDeletion(false).build())
-                  .toList();
-          patch(item, live, "ownerReferences", owners);
-        }
-        case GarbageCollectionPlan.OrphanDependents orphan -> {
-          for (OwnerGraph.Item dependent : orphan.dependents()) {
-            Optional<PartialObjectMetadata> now = fetchLive(dependent);
-            if (now.isPresent()) {
-              dropOwners(dependent, now.get(), List.of(item.uid()));
-            }
-          }
-          dropFinalizer(item, live, OwnerGraph.ORPHAN);
-        }
-        case GarbageCollectionPlan.AwaitDependents await -> await.uids().forEach(queue::add);
-        case GarbageCollectionPlan.RemoveForegroundFinalizer release ->
-            dropFinalizer(item, live, OwnerGraph.FOREGROUND);
+    switch (plan) {
+      case GarbageCollectionPlan.Keep keep -> {}
+      case GarbageCollectionPlan.Delete delete ->
+          resource(item)
+              .deleteIfPresent(
+                  item.name(), new DeleteOptions(null, item.uid(), null, delete.propagation()));
+      case GarbageCollectionPlan.RemoveOwnerReferences drop -> dropOwners(item, live, drop.uids());
+      case GarbageCollectionPlan.UnblockOwners unblock -> {
+        List<OwnerReference> owners =
+            live.getMetadata().getOwnerReferences().stream()
+                .map(o -> new OwnerReferenceBuilder(o).withBlockOwnerDeletion(false).build())
+                .toList();
+        patch(item, live, "ownerReferences", owners);
       }
-    } catch (ApiException e) {
-      if (!e.isNotFound()) {
-        throw e;
+      case GarbageCollectionPlan.OrphanDependents orphan -> {
+        for (OwnerGraph.Item dependent : orphan.dependents()) {
+          fetchLive(dependent).ifPresent(now -> dropOwners(dependent, now, List.of(item.uid())));
+        }
+        dropFinalizer(item, live, OwnerGraph.ORPHAN);
       }
+      case GarbageCollectionPlan.AwaitDependents await -> await.uids().forEach(queue::add);
+      case GarbageCollectionPlan.RemoveForegroundFinalizer release ->
+          dropFinalizer(item, live, OwnerGraph.FOREGROUND);
     }
   }
 
@@ -275,11 +254,6 @@ public final class GarbageCollector extends Controller {
 
   private void patch(
       OwnerGraph.Item item, PartialObjectMetadata live, String field, List<?> value) {
-    ObjectMeta meta = live.getMetadata();
-    Map<String, Object> patch = new LinkedHashMap<>();
-    patch.put("uid", meta.getUid());
-    patch.put("resourceVersion", meta.getResourceVersion());
-    patch.put(field, value);
-    resource(item).mergePatch(item.name(), Map.of("metadata", patch));
+    ApiCalls.patchMetadata(resource(item), live, Map.of(field, value));
   }
 }

@@ -57,15 +57,12 @@ final class MetadataInformers {
         created.add(informer);
       }
     }
-    informers
-        .entrySet()
-        .removeIf(e -> {
-          if (wanted.contains(e.getKey())) {
-            return false;
-          }
-          e.getValue().close();
-          return true;
-        });
+    informers.forEach((name, informer) -> {
+      if (!wanted.contains(name)) {
+        informer.close();
+      }
+    });
+    informers.keySet().retainAll(wanted);
     return created;
   }
 
@@ -78,9 +75,5 @@ final class MetadataInformers {
             context.random());
     handlers.forEach(each -> informer.handler(each.apply(ref)));
     return informer;
-  }
-
-  void close() {
-    informers.values().forEach(Informer::close);
   }
 }

@@ -34,7 +34,7 @@ final class OwnerGraph {
       finalizers = List.copyOf(finalizers);
     }
 
-    static Item siblings(ResourceRef ref, HasMetadata object) {
+    static Item of(ResourceRef ref, HasMetadata object) {
       ObjectMeta meta = object.getMetadata();
       return new Item(
           meta.getUid(),
@@ -54,6 +54,11 @@ final class OwnerGraph {
     /** Returns whether the object is waiting for its dependents to be orphaned. */
     boolean isOrphaning() {
       return terminating && finalizers.contains(ORPHAN);
+    }
+
+    /** Returns whether the object has no owners and does not wait for dependents. */
+    boolean isIdle() {
+      return owners.isEmpty() && !isForeground() && !isOrphaning();
     }
 
     boolean blocks(String owner) {

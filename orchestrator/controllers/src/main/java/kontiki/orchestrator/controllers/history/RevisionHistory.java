@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.pod.PodControl;
 import org.jspecify.annotations.Nullable;
@@ -121,9 +121,7 @@ public final class RevisionHistory {
         .ifPresent(used::add);
     for (ControllerRevision old :
         ControllerRevisions.surplus(history, used, limit == null ? DEFAULT_HISTORY_LIMIT : limit)) {
-      clientFor(old)
-          .deleteIfPresent(
-              old.getMetadata().getName(), DeleteOptions.ofUid(old.getMetadata().getUid()));
+      ApiCalls.delete(revisions, old);
     }
   }
 

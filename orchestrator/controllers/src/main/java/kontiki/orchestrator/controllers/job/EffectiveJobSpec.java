@@ -1,11 +1,12 @@
 package kontiki.orchestrator.controllers.job;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orDefault;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import java.util.OptionalInt;
 import kontiki.orchestrator.client.Pods;
-import org.jspecify.annotations.Nullable;
 
 /** A Job's spec with Kubernetes defaults for unset fields. Pure. */
 record EffectiveJobSpec(JobSpec spec) {
@@ -19,7 +20,7 @@ record EffectiveJobSpec(JobSpec spec) {
   }
 
   int parallelism() {
-    return or(spec.getParallelism(), 1);
+    return orDefault(spec.getParallelism(), 1);
   }
 
   /** Returns how many pods or indexes must succeed; empty for a work queue, which needs one. */
@@ -43,11 +44,11 @@ record EffectiveJobSpec(JobSpec spec) {
   }
 
   int limitPerIndex() {
-    return or(spec.getBackoffLimitPerIndex(), Integer.MAX_VALUE);
+    return orDefault(spec.getBackoffLimitPerIndex(), Integer.MAX_VALUE);
   }
 
   int backoffLimit() {
-    return or(
+    return orDefault(
         spec.getBackoffLimit(), hasLimitPerIndex() ? Integer.MAX_VALUE : DEFAULT_BACKOFF_LIMIT);
   }
 
@@ -66,9 +67,5 @@ record EffectiveJobSpec(JobSpec spec) {
   /** Matches a failed pod against the pod failure policy. */
   PodFailurePolicyResult matchFailurePolicy(Pod pod) {
     return PodFailurePolicyResult.of(spec.getPodFailurePolicy(), pod);
-  }
-
-  private static int or(@Nullable Integer value, int fallback) {
-    return value == null ? fallback : value;
   }
 }

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.job;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -45,7 +47,6 @@ public final class JobController extends Controller {
   private final Events events = eventRecorder("job-controller");
   private final Random random;
   private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
-
   private final JobCacheSyncGate syncGate;
 
   public JobController(ControllerContext context) {
@@ -101,7 +102,7 @@ public final class JobController extends Controller {
     podControl.warnIfLimited(job, job.getSpec(), claim.owned());
     updateStatus(job, plan.status());
     plan.release().forEach(podControl::removeFinalizers);
-    throwIfPresent(syncPods(key, job, plan.scale()));
+    throwIfPresent(syncPods(job, plan.scale()));
     // Always requeue, so that expectations that are never observed can expire.
     return plan.requeueAfter()
         .filter(d -> d.compareTo(MAX_REQUEUE_DELAY) < 0)
@@ -143,7 +144,7 @@ public final class JobController extends Controller {
     }
     if (JobConditions.findTrue(status, JobConditions.COMPLETE).isPresent()) {
       Integer completions = job.getSpec().getCompletions();
-      if (completions != null && JobState.orZero(status.getSucceeded()) > completions) {
+      if (completions != null && orZero(status.getSucceeded()) > completions) {
         events.warning(
             job,
             "TooManySucceededPods",
@@ -156,18 +157,11 @@ public final class JobController extends Controller {
         condition -> events.warning(job, condition.getReason(), condition.getMessage()));
   }
 
-  private Optional<ApiException> syncPods(String key, Job job, JobScalePlan scale) {
-    if (!scale.delete().isEmpty()) {
-      expectations.expect(key, 0, scale.delete().stream().map(Store::key).toList());
-      return podControl.delete(job, scale.delete());
-    }
-    if (!scale.create().isEmpty()) {
-      expectations.expect(key, scale.create().size(), List.of());
-      return podControl
-          .create(job, scale.create().stream().map(this::withGeneratedName).toList())
-          .filter(e -> !e.isNamespaceTerminating());
-    }
-    return Optional.empty();
+  private Optional<ApiException> syncPods(Job job, JobScalePlan scale) {
+    List<Pod> create = scale.create().stream().map(this::withGeneratedName).toList();
+    return podControl
+        .createAndDelete(job, create, scale.delete())
+        .filter(e -> !e.isNamespaceTerminating());
   }
 
   /** Names the pod on the client, so that a creation without a response can be checked later. */

@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
+import kontiki.orchestrator.controllers.OptionalFields;
 
 /** A Job's outcome, with Kubernetes' reason and message. It is final once recorded. Pure. */
 record JobOutcome(boolean success, String reason, String message) {
@@ -87,7 +88,7 @@ record JobOutcome(boolean success, String reason, String message) {
                     pod.getStatus().getInitContainerStatuses())
                 .flatMap(List::stream)
                 .map(ContainerStatus::getRestartCount)
-                .mapToInt(JobState::orZero)
+                .mapToInt(OptionalFields::orZero)
                 .sum();
       }
     }

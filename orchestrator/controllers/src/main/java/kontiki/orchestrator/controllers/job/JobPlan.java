@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.job;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
@@ -135,9 +137,9 @@ record JobPlan(
   private static JobStatus normalize(JobStatus status) {
     var uncounted = status.getUncountedTerminatedPods();
     return new JobStatusBuilder(status)
-        .withActive(JobState.orZero(status.getActive()))
-        .withSucceeded(JobState.orZero(status.getSucceeded()))
-        .withFailed(JobState.orZero(status.getFailed()))
+        .withActive(orZero(status.getActive()))
+        .withSucceeded(orZero(status.getSucceeded()))
+        .withFailed(orZero(status.getFailed()))
         .withCompletedIndexes(
             status.getCompletedIndexes() == null ? "" : status.getCompletedIndexes())
         .withUncountedTerminatedPods(uncounted == null ? new UncountedTerminatedPods() : uncounted)

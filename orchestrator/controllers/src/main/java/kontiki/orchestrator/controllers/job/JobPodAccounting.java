@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.job;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
@@ -56,11 +58,11 @@ record JobPodAccounting(JobStatus status, List<Pod> release) {
         failed.add(pod.getMetadata().getUid());
       }
     }
-    int total = JobState.orZero(state.status.getSucceeded()) + newlySucceeded;
+    int total = orZero(state.status.getSucceeded()) + newlySucceeded;
     JobStatus status =
         new JobStatusBuilder(state.status)
             .withSucceeded(indexed ? state.completed.size() : total)
-            .withFailed(JobState.orZero(state.status.getFailed()) + newlyFailed)
+            .withFailed(orZero(state.status.getFailed()) + newlyFailed)
             .withUncountedTerminatedPods(new UncountedTerminatedPods(failed, succeeded))
             .withCompletedIndexes(indexed ? state.completed.toString() : null)
             .withFailedIndexes(

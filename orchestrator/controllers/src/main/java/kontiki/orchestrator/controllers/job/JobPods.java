@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.job;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -134,15 +136,13 @@ final class JobPods {
   }
 
   private static int annotated(Pod pod, String annotation) {
-    Map<String, String> annotations = pod.getMetadata().getAnnotations();
-    String text = annotations == null ? null : annotations.get(annotation);
+    String text = annotations(pod).get(annotation);
     return text != null && NUMBER.matcher(text).matches() ? Integer.parseInt(text) : NO_INDEX;
   }
 
   /** Returns whether the pod has the tracking finalizer. */
   static boolean isTracked(Pod pod) {
-    List<String> finalizers = pod.getMetadata().getFinalizers();
-    return finalizers != null && finalizers.contains(FINALIZER);
+    return pod.hasFinalizer(FINALIZER);
   }
 
   /** Returns the best available estimate of when the pod finished. */
@@ -163,14 +163,14 @@ final class JobPods {
         pod.getStatus() == null ? List.of() : pod.getStatus().getContainerStatuses();
     for (ContainerStatus container : containers) {
       var state = container.getState();
-      Optional<Instant> suffix =
+      Optional<Instant> finished =
           state == null || state.getTerminated() == null
               ? Optional.empty()
               : Timestamps.parse(state.getTerminated().getFinishedAt());
-      if (suffix.isEmpty()) {
-        return suffix;
+      if (finished.isEmpty()) {
+        return finished;
       }
-      latest = latest == null || latest.isBefore(suffix.get()) ? suffix.get() : latest;
+      latest = latest == null || latest.isBefore(finished.get()) ? finished.get() : latest;
     }
     return Optional.ofNullable(latest);
   }
@@ -179,6 +179,6 @@ final class JobPods {
   private static Optional<Instant> deletedAt(Pod pod) {
     Long grace = pod.getMetadata().getDeletionGracePeriodSeconds();
     return Timestamps.parse(pod.getMetadata().getDeletionTimestamp())
-        .map(suffix -> Timestamps.plusSeconds(suffix, grace == null ? 0 : -grace));
+        .map(deadline -> Timestamps.plusSeconds(deadline, grace == null ? 0 : -grace));
   }
 }

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.job;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
@@ -12,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import kontiki.orchestrator.client.Pods;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable snapshot of a Job and its pods, including the results that the status does not count
@@ -142,7 +143,7 @@ final class JobState {
   }
 
   boolean isBeingDeleted() {
-    return job.getMetadata().getDeletionTimestamp() != null;
+    return job.isMarkedForDeletion();
   }
 
   /** Returns the number of succeeded pods or indexes. */
@@ -164,9 +165,5 @@ final class JobState {
             .filter(pod -> isUncounted(pod) && rules.isFailed(pod) && !isIgnored(pod))
             .count();
     return orZero(status.getFailed()) + uncountedFailed().size() + (int) more;
-  }
-
-  static int orZero(@Nullable Integer value) {
-    return value == null ? 0 : value;
   }
 }

@@ -51,7 +51,7 @@ public final class TtlAfterFinishedController extends Controller {
   /** Returns when a Job expires; empty if it is unfinished, has no TTL, or is being deleted. */
   static Optional<Instant> expiry(Job job) {
     Integer seconds = job.getSpec().getTtlSecondsAfterFinished();
-    return seconds == null || job.getMetadata().getDeletionTimestamp() != null
+    return seconds == null || job.isMarkedForDeletion()
         ? Optional.empty()
         : JobConditions.finishedCondition(job)
             .flatMap(end -> Timestamps.parse(end.getLastTransitionTime()))

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.controllers.loadbalancer;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,17 +124,13 @@ public final class LoadBalancerController extends Controller {
                 Map.of("conditions", conditions, "loadBalancer", Map.of("ingress", ingress))));
   }
 
-  private Map<String, Object> condition() {
-    return Map.of(
-        "type",
-        CONDITION,
-        "status",
-        "True",
-        "reason",
-        "Given",
-        "message",
-        "a node announces the address",
-        "lastTransitionTime",
-        Timestamps.format(clock.instant()));
+  private Condition condition() {
+    return new ConditionBuilder()
+        .withType(CONDITION)
+        .withStatus("True")
+        .withReason("Given")
+        .withMessage("a node announces the address")
+        .withLastTransitionTime(Timestamps.format(clock.instant()))
+        .build();
   }
 }

@@ -3,6 +3,7 @@ package kontiki.orchestrator.controllers.namespace;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.NamespaceCondition;
+import io.fabric8.kubernetes.api.model.NamespaceStatus;
 import io.fabric8.kubernetes.api.model.NamespaceStatusBuilder;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceList;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +44,7 @@ public final class NamespaceController extends Controller {
 
   private @Nullable Duration reconcile(String name) {
     Optional<Namespace> found = store.get(name);
-    if (found.isEmpty() || found.get().getMetadata().getDeletionTimestamp() == null) {
+    if (found.isEmpty() || !found.get().isMarkedForDeletion()) {
       return null;
     }
     Namespace namespace = found.get();
@@ -117,7 +119,7 @@ public final class NamespaceController extends Controller {
       return;
     }
     for (PartialObjectMetadata item : resource.listAll(ListOptions.ALL).items()) {
-      if (item.getMetadata().getDeletionTimestamp() == null) {
+      if (!item.isMarkedForDeletion()) {
         resource.deleteIfPresent(item.getMetadata().getName(), options);
       }
     }
@@ -129,13 +131,8 @@ public final class NamespaceController extends Controller {
     String name = namespace.getMetadata().getName();
     Namespace done =
         new NamespaceBuilder(namespace).editSpec().withFinalizers(others).endSpec().build();
-    try {
-      namespaces.subresource("PUT", name, "finalize", done);
-    } catch (ApiException e) {
-      if (!e.isNotFound()) {
-        throw e;
-      }
-    }
+    ApiCalls.ignoring(
+        ApiException::isNotFound, () -> namespaces.subresource("PUT", name, "finalize", done));
   }
 
   private void updateConditions(
@@ -148,14 +145,9 @@ public final class NamespaceController extends Controller {
     List<NamespaceCondition> desired =
         NamespaceConditions.of(old, remaining, finalizers, failures, clock.instant());
     if (!desired.equals(old)) {
-      namespaces.updateStatus(
-          new NamespaceBuilder(namespace)
-              .withStatus(
-                  new NamespaceStatusBuilder()
-                      .withPhase("Terminating")
-                      .withConditions(desired)
-                      .build())
-              .build());
+      NamespaceStatus status =
+          new NamespaceStatusBuilder().withPhase("Terminating").withConditions(desired).build();
+      namespaces.updateStatus(new NamespaceBuilder(namespace).withStatus(status).build());
     }
   }
 }

@@ -60,18 +60,14 @@ final class NodeEvictionRateLimiter {
       return true;
     }
     Zone zone = zones.get(zoneOf(node));
-    return zone != null
-        && options
-            .evictionInterval(options.state(zone.nodes, zone.unhealthy), zone.nodes)
-            .isNegative();
+    return zone != null && evictionInterval(zone).isNegative();
   }
 
   /** Returns whether an unhealthy node may be evicted now. If so, the next in its zone waits. */
   synchronized boolean tryAcquire(Node node, Instant now) {
     recount(now);
     Zone zone = zones.computeIfAbsent(zoneOf(node), key -> new Zone());
-    Duration interval =
-        options.evictionInterval(options.state(zone.nodes, zone.unhealthy), zone.nodes);
+    Duration interval = evictionInterval(zone);
     boolean wait =
         allUnhealthy
             || interval.isNegative()
@@ -84,17 +80,19 @@ final class NodeEvictionRateLimiter {
     return !wait;
   }
 
+  private Duration evictionInterval(Zone zone) {
+    return options.evictionInterval(options.state(zone.nodes, zone.unhealthy), zone.nodes);
+  }
+
   private void recount(Instant now) {
     if (!lastCount.equals(Instant.MIN) && now.isBefore(lastCount.plus(RECOUNT_INTERVAL))) {
       return;
     }
     lastCount = now;
-    zones
-        .values()
-        .forEach(zone -> {
-          zone.nodes = 0;
-          zone.unhealthy = 0;
-        });
+    for (Zone zone : zones.values()) {
+      zone.nodes = 0;
+      zone.unhealthy = 0;
+    }
     for (Node node : nodes.get()) {
       Zone zone = zones.computeIfAbsent(zoneOf(node), key -> new Zone());
       zone.nodes++;

@@ -15,13 +15,18 @@ import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /** Interprets node conditions and derives the corresponding taints. Pure. */
-final class NodeHealth {
+public final class NodeHealth {
   static final String NOT_READY = "node.kubernetes.io/not-ready";
   static final String UNREACHABLE = "node.kubernetes.io/unreachable";
   static final String UNSCHEDULABLE = "node.kubernetes.io/unschedulable";
   static final String NO_SCHEDULE = "NoSchedule";
   static final String NO_EXECUTE = "NoExecute";
 
+  /** The conditions that the kubelet reports. */
+  static final List<String> KUBELET_CONDITIONS =
+      List.of("Ready", "MemoryPressure", "DiskPressure", "PIDPressure");
+
+  private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
   private static final Map<String, String> CONDITION_TAINTS = conditionTaints();
 
   private NodeHealth() {}
@@ -49,6 +54,17 @@ final class NodeHealth {
     return condition(node, "Ready").map(NodeCondition::getStatus).orElse("Unknown");
   }
 
+  public static boolean isReady(Node node) {
+    return node.getStatus() != null
+        && node.getStatus().getConditions().stream()
+            .anyMatch(each -> "Ready".equals(each.getType()) && "True".equals(each.getStatus()));
+  }
+
+  /** Returns whether the node is tainted as shut down. */
+  public static boolean hasOutOfServiceTaint(Node node) {
+    return taints(node).stream().anyMatch(taint -> OUT_OF_SERVICE.equals(taint.getKey()));
+  }
+
   static List<Taint> taints(Node node) {
     return node.getSpec() == null || node.getSpec().getTaints() == null
         ? List.of()
@@ -62,12 +78,8 @@ final class NodeHealth {
    * @param evict whether a node that is not ready also gets a NoExecute taint
    */
   static List<Taint> desiredTaints(Node node, boolean evict, Instant now) {
-    List<Taint> out = new ArrayList<>();
-    for (Taint taint : taints(node)) {
-      if (!isManagedTaint(taint)) {
-        out.add(taint);
-      }
-    }
+    List<Taint> out = new ArrayList<>(taints(node));
+    out.removeIf(NodeHealth::isManagedTaint);
     String ready = readyStatus(node);
     if (!ready.equals("True")) {
       boolean known = condition(node, "Ready").isPresent();
@@ -120,7 +132,7 @@ final class NodeHealth {
   static List<NodeCondition> unknownConditions(Node node, Instant now) {
     List<NodeCondition> out = new ArrayList<>();
     Map<String, NodeCondition> left = new LinkedHashMap<>();
-    for (String type : List.of("Ready", "MemoryPressure", "DiskPressure", "PIDPressure")) {
+    for (String type : KUBELET_CONDITIONS) {
       NodeCondition before = condition(node, type).orElse(null);
       boolean already = before != null && "Unknown".equals(before.getStatus());
       left.put(type, already ? before : unknown(node, type, before, now));

@@ -2,6 +2,7 @@ package kontiki.orchestrator.controllers.nodelifecycle;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,7 +84,7 @@ public final class NodeLifecycleController extends Controller {
   }
 
   private static boolean allUnknown(Node node) {
-    return List.of("Ready", "MemoryPressure", "DiskPressure", "PIDPressure").stream()
+    return NodeHealth.KUBELET_CONDITIONS.stream()
         .allMatch(type ->
             NodeHealth.condition(node, type)
                 .filter(c -> "Unknown".equals(c.getStatus()))
@@ -123,8 +123,7 @@ public final class NodeLifecycleController extends Controller {
     if (current.equals(new HashSet<>(desired))) {
       return;
     }
-    Map<String, Object> meta = new LinkedHashMap<>();
-    meta.put("resourceVersion", node.getMetadata().getResourceVersion());
+    Map<String, String> meta = Map.of("resourceVersion", node.getMetadata().getResourceVersion());
     nodes.mergePatch(
         node.getMetadata().getName(), Map.of("metadata", meta, "spec", Map.of("taints", desired)));
   }
@@ -146,19 +145,12 @@ public final class NodeLifecycleController extends Controller {
                   .withLastTransitionTime(Timestamps.format(now))
                   .build()
               : c);
+      ObjectMeta meta = pod.getMetadata();
+      var preconditions =
+          Map.of("uid", meta.getUid(), "resourceVersion", meta.getResourceVersion());
+      var patch = Map.of("metadata", preconditions, "status", Map.of("conditions", conditions));
       try {
-        pods.inNamespace(pod.getMetadata().getNamespace())
-            .mergePatchStatus(
-                pod.getMetadata().getName(),
-                Map.of(
-                    "metadata",
-                    Map.of(
-                        "uid",
-                        pod.getMetadata().getUid(),
-                        "resourceVersion",
-                        pod.getMetadata().getResourceVersion()),
-                    "status",
-                    Map.of("conditions", conditions)));
+        pods.inNamespace(meta.getNamespace()).mergePatchStatus(meta.getName(), patch);
         events.warning(pod, "NodeNotReady", "Node is not ready");
       } catch (ApiException e) {
         if (!e.isNotFound() && !e.isConflict()) {

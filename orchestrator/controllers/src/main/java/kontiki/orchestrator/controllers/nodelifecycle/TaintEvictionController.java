@@ -5,13 +5,13 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Indexes;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.pod.DisruptionTargetCondition;
@@ -77,9 +77,7 @@ public final class TaintEvictionController extends Controller {
     pods.updateStatus(
         DisruptionTargetCondition.mark(
             pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", now));
-    pods.inNamespace(pod.getMetadata().getNamespace())
-        .deleteIfPresent(
-            pod.getMetadata().getName(), DeleteOptions.ofUid(pod.getMetadata().getUid()));
+    ApiCalls.delete(pods, pod);
     return null;
   }
 }

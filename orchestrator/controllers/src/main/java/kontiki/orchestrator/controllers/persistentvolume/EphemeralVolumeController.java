@@ -6,14 +6,13 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimTemplate;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.stream.Stream;
-import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -41,25 +40,23 @@ public final class EphemeralVolumeController extends Controller {
   }
 
   private @Nullable Duration reconcile(String key) {
-    Optional<Pod> pod = podStore.get(key).filter(Pods::isActive);
-    pod.ifPresent(found ->
-        ephemeral(found)
-            .filter(volume ->
-                claimStore
-                    .get(
-                        found.getMetadata().getNamespace(),
-                        Claims.name(found, volume).orElseThrow())
-                    .isEmpty())
-            .forEach(volume -> create(found, volume)));
+    podStore
+        .get(key)
+        .filter(Pods::isActive)
+        .ifPresent(pod -> ephemeral(pod).forEach(volume -> ensureClaim(pod, volume)));
     return null;
   }
 
-  private void create(Pod pod, Volume volume) {
+  private void ensureClaim(Pod pod, Volume volume) {
+    String name = Claims.name(pod, volume).orElseThrow();
+    if (claimStore.get(pod.getMetadata().getNamespace(), name).isPresent()) {
+      return;
+    }
     PersistentVolumeClaimTemplate template = volume.getEphemeral().getVolumeClaimTemplate();
     PersistentVolumeClaimBuilder claim =
         new PersistentVolumeClaimBuilder()
             .withNewMetadata()
-            .withName(Claims.name(pod, volume).orElseThrow())
+            .withName(name)
             .withNamespace(pod.getMetadata().getNamespace())
             .withOwnerReferences(Owners.controller(pod))
             .endMetadata()
@@ -71,13 +68,7 @@ public final class EphemeralVolumeController extends Controller {
           .withAnnotations(template.getMetadata().getAnnotations())
           .endMetadata();
     }
-    try {
-      claims.inNamespace(pod.getMetadata().getNamespace()).create(claim.build());
-    } catch (ApiException e) {
-      // If an unrelated PVC has this name, the scheduler reports that on the pod.
-      if (!e.isAlreadyExists()) {
-        throw e;
-      }
-    }
+    // If an unrelated PVC has this name, the scheduler reports that on the pod.
+    ApiCalls.createIfAbsent(claims, claim.build());
   }
 }

@@ -30,7 +30,7 @@ record LocalPvProvisioningPlanner(
 
   sealed interface Outcome {}
 
-  record Provision(PersistentVolume buildVolume) implements Outcome {}
+  record Provision(PersistentVolume volume) implements Outcome {}
 
   record Reject(String message) implements Outcome {}
 
@@ -105,8 +105,7 @@ record LocalPvProvisioningPlanner(
     Optional<PersistentVolume> found =
         claims
             .apply(Store.key(source.namespace(), source.name()))
-            .filter(
-                each -> Claims.isBound(each) && each.getMetadata().getDeletionTimestamp() == null)
+            .filter(each -> Claims.isBound(each) && !each.isMarkedForDeletion())
             .flatMap(each ->
                 volumes
                     .apply(Claims.volumeName(each))

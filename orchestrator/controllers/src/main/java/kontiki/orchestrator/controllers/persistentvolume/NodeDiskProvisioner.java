@@ -28,6 +28,7 @@ import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -101,26 +102,16 @@ public final class NodeDiskProvisioner extends Controller {
               .withAllowVolumeExpansion(true)
               .withVolumeBindingMode("WaitForFirstConsumer")
               .build();
-      createIfAbsent(() -> classes.create(storageClass));
+      ApiCalls.createIfAbsent(classes, storageClass);
     }
     return null;
-  }
-
-  private static void createIfAbsent(Runnable create) {
-    try {
-      create.run();
-    } catch (ApiException e) {
-      if (!e.isAlreadyExists()) {
-        throw e;
-      }
-    }
   }
 
   private static boolean needsProvisioning(PersistentVolumeClaim claim) {
     return NodeDisk.DRIVER.equals(
             Claims.annotation(claim.getMetadata(), PersistentVolumeController.PROVISIONER))
         && Claims.volumeName(claim).isEmpty()
-        && claim.getMetadata().getDeletionTimestamp() == null;
+        && !claim.isMarkedForDeletion();
   }
 
   private @Nullable Duration provision(String key) {
@@ -143,7 +134,7 @@ public final class NodeDiskProvisioner extends Controller {
     switch (new LocalPvProvisioningPlanner(claimStore::get, volumeStore::get)
         .decide(claim, storageClass.get(), selectedNode)) {
       case LocalPvProvisioningPlanner.Provision(PersistentVolume volume) -> {
-        createIfAbsent(() -> volumes.create(volume));
+        ApiCalls.createIfAbsent(volumes, volume);
         if (NodeDiskStep.source(volume).isEmpty()) {
           recordSuccess(claim, volume);
         }
@@ -158,9 +149,7 @@ public final class NodeDiskProvisioner extends Controller {
             new PersistentVolumeClaimBuilder(claim)
                 .editMetadata()
                 .removeFromAnnotations(Claims.SELECTED_NODE);
-        claims
-            .inNamespace(claim.getMetadata().getNamespace())
-            .update(unselected.endMetadata().build());
+        claims.update(unselected.endMetadata().build());
       }
     }
     return null;

@@ -41,7 +41,7 @@ enum NodeDiskStep {
       return NOTHING;
     }
     boolean hasFinalizer = volume.getMetadata().getFinalizers().contains(FINALIZER);
-    if (volume.getMetadata().getDeletionTimestamp() != null) {
+    if (volume.isMarkedForDeletion()) {
       // If the PV was deleted while bound, keep its data until the PVC is gone.
       if (!hasFinalizer || VolumeMatch.phase(volume).equals("Bound")) {
         return NOTHING;

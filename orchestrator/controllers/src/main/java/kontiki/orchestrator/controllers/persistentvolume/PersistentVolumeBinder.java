@@ -1,5 +1,6 @@
 package kontiki.orchestrator.controllers.persistentvolume;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -65,7 +66,7 @@ final class PersistentVolumeBinder {
       changed.editMetadata().addToAnnotations(Claims.CHOSEN, "yes").endMetadata();
       changed.editSpec().withVolumeName(volume.getMetadata().getName()).endSpec();
     }
-    return recordWrite(clientFor(claim).update(changed.build()));
+    return recordWrite(claims.update(changed.build()));
   }
 
   private void updateClaimStatus(PersistentVolumeClaim claim, PersistentVolume volume) {
@@ -79,15 +80,14 @@ final class PersistentVolumeBinder {
             && !Objects.requireNonNullElse(status.getCapacity(), Map.of()).isEmpty();
     if (!same) {
       recordWrite(
-          clientFor(claim)
-              .updateStatus(
-                  new PersistentVolumeClaimBuilder(claim)
-                      .editOrNewStatus()
-                      .withPhase("Bound")
-                      .withAccessModes(modes)
-                      .withCapacity(capacity)
-                      .endStatus()
-                      .build()));
+          claims.updateStatus(
+              new PersistentVolumeClaimBuilder(claim)
+                  .editOrNewStatus()
+                  .withPhase("Bound")
+                  .withAccessModes(modes)
+                  .withCapacity(capacity)
+                  .endStatus()
+                  .build()));
     }
   }
 
@@ -95,13 +95,12 @@ final class PersistentVolumeBinder {
   void updatePhase(PersistentVolumeClaim claim, String phase) {
     if (claim.getStatus() == null || !phase.equals(claim.getStatus().getPhase())) {
       recordWrite(
-          clientFor(claim)
-              .updateStatus(
-                  new PersistentVolumeClaimBuilder(claim)
-                      .withNewStatus()
-                      .withPhase(phase)
-                      .endStatus()
-                      .build()));
+          claims.updateStatus(
+              new PersistentVolumeClaimBuilder(claim)
+                  .withNewStatus()
+                  .withPhase(phase)
+                  .endStatus()
+                  .build()));
     }
   }
 
@@ -119,16 +118,7 @@ final class PersistentVolumeBinder {
                 .build()));
   }
 
-  private Resource<PersistentVolumeClaim> clientFor(PersistentVolumeClaim claim) {
-    return claims.inNamespace(claim.getMetadata().getNamespace());
-  }
-
-  PersistentVolumeClaim recordWrite(PersistentVolumeClaim response) {
-    writtenVersions.recordWrite(response);
-    return response;
-  }
-
-  PersistentVolume recordWrite(PersistentVolume response) {
+  <T extends HasMetadata> T recordWrite(T response) {
     writtenVersions.recordWrite(response);
     return response;
   }

@@ -18,6 +18,7 @@ import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.PendingEvent;
 import kontiki.orchestrator.controllers.WrittenVersionTracker;
 import org.jspecify.annotations.Nullable;
 
@@ -108,7 +109,7 @@ public final class PersistentVolumeController extends Controller {
       case ClaimBindingStep.AssignDefaultClass use -> {
         var changed = new PersistentVolumeClaimBuilder(claim).editSpec();
         binder.recordWrite(
-            clientFor(claim).update(changed.withStorageClassName(use.name()).endSpec().build()));
+            claims.update(changed.withStorageClassName(use.name()).endSpec().build()));
         return null;
       }
       case ClaimBindingStep.Provision provision -> provision(claim, provision.provisioner());
@@ -133,11 +134,7 @@ public final class PersistentVolumeController extends Controller {
     boolean phaseChanged =
         claim.getStatus() == null || !step.phase().equals(claim.getStatus().getPhase());
     if (!step.reason().isEmpty() && (phaseChanged || step.phase().equals("Pending"))) {
-      if (step.isWarning()) {
-        events.warning(claim, step.reason(), step.message());
-      } else {
-        events.normal(claim, step.reason(), step.message());
-      }
+      new PendingEvent(step.isWarning(), step.reason(), step.message()).record(events, claim);
     }
     binder.updatePhase(claim, step.phase());
   }
@@ -146,14 +143,13 @@ public final class PersistentVolumeController extends Controller {
   private void provision(PersistentVolumeClaim claim, String provisioner) {
     if (!provisioner.equals(Claims.annotation(claim.getMetadata(), PROVISIONER))) {
       binder.recordWrite(
-          clientFor(claim)
-              .update(
-                  new PersistentVolumeClaimBuilder(claim)
-                      .editMetadata()
-                      .addToAnnotations(PROVISIONER, provisioner)
-                      .addToAnnotations(BETA_PROVISIONER, provisioner)
-                      .endMetadata()
-                      .build()));
+          claims.update(
+              new PersistentVolumeClaimBuilder(claim)
+                  .editMetadata()
+                  .addToAnnotations(PROVISIONER, provisioner)
+                  .addToAnnotations(BETA_PROVISIONER, provisioner)
+                  .endMetadata()
+                  .build()));
       return;
     }
     events.normal(
@@ -285,9 +281,5 @@ public final class PersistentVolumeController extends Controller {
       free.editSpec().editClaimRef().withUid(null).endClaimRef().endSpec();
     }
     binder.updatePhase(binder.recordWrite(volumes.update(free.build())), "Available", "");
-  }
-
-  private Resource<PersistentVolumeClaim> clientFor(PersistentVolumeClaim claim) {
-    return claims.inNamespace(claim.getMetadata().getNamespace());
   }
 }

@@ -74,13 +74,11 @@ public final class VolumeExpansionController extends Controller {
               .endSpec()
               .build());
     }
-    claims
-        .inNamespace(claim.getMetadata().getNamespace())
-        .updateStatus(
-            new PersistentVolumeClaimBuilder(claim)
-                .editStatus()
-                .addToCapacity("storage", requested)
-                .endStatus()
-                .build());
+    claims.updateStatus(
+        new PersistentVolumeClaimBuilder(claim)
+            .editStatus()
+            .addToCapacity("storage", requested)
+            .endStatus()
+            .build());
   }
 }

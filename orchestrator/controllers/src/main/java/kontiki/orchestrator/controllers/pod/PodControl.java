@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +15,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.ControllerApiCallBatch;
 import kontiki.orchestrator.controllers.ControllerExpectations;
 import kontiki.orchestrator.controllers.pod.ControllerPodEventMessages.Action;
@@ -104,6 +103,19 @@ public final class PodControl {
     expectations.forget(key);
   }
 
+  /** Records the expectations, then creates and deletes the pods. Returns the first failure. */
+  public Optional<ApiException> createAndDelete(
+      HasMetadata owner, List<Pod> toCreate, List<Pod> toDelete) {
+    if (toCreate.isEmpty() && toDelete.isEmpty()) {
+      return Optional.empty();
+    }
+    expectations.expect(
+        Store.key(owner), toCreate.size(), toDelete.stream().map(Store::key).toList());
+    Optional<ApiException> createFailure = create(owner, toCreate);
+    Optional<ApiException> deleteFailure = delete(owner, toDelete);
+    return createFailure.or(() -> deleteFailure);
+  }
+
   /**
    * Creates pods in parallel batches of 1, 2, 4 and so on. Stops after the first batch with a
    * failure, so that an invalid template costs few requests.
@@ -176,8 +188,7 @@ public final class PodControl {
     String key = Store.key(owner);
     String name = pod.getMetadata().getName();
     try {
-      Resource<Pod> there = pods.inNamespace(pod.getMetadata().getNamespace());
-      if (there.deleteIfPresent(name, DeleteOptions.ofUid(pod.getMetadata().getUid()))) {
+      if (ApiCalls.delete(pods, pod)) {
         events.normal(owner, "SuccessfulDelete", messages.succeeded(Action.DELETE, owner, name));
       } else {
         expectations.deletionObserved(key, Store.key(pod));
@@ -213,12 +224,7 @@ public final class PodControl {
 
   /** Checks on the API server that the owner exists with the same UID and is not being deleted. */
   public static <T extends HasMetadata> boolean canAdopt(Resource<T> owners, T owner) {
-    return owners
-        .inNamespace(owner.getMetadata().getNamespace())
-        .find(owner.getMetadata().getName())
-        .filter(fresh -> fresh.getMetadata().getUid().equals(owner.getMetadata().getUid()))
-        .filter(fresh -> fresh.getMetadata().getDeletionTimestamp() == null)
-        .isPresent();
+    return ApiCalls.findLive(owners, owner).filter(live -> !live.isMarkedForDeletion()).isPresent();
   }
 
   /** Sets the owner as the controller of matching orphans. */
@@ -226,7 +232,7 @@ public final class PodControl {
     for (Pod pod : orphans) {
       List<OwnerReference> owners = new ArrayList<>(pod.getMetadata().getOwnerReferences());
       owners.add(Owners.controller(owner));
-      Set<String> newFinalizers = new LinkedHashSet<>(finalizersOf(pod));
+      Set<String> newFinalizers = new LinkedHashSet<>(pod.getFinalizers());
       newFinalizers.addAll(finalizers);
       patch(pod, owners, newFinalizers);
     }
@@ -253,7 +259,7 @@ public final class PodControl {
     for (Pod pod : unmatched) {
       List<OwnerReference> owners = new ArrayList<>(pod.getMetadata().getOwnerReferences());
       owners.removeIf(o -> uid.equals(o.getUid()));
-      Set<String> newFinalizers = new LinkedHashSet<>(finalizersOf(pod));
+      Set<String> newFinalizers = new LinkedHashSet<>(pod.getFinalizers());
       newFinalizers.removeAll(finalizers);
       patch(pod, owners, newFinalizers);
     }
@@ -272,23 +278,15 @@ public final class PodControl {
       if (!e.isConflict() || Pods.isActive(pod)) {
         throw e;
       }
-      pods.inNamespace(pod.getMetadata().getNamespace())
-          .find(pod.getMetadata().getName())
-          .filter(live -> live.getMetadata().getUid().equals(pod.getMetadata().getUid()))
-          .ifPresent(this::patchWithoutFinalizers);
+      ApiCalls.findLive(pods, pod).ifPresent(this::patchWithoutFinalizers);
     }
   }
 
   private void patchWithoutFinalizers(Pod pod) {
-    Set<String> newFinalizers = new LinkedHashSet<>(finalizersOf(pod));
+    Set<String> newFinalizers = new LinkedHashSet<>(pod.getFinalizers());
     if (newFinalizers.removeAll(finalizers)) {
       patch(pod, pod.getMetadata().getOwnerReferences(), newFinalizers);
     }
-  }
-
-  private static List<String> finalizersOf(Pod pod) {
-    List<String> found = pod.getMetadata().getFinalizers();
-    return found == null ? List.of() : found;
   }
 
   private void patch(Pod pod, List<OwnerReference> owners, Collection<String> newFinalizers) {
@@ -300,12 +298,8 @@ public final class PodControl {
   }
 
   private void patch(Pod pod, Map<String, Object> fields) {
-    Map<String, Object> meta = new LinkedHashMap<>(fields);
-    meta.put("uid", pod.getMetadata().getUid());
-    meta.put("resourceVersion", pod.getMetadata().getResourceVersion());
     try {
-      pods.inNamespace(pod.getMetadata().getNamespace())
-          .mergePatch(pod.getMetadata().getName(), Map.of("metadata", meta));
+      ApiCalls.patchMetadata(pods, pod, fields);
     } catch (ApiException e) {
       if (!e.isNotFound()) {
         throw e;

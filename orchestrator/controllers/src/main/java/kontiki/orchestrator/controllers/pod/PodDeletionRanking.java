@@ -1,5 +1,8 @@
 package kontiki.orchestrator.controllers.pod;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
@@ -89,12 +92,8 @@ public final class PodDeletionRanking {
   }
 
   private static int deletionCost(Pod pod) {
-    Map<String, String> annotations = pod.getMetadata().getAnnotations();
-    String cost = annotations == null ? null : annotations.get(DELETION_COST);
-    if (cost == null || !cost.matches("-?[0-9]{1,9}")) {
-      return 0;
-    }
-    return Integer.parseInt(cost);
+    String cost = annotations(pod).get(DELETION_COST);
+    return cost != null && cost.matches("-?[0-9]{1,9}") ? Integer.parseInt(cost) : 0;
   }
 
   private static int restarts(Pod pod) {
@@ -103,7 +102,7 @@ public final class PodDeletionRanking {
     }
     int max = 0;
     for (ContainerStatus status : pod.getStatus().getContainerStatuses()) {
-      max = Math.max(max, status.getRestartCount() == null ? 0 : status.getRestartCount());
+      max = Math.max(max, orZero(status.getRestartCount()));
     }
     return max;
   }

@@ -34,7 +34,7 @@ public record PodOwnership(List<Pod> owned, List<Pod> adopt, List<Pod> release) 
     List<Pod> owned = new ArrayList<>();
     List<Pod> adopt = new ArrayList<>();
     List<Pod> release = new ArrayList<>();
-    boolean deleting = owner.getMetadata().getDeletionTimestamp() != null;
+    boolean deleting = owner.isMarkedForDeletion();
     for (Pod pod : candidates) {
       boolean matches = LabelSelectors.matches(selector, pod);
       if (Owners.isControlledBy(pod, owner)) {

@@ -1,17 +1,17 @@
 package kontiki.orchestrator.controllers.pod;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
-import org.jspecify.annotations.Nullable;
 
 /** Builds pods from templates for the workload controllers. */
 public final class PodTemplates {
@@ -30,16 +30,12 @@ public final class PodTemplates {
         .withNewMetadata()
         .withGenerateName(prefix + "-")
         .withNamespace(owner.getMetadata().getNamespace())
-        .withLabels(copy(meta == null ? null : meta.getLabels()))
-        .withAnnotations(copy(meta == null ? null : meta.getAnnotations()))
+        .withLabels(LabelSelectors.labels(meta))
+        .withAnnotations(annotations(meta))
         .withFinalizers(meta == null ? List.of() : meta.getFinalizers())
         .withOwnerReferences(Owners.controller(owner))
         .endMetadata()
         .withSpec(Json.copy(template.getSpec(), PodSpec.class))
         .build();
-  }
-
-  private static Map<String, String> copy(@Nullable Map<String, String> map) {
-    return map == null ? Map.of() : new LinkedHashMap<>(map);
   }
 }

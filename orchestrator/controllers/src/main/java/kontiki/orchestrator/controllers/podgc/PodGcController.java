@@ -18,6 +18,7 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkLoop;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.pod.DisruptionTargetCondition;
@@ -58,13 +59,7 @@ public final class PodGcController extends Controller {
     PodGcPlan plan =
         PodGcPlan.decide(podStore.list(), nodesByName, PodGcPlan.TERMINATED_POD_THRESHOLD);
     Stream.concat(plan.unscheduled().stream(), plan.outOfService().stream())
-        .forEach(pod ->
-            runIsolated(
-                pod,
-                () -> {
-                  markFailed(pod);
-                  forceDelete(pod);
-                }));
+        .forEach(pod -> runIsolated(pod, () -> failAndDelete(pod)));
     plan.finished().forEach(pod -> runIsolated(pod, () -> forceDelete(pod)));
     Map<String, List<Pod>> orphans = new TreeMap<>();
     for (Pod pod : plan.orphaned()) {
@@ -88,15 +83,14 @@ public final class PodGcController extends Controller {
     if (remaining.isEmpty() || nodes.find(node).isPresent()) {
       return;
     }
+    String message = "PodGC: node no longer exists";
     for (Pod pod : remaining) {
-      String message = "PodGC: node no longer exists";
       runIsolated(
           pod,
-          () -> {
-            markFailed(
-                DisruptionTargetCondition.mark(pod, "DeletionByPodGC", message, clock.instant()));
-            forceDelete(pod);
-          });
+          () ->
+              failAndDelete(
+                  DisruptionTargetCondition.mark(
+                      pod, "DeletionByPodGC", message, clock.instant())));
     }
   }
 
@@ -113,19 +107,13 @@ public final class PodGcController extends Controller {
     }
   }
 
-  /** Sets the phase to Failed, so that the pod's controller sees it finish rather than vanish. */
-  private void markFailed(Pod pod) {
-    if (Pods.isFinished(pod)) {
-      return;
+  /** Sets the phase to Failed first, so that the pod's controller sees it finish, not vanish. */
+  private void failAndDelete(Pod pod) {
+    if (!Pods.isFinished(pod)) {
+      Pod failed = new PodBuilder(pod).editOrNewStatus().withPhase("Failed").endStatus().build();
+      ApiCalls.ignoring(ApiException::isNotFound, () -> pods.updateStatus(failed));
     }
-    try {
-      pods.updateStatus(
-          new PodBuilder(pod).editOrNewStatus().withPhase("Failed").endStatus().build());
-    } catch (ApiException e) {
-      if (!e.isNotFound()) {
-        throw e;
-      }
-    }
+    forceDelete(pod);
   }
 
   private void forceDelete(Pod pod) {

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.controllers.nodelifecycle.NodeHealth;
 
 /**
  * The pods to force-delete. Pure.
@@ -21,8 +22,6 @@ record PodGcPlan(
     List<Pod> orphaned, List<Pod> unscheduled, List<Pod> outOfService, List<Pod> finished) {
   /** How many finished pods are kept. */
   static final int TERMINATED_POD_THRESHOLD = 12_500;
-
-  private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
   /**
    * Computes the plan.
@@ -55,15 +54,6 @@ record PodGcPlan(
 
   /** The taint asserts that nothing runs on the node, but a Ready condition overrides it. */
   private static boolean isOutOfService(Node node) {
-    boolean tainted =
-        node.getSpec() != null
-            && node.getSpec().getTaints().stream()
-                .anyMatch(taint -> OUT_OF_SERVICE.equals(taint.getKey()));
-    boolean ready =
-        node.getStatus() != null
-            && node.getStatus().getConditions().stream()
-                .anyMatch(
-                    each -> each.getType().equals("Ready") && each.getStatus().equals("True"));
-    return tainted && !ready;
+    return NodeHealth.hasOutOfServiceTaint(node) && !NodeHealth.isReady(node);
   }
 }

@@ -94,19 +94,14 @@ public final class ReplicaSetController<T extends HasMetadata> extends Controlle
   }
 
   private Optional<ApiException> syncPods(T owner, ReplicaSet set, ReplicaSetPlan plan) {
-    String key = Store.key(owner);
-    if (plan.create() > 0) {
-      expectations.expect(key, plan.create(), List.of());
-      Pod pod = PodTemplates.pod(set.getSpec().getTemplate(), owner);
-      return podControl
-          .create(owner, Collections.nCopies(plan.create(), pod))
-          .filter(e -> !e.isNamespaceTerminating());
-    }
-    if (!plan.delete().isEmpty()) {
-      expectations.expect(key, 0, plan.delete().stream().map(Store::key).toList());
-      return podControl.delete(owner, plan.delete());
-    }
-    return Optional.empty();
+    List<Pod> create =
+        plan.create() == 0
+            ? List.of()
+            : Collections.nCopies(
+                plan.create(), PodTemplates.pod(set.getSpec().getTemplate(), owner));
+    return podControl
+        .createAndDelete(owner, create, plan.delete())
+        .filter(e -> !e.isNamespaceTerminating());
   }
 
   private static String reason(ReplicaSetPlan plan) {

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.replicaset;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orDefault;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import java.util.List;
@@ -28,11 +30,11 @@ record ReplicaSetPlan(PodOwnership claim, int create, List<Pod> delete) {
   static ReplicaSetPlan decide(
       ReplicaSet set, List<Pod> pods, List<Pod> related, boolean expectationsSatisfied) {
     PodOwnership claim = PodOwnership.of(set, set.getSpec().getSelector(), pods);
-    if (!expectationsSatisfied || set.getMetadata().getDeletionTimestamp() != null) {
+    if (!expectationsSatisfied || set.isMarkedForDeletion()) {
       return new ReplicaSetPlan(claim, 0, List.of());
     }
     List<Pod> active = active(claim.owned());
-    int desired = replicas(set);
+    int desired = orDefault(set.getSpec().getReplicas(), 1);
     int current = active.size() + claim.adopt().size();
     if (current < desired) {
       return new ReplicaSetPlan(
@@ -47,10 +49,5 @@ record ReplicaSetPlan(PodOwnership claim, int create, List<Pod> delete) {
 
   static List<Pod> active(List<Pod> pods) {
     return pods.stream().filter(Pods::isActive).toList();
-  }
-
-  static int replicas(ReplicaSet set) {
-    Integer replicas = set.getSpec().getReplicas();
-    return replicas == null ? 1 : replicas;
   }
 }

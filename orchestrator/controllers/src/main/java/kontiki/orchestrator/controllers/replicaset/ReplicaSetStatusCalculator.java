@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.replicaset;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetCondition;
@@ -16,7 +18,6 @@ import java.util.Optional;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
-import org.jspecify.annotations.Nullable;
 
 /** Computes a ReplicaSet's status from its pods. Pure. */
 final class ReplicaSetStatusCalculator {
@@ -73,11 +74,7 @@ final class ReplicaSetStatusCalculator {
 
   private static Map<String, String> templateLabels(ReplicaSet set) {
     var template = set.getSpec().getTemplate();
-    if (template == null || template.getMetadata() == null) {
-      return Map.of();
-    }
-    Map<String, String> labels = template.getMetadata().getLabels();
-    return labels == null ? Map.of() : labels;
+    return template == null ? Map.of() : LabelSelectors.labels(template.getMetadata());
   }
 
   private static List<ReplicaSetCondition> conditions(
@@ -108,9 +105,5 @@ final class ReplicaSetStatusCalculator {
                   .build());
     }
     return out;
-  }
-
-  private static int orZero(@Nullable Integer value) {
-    return value == null ? 0 : value;
   }
 }

@@ -45,13 +45,7 @@ final class QuotaObjectLister {
     if (ref == null || !ref.namespaced()) {
       return new ListResult(0, List.of());
     }
-    String path =
-        (ref.group().isEmpty() ? "/api/" : "/apis/")
-            + ref.apiVersion()
-            + "/namespaces/"
-            + namespace
-            + "/"
-            + ref.plural();
+    String path = ref.path(namespace, null, null);
     List<JsonObject> objects = new ArrayList<>();
     int limit = countOnly ? 1 : PAGE_SIZE;
     String token = "";

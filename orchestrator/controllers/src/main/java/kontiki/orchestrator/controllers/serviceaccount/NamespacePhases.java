@@ -7,7 +7,7 @@ final class NamespacePhases {
   private NamespacePhases() {}
 
   static boolean isActive(Namespace namespace) {
-    return namespace.getMetadata().getDeletionTimestamp() == null
+    return !namespace.isMarkedForDeletion()
         && (namespace.getStatus() == null
             || !"Terminating".equals(namespace.getStatus().getPhase()));
   }

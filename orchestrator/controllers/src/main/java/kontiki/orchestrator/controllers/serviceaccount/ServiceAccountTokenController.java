@@ -1,5 +1,8 @@
 package kontiki.orchestrator.controllers.serviceaccount;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
@@ -10,10 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +59,7 @@ public final class ServiceAccountTokenController extends Controller {
   }
 
   private static String annotation(Secret secret, String key) {
-    Map<String, String> all = secret.getMetadata().getAnnotations();
-    return all == null ? "" : all.getOrDefault(key, "");
+    return annotations(secret).getOrDefault(key, "");
   }
 
   private @Nullable Duration reconcile(String key) {
@@ -80,10 +82,7 @@ public final class ServiceAccountTokenController extends Controller {
     boolean same =
         account.filter(a -> uid.isEmpty() || uid.equals(a.getMetadata().getUid())).isPresent();
     if (!same) {
-      secrets
-          .inNamespace(namespace)
-          .deleteIfPresent(
-              secret.getMetadata().getName(), DeleteOptions.ofUid(secret.getMetadata().getUid()));
+      ApiCalls.delete(secrets, secret);
       return null;
     }
     populate(secret, account.orElseThrow());
@@ -97,14 +96,10 @@ public final class ServiceAccountTokenController extends Controller {
     data.put("ca.crt", encode(rootCa.pem()));
     data.put("namespace", encode(namespace));
     if (!data.containsKey("token")) {
-      data.put(
-          "token",
-          encode(
-              signer.sign(
-                  namespace,
-                  account.getMetadata().getName(),
-                  account.getMetadata().getUid(),
-                  secret.getMetadata().getName())));
+      ObjectMeta meta = account.getMetadata();
+      String token =
+          signer.sign(namespace, meta.getName(), meta.getUid(), secret.getMetadata().getName());
+      data.put("token", encode(token));
     }
     boolean done =
         data.equals(secret.getData())

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.servicecidr;
 
+import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.IPAddress;
 import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
 import java.time.Duration;
@@ -39,7 +41,9 @@ public final class ServiceCidrController extends Controller {
   }
 
   private void enqueueTerminating() {
-    serviceCidrStore.list().stream().filter(ServiceCidrPlan::isBeingDeleted).forEach(this::enqueue);
+    serviceCidrStore.list().stream()
+        .filter(ServiceCIDR::isMarkedForDeletion)
+        .forEach(this::enqueue);
   }
 
   private @Nullable Duration reconcile(String key) {
@@ -91,18 +95,14 @@ public final class ServiceCidrController extends Controller {
 
   private void setReadyCondition(
       ServiceCIDR serviceCidr, ServiceCidrPlan.SetReadyCondition update) {
-    Map<String, String> condition =
-        Map.of(
-            "type",
-            "Ready",
-            "status",
-            update.ready() ? "True" : "False",
-            "reason",
-            update.reason(),
-            "message",
-            update.message(),
-            "lastTransitionTime",
-            Timestamps.seconds(clock.instant()));
+    Condition condition =
+        new ConditionBuilder()
+            .withType("Ready")
+            .withStatus(update.ready() ? "True" : "False")
+            .withReason(update.reason())
+            .withMessage(update.message())
+            .withLastTransitionTime(Timestamps.seconds(clock.instant()))
+            .build();
     String version = serviceCidr.getMetadata().getResourceVersion();
     serviceCidrs.mergePatchStatus(
         serviceCidr.getMetadata().getName(),

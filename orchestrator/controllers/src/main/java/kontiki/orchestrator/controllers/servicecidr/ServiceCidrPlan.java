@@ -41,7 +41,7 @@ sealed interface ServiceCidrPlan {
       Collection<IPAddress> addresses,
       Instant now) {
     boolean hasFinalizer = serviceCidr.getMetadata().getFinalizers().contains(FINALIZER);
-    if (!isBeingDeleted(serviceCidr)) {
+    if (!serviceCidr.isMarkedForDeletion()) {
       if (!hasFinalizer) {
         return new AddFinalizer();
       }
@@ -68,10 +68,6 @@ sealed interface ServiceCidrPlan {
         : new RemoveFinalizer();
   }
 
-  static boolean isBeingDeleted(ServiceCIDR serviceCidr) {
-    return serviceCidr.getMetadata().getDeletionTimestamp() != null;
-  }
-
   private static boolean hasReadyStatus(ServiceCIDR serviceCidr, String status) {
     return condition(serviceCidr).filter(found -> status.equals(found.getStatus())).isPresent();
   }
@@ -89,7 +85,7 @@ sealed interface ServiceCidrPlan {
       ServiceCIDR serviceCidr, List<ServiceCIDR> all, Collection<IPAddress> addresses) {
     List<String> remaining =
         all.stream()
-            .filter(other -> !isBeingDeleted(other))
+            .filter(other -> !other.isMarkedForDeletion())
             .flatMap(other -> cidrs(other).stream())
             .toList();
     List<String> uncovered =

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.statefulset;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
@@ -81,7 +83,7 @@ public final class StatefulSetController extends Controller {
       return null;
     }
     StatefulSet set = found.get();
-    if (set.getMetadata().getDeletionTimestamp() != null) {
+    if (set.isMarkedForDeletion()) {
       return null;
     }
     history.adopt(sets, set, set.getSpec().getSelector());
@@ -121,7 +123,7 @@ public final class StatefulSetController extends Controller {
     if (failure.isPresent()) {
       throw failure.get();
     }
-    int minReady = StatefulSetPods.orDefault(set.getSpec().getMinReadySeconds(), 0);
+    int minReady = orZero(set.getSpec().getMinReadySeconds());
     return Pods.untilAvailable(pods, minReady, now).orElse(null);
   }
 
@@ -156,14 +158,8 @@ public final class StatefulSetController extends Controller {
     } catch (ApiException e) {
       failure = Optional.of(e);
     }
-    if (!create.isEmpty() || !plan.delete().isEmpty()) {
-      List<String> deleted = plan.delete().stream().map(Store::key).toList();
-      expectations.expect(Store.key(set), create.size(), deleted);
-      Optional<ApiException> second = podControl.create(set, create);
-      Optional<ApiException> third = podControl.delete(set, plan.delete());
-      failure = failure.or(() -> second).or(() -> third);
-    }
-    return failure.filter(e -> !e.isNamespaceTerminating());
+    Optional<ApiException> podFailure = podControl.createAndDelete(set, create, plan.delete());
+    return failure.or(() -> podFailure).filter(e -> !e.isNamespaceTerminating());
   }
 
   private void syncIdentity(StatefulSet set, Pod pod) {

@@ -39,9 +39,7 @@ record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending
   static StatefulSetPlan decide(
       StatefulSet set, List<Pod> pods, String updateRevision, Instant now) {
     Planner planner = new Planner(set, pods, updateRevision, now);
-    if (set.getMetadata().getDeletionTimestamp() == null
-        && planner.ensureReplicas()
-        && planner.scaleDown()) {
+    if (!set.isMarkedForDeletion() && planner.ensureReplicas() && planner.scaleDown()) {
       planner.rollingUpdate();
     }
     return new StatefulSetPlan(planner.create, planner.delete, planner.pending);

@@ -1,5 +1,8 @@
 package kontiki.orchestrator.controllers.statefulset;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orDefault;
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
@@ -15,7 +18,6 @@ import java.util.Set;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import kontiki.orchestrator.controllers.pod.PodTemplates;
-import org.jspecify.annotations.Nullable;
 
 /** Builds a StatefulSet's pods and derives their identity from their ordinals. Pure. */
 final class StatefulSetPods {
@@ -47,7 +49,7 @@ final class StatefulSetPods {
   /** Returns the set's first ordinal. */
   static int startOrdinal(StatefulSet set) {
     var ordinals = set.getSpec().getOrdinals();
-    return ordinals == null ? 0 : orDefault(ordinals.getStart(), 0);
+    return ordinals == null ? 0 : orZero(ordinals.getStart());
   }
 
   /** Returns the replica count, capped so that the last ordinal fits in an int. */
@@ -69,7 +71,7 @@ final class StatefulSetPods {
   static long partitionOrdinal(StatefulSet set) {
     var strategy = set.getSpec().getUpdateStrategy();
     var rolling = strategy == null ? null : strategy.getRollingUpdate();
-    return (long) startOrdinal(set) + (rolling == null ? 0 : orDefault(rolling.getPartition(), 0));
+    return (long) startOrdinal(set) + (rolling == null ? 0 : orZero(rolling.getPartition()));
   }
 
   static boolean isRollingUpdate(StatefulSet set) {
@@ -120,9 +122,5 @@ final class StatefulSetPods {
     }
     others.stream().filter(volume -> !names.contains(volume.getName())).forEach(out::add);
     return out;
-  }
-
-  static int orDefault(@Nullable Integer value, int fallback) {
-    return value == null ? fallback : value;
   }
 }

@@ -4,7 +4,6 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +11,7 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.controllers.ApiCalls;
 
 /** Creates the PVCs of a StatefulSet's pods and maintains their owner references. Thread-safe. */
 final class StatefulSetPvcControl {
@@ -76,16 +76,11 @@ final class StatefulSetPvcControl {
           .or(() -> wanted ? Optional.empty() : existing.find(name))
           .ifPresent(claim ->
               StatefulSetPvcs.desiredOwners(set, pod, wanted, claim)
-                  .ifPresent(owners -> existing.mergePatch(name, patch(claim, owners))));
+                  .ifPresent(owners -> setOwners(claim, owners)));
     }
   }
 
-  private static Map<String, Object> patch(
-      PersistentVolumeClaim claim, List<OwnerReference> owners) {
-    Map<String, Object> meta = new LinkedHashMap<>();
-    meta.put("uid", claim.getMetadata().getUid());
-    meta.put("resourceVersion", claim.getMetadata().getResourceVersion());
-    meta.put("ownerReferences", owners);
-    return Map.of("metadata", meta);
+  private void setOwners(PersistentVolumeClaim claim, List<OwnerReference> owners) {
+    ApiCalls.patchMetadata(claims, claim, Map.of("ownerReferences", owners));
   }
 }

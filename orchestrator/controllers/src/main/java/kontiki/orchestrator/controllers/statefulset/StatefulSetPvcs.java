@@ -86,7 +86,7 @@ final class StatefulSetPvcs {
 
   /** Returns whether a PVC is being deleted, or will be with its ordinal's previous pod. */
   static boolean isPendingDeletion(PersistentVolumeClaim claim, String pod) {
-    return claim.getMetadata().getDeletionTimestamp() != null
+    return claim.isMarkedForDeletion()
         || claim.getMetadata().getOwnerReferences().stream()
             .anyMatch(ref -> ref.getKind().equals("Pod") && ref.getName().equals(pod));
   }

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.statefulset;
 
+import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
@@ -76,9 +78,5 @@ final class StatefulSetStatusCalculator {
 
   private static boolean isReady(Pod pod) {
     return Pods.phase(pod).equals("Running") && Pods.isReady(pod);
-  }
-
-  private static int orZero(@Nullable Integer value) {
-    return value == null ? 0 : value;
   }
 }

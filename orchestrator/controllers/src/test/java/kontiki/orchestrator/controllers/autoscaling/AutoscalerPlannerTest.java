@@ -86,7 +86,7 @@ class AutoscalerPlannerTest {
 
   private static List<String> events(Outcome outcome) {
     return outcome.events().stream()
-        .map(note -> (note.warning() ? "Warning " : "") + note.reason() + ": " + note.message())
+        .map(note -> (note.isWarning() ? "Warning " : "") + note.reason() + ": " + note.message())
         .toList();
   }
 
