@@ -19,17 +19,9 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.SchedulerPodSpecLimits;
 
 /** Builds the default topology spread selector of a pod from its Services and its controller. */
-final class DefaultSelectorResolver implements ClusterSnapshot.OwnerSelectors {
-  private final Store<Service> services;
-  private final Store<ReplicaSet> replicaSets;
-  private final Store<StatefulSet> statefulSets;
-
-  DefaultSelectorResolver(
-      Store<Service> services, Store<ReplicaSet> replicaSets, Store<StatefulSet> statefulSets) {
-    this.services = services;
-    this.replicaSets = replicaSets;
-    this.statefulSets = statefulSets;
-  }
+record DefaultSelectorResolver(
+    Store<Service> services, Store<ReplicaSet> replicaSets, Store<StatefulSet> statefulSets)
+    implements ClusterSnapshot.OwnerSelectors {
 
   @Override
   public Optional<LabelSelector> selectorOf(PodInfo pod) {

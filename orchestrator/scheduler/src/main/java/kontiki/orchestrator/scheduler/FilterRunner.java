@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FilterRunner {
   /** The first filter that rejected the node. */
-  record Rejection(FilterPlugin filter, FilterStatus.Rejected runFilter) {}
+  record Rejection(FilterPlugin filter, FilterStatus.Rejected status) {}
 
   private final List<FilterPlugin> filters;
   private final List<FilterPlugin.NodeTest> tests;

@@ -128,7 +128,7 @@ final class PreemptionEvaluator {
     }
     FilterRunner.Rejection rejection = test(pod, snapshot, index, remaining);
     if (rejection != null) {
-      reasons.add(rejection.runFilter());
+      reasons.add(rejection.status());
       return null;
     }
     lowerPriority.sort(BY_IMPORTANCE);

@@ -8,6 +8,8 @@ import kontiki.orchestrator.scheduler.plugin.ClusterEvent;
 import kontiki.orchestrator.scheduler.plugin.FilterPlugin;
 import kontiki.orchestrator.scheduler.plugin.FilterStatus;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The cluster events that may make an unschedulable pod schedulable. Pure.
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param nodeRequirements the tests that a node must pass regardless of the pods on it
  */
 record QueueingHints(Set<ClusterEvent> changes, List<FilterPlugin.NodeTest> nodeRequirements) {
+  private static final Logger LOG = LoggerFactory.getLogger(QueueingHints.class);
+
   QueueingHints {
     changes = Set.copyOf(changes);
     nodeRequirements = List.copyOf(nodeRequirements);
@@ -44,6 +48,7 @@ record QueueingHints(Set<ClusterEvent> changes, List<FilterPlugin.NodeTest> node
     try {
       return requirement.test(node) instanceof FilterStatus.Fits;
     } catch (RuntimeException e) {
+      LOG.debug("node={} event=hint-failed", node.name(), e);
       return true;
     }
   }

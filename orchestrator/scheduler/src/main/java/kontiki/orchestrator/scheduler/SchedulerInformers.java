@@ -202,7 +202,7 @@ final class SchedulerInformers {
         if (Pods.isTerminating(pod) && !Pods.isTerminating(old)) {
           queue.onClusterEvent(ClusterEvent.POD_TERMINATING);
         }
-        if (!occupiesNode(old) || !LabelSelectors.labels(old).equals(LabelSelectors.labels(pod))) {
+        if (!occupiesNode(old) || labelsChanged(old, pod)) {
           queue.onClusterEvent(ClusterEvent.POD_ASSIGNED);
         }
       } else if (occupiesNode(old)) {

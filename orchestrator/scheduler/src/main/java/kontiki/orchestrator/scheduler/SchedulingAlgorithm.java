@@ -167,9 +167,9 @@ public final class SchedulingAlgorithm {
       if (rejection == null) {
         feasible.add(nodes.get(index));
       } else {
-        reasons.add(rejection.runFilter());
+        reasons.add(rejection.status());
         rejectingPlugins.add(rejection.filter().name());
-        resolvable.set(index, rejection.runFilter().resolvable());
+        resolvable.set(index, rejection.status().resolvable());
       }
     }
     nextStartIndex = (nextStartIndex + evaluated) % nodes.size();

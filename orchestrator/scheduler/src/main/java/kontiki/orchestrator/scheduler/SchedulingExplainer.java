@@ -37,17 +37,6 @@ public final class SchedulingExplainer {
   private SchedulingExplainer() {}
 
   /**
-   * Explains a pod using the default profile.
-   *
-   * @throws IOException if the informer caches do not sync in time
-   */
-  public static SchedulingExplanation explain(ApiClient client, String namespace, String name)
-      throws IOException, InterruptedException {
-    return explain(
-        client, namespace, name, SchedulerConfiguration.defaults(SchedulerProfile.DEFAULT_NAME));
-  }
-
-  /**
    * Explains a pod using the profile that matches its schedulerName.
    *
    * @throws IOException if the informer caches do not sync in time

@@ -14,8 +14,6 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.plugin.ClusterEvent;
@@ -62,8 +60,6 @@ final class SchedulingQueue {
   private final InstantSource clock;
   private final Duration initialBackoff;
   private final Duration maxBackoff;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
   private final Map<String, Entry> entries = new HashMap<>();
   private final PriorityQueue<Entry> active =
       new PriorityQueue<>(
@@ -84,27 +80,22 @@ final class SchedulingQueue {
   }
 
   /** Adds or updates a pending pod. */
-  void put(Pod pod, boolean specChanged) {
-    lock.lock();
-    try {
-      String key = Store.key(pod);
-      Entry entry = entries.get(key);
-      if (entry == null || !sameUid(entry.pod, pod)) {
-        remove(key);
-        entry = new Entry(pod, order++);
-        entries.put(key, entry);
-        active.add(entry);
-      } else {
-        entry.pod = pod;
-        if (specChanged) {
-          entry.changedInFlight = true;
-          requeue(entry);
-        }
+  synchronized void put(Pod pod, boolean specChanged) {
+    String key = Store.key(pod);
+    Entry entry = entries.get(key);
+    if (entry == null || !sameUid(entry.pod, pod)) {
+      delete(key);
+      entry = new Entry(pod, order++);
+      entries.put(key, entry);
+      active.add(entry);
+    } else {
+      entry.pod = pod;
+      if (specChanged) {
+        entry.changedInFlight = true;
+        requeue(entry);
       }
-      changed.signalAll();
-    } finally {
-      lock.unlock();
     }
+    notifyAll();
   }
 
   private static boolean sameUid(Pod a, Pod b) {
@@ -113,16 +104,7 @@ final class SchedulingQueue {
   }
 
   /** Removes a pod that is bound, deleted or no longer this scheduler's responsibility. */
-  void delete(String key) {
-    lock.lock();
-    try {
-      remove(key);
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void remove(String key) {
+  synchronized void delete(String key) {
     Entry entry = entries.remove(key);
     if (entry != null) {
       awaitingEvents.remove(entry);
@@ -135,37 +117,25 @@ final class SchedulingQueue {
   }
 
   /** Takes the next pod without waiting. */
-  Optional<Pod> poll() {
-    lock.lock();
-    try {
-      return Optional.ofNullable(takeActive());
-    } finally {
-      lock.unlock();
-    }
+  synchronized Optional<Pod> poll() {
+    return Optional.ofNullable(takeActive());
   }
 
   /** Waits for the next pod. Returns empty once the queue is closed. */
-  Optional<Pod> take() throws InterruptedException {
-    lock.lockInterruptibly();
-    try {
-      while (!closed) {
-        Pod pod = takeActive();
-        if (pod != null) {
-          return Optional.of(pod);
-        }
-        Entry first = waiting.peek();
-        long nanos =
-            first == null
-                ? MAX_UNSCHEDULABLE_TIME.toNanos()
-                : Math.max(1, Duration.between(clock.instant(), first.readyAt).toNanos());
-        if (!changed.await(nanos, TimeUnit.NANOSECONDS)) {
-          continue;
-        }
+  synchronized Optional<Pod> take() throws InterruptedException {
+    while (!closed) {
+      Pod pod = takeActive();
+      if (pod != null) {
+        return Optional.of(pod);
       }
-      return Optional.empty();
-    } finally {
-      lock.unlock();
+      Entry first = waiting.peek();
+      long nanos =
+          first == null
+              ? MAX_UNSCHEDULABLE_TIME.toNanos()
+              : Math.max(1, Duration.between(clock.instant(), first.readyAt).toNanos());
+      TimeUnit.NANOSECONDS.timedWait(this, nanos);
     }
+    return Optional.empty();
   }
 
   private @Nullable Pod takeActive() {
@@ -205,38 +175,28 @@ final class SchedulingQueue {
     markUnschedulable(key, new QueueingHints(requeueEvents, List.of()));
   }
 
-  void markUnschedulable(String key, QueueingHints hints) {
-    lock.lock();
-    try {
-      Entry entry = entries.get(key);
-      if (entry == null || entry.state != State.IN_FLIGHT) {
-        return;
-      }
-      entry.hints = hints;
-      if (entry.changedInFlight) {
-        backOff(entry);
-      } else {
-        move(entry, State.UNSCHEDULABLE);
-        entry.readyAt = clock.instant().plus(MAX_UNSCHEDULABLE_TIME);
-        waiting.add(entry);
-      }
-      changed.signalAll();
-    } finally {
-      lock.unlock();
+  synchronized void markUnschedulable(String key, QueueingHints hints) {
+    Entry entry = entries.get(key);
+    if (entry == null || entry.state != State.IN_FLIGHT) {
+      return;
     }
+    entry.hints = hints;
+    if (entry.changedInFlight) {
+      backOff(entry);
+    } else {
+      move(entry, State.UNSCHEDULABLE);
+      entry.readyAt = clock.instant().plus(MAX_UNSCHEDULABLE_TIME);
+      waiting.add(entry);
+    }
+    notifyAll();
   }
 
   /** Retries a pod with backoff after a transient error. */
-  void requeueAfterError(String key) {
-    lock.lock();
-    try {
-      Entry entry = entries.get(key);
-      if (entry != null && entry.state == State.IN_FLIGHT) {
-        backOff(entry);
-        changed.signalAll();
-      }
-    } finally {
-      lock.unlock();
+  synchronized void requeueAfterError(String key) {
+    Entry entry = entries.get(key);
+    if (entry != null && entry.state == State.IN_FLIGHT) {
+      backOff(entry);
+      notifyAll();
     }
   }
 
@@ -260,23 +220,18 @@ final class SchedulingQueue {
     requeueMatching(hints -> hints.mayHelp(change));
   }
 
-  private void requeueMatching(Predicate<QueueingHints> matches) {
-    lock.lock();
-    try {
-      List<Entry> requeued = new ArrayList<>();
-      for (Entry entry : awaitingEvents) {
-        if (entry.state == State.IN_FLIGHT) {
-          entry.changedInFlight = true;
-        } else if (entry.state == State.UNSCHEDULABLE && matches.test(entry.hints)) {
-          requeued.add(entry);
-        }
+  private synchronized void requeueMatching(Predicate<QueueingHints> matches) {
+    List<Entry> requeued = new ArrayList<>();
+    for (Entry entry : awaitingEvents) {
+      if (entry.state == State.IN_FLIGHT) {
+        entry.changedInFlight = true;
+      } else if (entry.state == State.UNSCHEDULABLE && matches.test(entry.hints)) {
+        requeued.add(entry);
       }
-      requeued.forEach(this::requeue);
-      if (!requeued.isEmpty()) {
-        changed.signalAll();
-      }
-    } finally {
-      lock.unlock();
+    }
+    requeued.forEach(this::requeue);
+    if (!requeued.isEmpty()) {
+      notifyAll();
     }
   }
 
@@ -298,32 +253,17 @@ final class SchedulingQueue {
   }
 
   /** Returns when the next waiting pod becomes active. */
-  Optional<Instant> nextDue() {
-    lock.lock();
-    try {
-      Entry first = active.isEmpty() ? waiting.peek() : null;
-      return first == null ? Optional.empty() : Optional.of(first.readyAt);
-    } finally {
-      lock.unlock();
-    }
+  synchronized Optional<Instant> nextDue() {
+    Entry first = active.isEmpty() ? waiting.peek() : null;
+    return first == null ? Optional.empty() : Optional.of(first.readyAt);
   }
 
-  int size() {
-    lock.lock();
-    try {
-      return entries.size();
-    } finally {
-      lock.unlock();
-    }
+  synchronized int size() {
+    return entries.size();
   }
 
-  void close() {
-    lock.lock();
-    try {
-      closed = true;
-      changed.signalAll();
-    } finally {
-      lock.unlock();
-    }
+  synchronized void close() {
+    closed = true;
+    notifyAll();
   }
 }

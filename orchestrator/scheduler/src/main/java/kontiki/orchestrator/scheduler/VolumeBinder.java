@@ -51,14 +51,12 @@ final class VolumeBinder {
 
   private void requestProvisioning(PersistentVolumeClaim claim, String node) {
     if (!Claims.annotation(claim.getMetadata(), Claims.SELECTED_NODE).equals(node)) {
-      claims
-          .inNamespace(claim.getMetadata().getNamespace())
-          .update(
-              new PersistentVolumeClaimBuilder(claim)
-                  .editMetadata()
-                  .addToAnnotations(Claims.SELECTED_NODE, node)
-                  .endMetadata()
-                  .build());
+      claims.update(
+          new PersistentVolumeClaimBuilder(claim)
+              .editMetadata()
+              .addToAnnotations(Claims.SELECTED_NODE, node)
+              .endMetadata()
+              .build());
     }
   }
 }

@@ -47,10 +47,6 @@ public record ResourceAmounts(
     return !name.equals("cpu") && !name.equals("memory") && !name.equals("ephemeral-storage");
   }
 
-  public ResourceAmounts minus(ResourceAmounts other) {
-    return combine(other, (a, b) -> a - b);
-  }
-
   /** Returns whether at least one amount is smaller than in {@code other}. */
   public boolean hasLessOfAny(ResourceAmounts other) {
     return milliCpu < other.milliCpu

@@ -226,7 +226,8 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
         && keysMatch(term.getMismatchLabelKeys(), owner, target, false);
   }
 
-  private static boolean keysMatch(
+  /** Applies {@code matchLabelKeys} if {@code equal} is true, or else {@code mismatchLabelKeys}. */
+  static boolean keysMatch(
       @Nullable List<String> keys, PodInfo owner, PodInfo target, boolean equal) {
     if (keys == null) {
       return true;

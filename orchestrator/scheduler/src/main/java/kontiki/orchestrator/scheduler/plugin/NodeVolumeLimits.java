@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
@@ -29,29 +30,26 @@ public final class NodeVolumeLimits implements FilterPlugin {
     ClusterSnapshot.StorageLister storage = snapshot.storage();
     Set<CsiVolume> wanted = volumes(List.of(pod), storage);
     Set<String> drivers = wanted.stream().map(CsiVolume::driver).collect(Collectors.toSet());
-    return wanted.isEmpty()
-        ? NodeTest.ALL
-        : node -> {
-          if (drivers.stream().allMatch(each -> storage.volumeLimit(each, node.name()).isEmpty())) {
-            return FilterStatus.OK;
-          }
-          Set<CsiVolume> attached = volumes(node.pods(), storage);
-          Set<CsiVolume> withPod = new HashSet<>(attached);
-          withPod.addAll(wanted);
-          boolean fits =
-              drivers.stream()
-                  .allMatch(each -> {
-                    long count = count(withPod, each);
-                    // A node that is already over the limit still accepts a pod that adds no
-                    // volumes.
-                    return count == count(attached, each)
-                        || count
-                            <= storage.volumeLimit(each, node.name()).orElse(Integer.MAX_VALUE);
-                  });
-          return fits
-              ? FilterStatus.OK
-              : FilterStatus.unschedulable("node(s) exceed max volume count");
-        };
+    if (wanted.isEmpty()) {
+      return NodeTest.ALL;
+    }
+    return node -> {
+      if (drivers.stream().allMatch(each -> storage.volumeLimit(each, node.name()).isEmpty())) {
+        return FilterStatus.OK;
+      }
+      Set<CsiVolume> attached = volumes(node.pods(), storage);
+      Set<CsiVolume> withPod = new HashSet<>(attached);
+      withPod.addAll(wanted);
+      for (String driver : drivers) {
+        long count = count(withPod, driver);
+        // A node that is already over the limit still accepts a pod that adds no volumes.
+        if (count != count(attached, driver)
+            && count > storage.volumeLimit(driver, node.name()).orElse(Integer.MAX_VALUE)) {
+          return FilterStatus.unschedulable("node(s) exceed max volume count");
+        }
+      }
+      return FilterStatus.OK;
+    };
   }
 
   private static long count(Set<CsiVolume> volumes, String driver) {
@@ -86,10 +84,7 @@ public final class NodeVolumeLimits implements FilterPlugin {
         : storage
             .storageClass(Claims.storageClass(claim))
             .map(StorageClass::getProvisioner)
-            .map(driver ->
-                new CsiVolume(
-                    driver,
-                    claim.getMetadata().getNamespace() + "/" + claim.getMetadata().getName()));
+            .map(driver -> new CsiVolume(driver, Store.key(claim)));
   }
 
   @Override

@@ -17,6 +17,7 @@ import kontiki.orchestrator.client.Tolerations;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
+import kontiki.orchestrator.scheduler.plugin.NodeAggregateCache.TopologyCounts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,11 +88,9 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   }
 
   /** The numbers of nodes and of matching pods in each eligible domain. */
-  private record DomainTotals(
-      NodeAggregateCache.TopologyCounts nodes, NodeAggregateCache.TopologyCounts pods) {
+  private record DomainTotals(TopologyCounts nodes, TopologyCounts pods) {
     static DomainTotals none() {
-      return new DomainTotals(
-          new NodeAggregateCache.TopologyCounts(), new NodeAggregateCache.TopologyCounts());
+      return new DomainTotals(new TopologyCounts(), new TopologyCounts());
     }
   }
 
@@ -168,20 +167,11 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
       boolean same =
           other.namespace().equals(pod.namespace())
               && !other.terminating()
-              && LabelSelectors.matches(constraint.getLabelSelector(), other.labels());
-      count += same && sameKeys(constraint, pod, other) ? 1 : 0;
+              && LabelSelectors.matches(constraint.getLabelSelector(), other.labels())
+              && InterPodAffinity.keysMatch(constraint.getMatchLabelKeys(), pod, other, true);
+      count += same ? 1 : 0;
     }
     return count;
-  }
-
-  private static boolean sameKeys(TopologySpreadConstraint constraint, PodInfo pod, PodInfo other) {
-    for (String key : constraint.getMatchLabelKeys()) {
-      String own = pod.labels().get(key);
-      if (own != null && !own.equals(other.labels().get(key))) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private static List<TopologySpreadConstraint> podConstraints(PodInfo pod) {
