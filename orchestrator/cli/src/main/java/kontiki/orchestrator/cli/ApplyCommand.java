@@ -4,13 +4,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
-import kontiki.orchestrator.client.ApiException;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +18,6 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "apply",
-    mixinStandardHelpOptions = true,
     preprocessor = SubcommandPreprocessor.class,
     description = "Create or update objects from manifests (server-side apply).",
     footer = {
@@ -31,8 +27,7 @@ import picocli.CommandLine.Option;
       "  kontiki ctl apply -f manifests/ --force-conflicts",
       "  kontiki ctl apply -R -f manifests/ --dry-run=server"
     })
-final class ApplyCommand implements Callable<Integer> {
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+final class ApplyCommand extends AbstractCtlCommand {
   @Mixin private final FilenameOptions files = new FilenameOptions();
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
@@ -69,7 +64,7 @@ final class ApplyCommand implements Callable<Integer> {
       throw new IllegalArgumentException("metadata.name is required to apply an object");
     }
     String path = resource.path(namespace, name);
-    JsonObject before = existing(session, path);
+    JsonObject before = session.find(path).orElse(null);
     JsonObject after = document;
     if (!write.isClientDryRun()) {
       String query = write.query(manager) + "&fieldValidation=Strict&force=" + force;
@@ -92,17 +87,5 @@ final class ApplyCommand implements Callable<Integer> {
         : Objects.equals(
             before.stringAt("metadata", "resourceVersion"),
             after.stringAt("metadata", "resourceVersion"));
-  }
-
-  /** Returns the live object, or null if it does not exist. */
-  private static @Nullable JsonObject existing(CtlApiConnection session, String path) {
-    try {
-      return session.get(path);
-    } catch (ApiException e) {
-      if (e.isNotFound()) {
-        return null;
-      }
-      throw e;
-    }
   }
 }

@@ -18,9 +18,6 @@ public final class CtlConnectionOptions {
       description = "The namespace (default: that of the current context).")
   private @Nullable String namespace;
 
-  /** Creates the options, which picocli populates. */
-  public CtlConnectionOptions() {}
-
   /** Loads the kubeconfig, or throws an IOException naming the file if it is missing or invalid. */
   public KubeConfig load() throws IOException {
     return kubeconfig.load();
@@ -50,6 +47,6 @@ public final class CtlConnectionOptions {
    */
   public CtlApiConnection open() throws IOException {
     KubeConfig config = load();
-    return CtlApiConnection.open(config, namespace(config));
+    return new CtlApiConnection(config, namespace(config));
   }
 }

@@ -1,13 +1,11 @@
 package kontiki.orchestrator.cli;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
@@ -18,15 +16,12 @@ import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl delete}: deletes objects and waits until they are gone. */
 @Command(
     name = "delete",
-    mixinStandardHelpOptions = true,
     description = "Delete objects, and wait until they are gone.",
     footer = {
       "",
@@ -36,11 +31,9 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl delete pods -l app=web --wait=false",
       "  kontiki ctl delete pod web-0 --force --grace-period=0"
     })
-final class DeleteCommand implements Callable<Integer> {
+final class DeleteCommand extends AbstractCtlCommand {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
   @Mixin private final FilenameOptions files = new FilenameOptions();
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
@@ -95,8 +88,7 @@ final class DeleteCommand implements Callable<Integer> {
           "--force and --grace-period greater than 0 cannot be specified together");
     }
     if (force && !write.isDryRun()) {
-      spec.commandLine()
-          .getErr()
+      err()
           .println(
               "Warning: a forced deletion does not wait for containers; they may keep running.");
     }
@@ -112,7 +104,7 @@ final class DeleteCommand implements Callable<Integer> {
           }
           missing = !ignoreNotFound;
           if (missing) {
-            spec.commandLine().getErr().println("error: " + e.getMessage());
+            err().println("error: " + e.getMessage());
           }
         }
       }
@@ -144,10 +136,6 @@ final class DeleteCommand implements Callable<Integer> {
     return response
         .ensureObject(response.string("kind", "").equals("Status") ? "details" : "metadata")
         .string("uid", "");
-  }
-
-  private PrintWriter out() {
-    return spec.commandLine().getOut();
   }
 
   private List<ObjectRef> resolveObjects(CtlApiConnection session) throws IOException {
@@ -203,18 +191,10 @@ final class DeleteCommand implements Callable<Integer> {
   /** Waits until the object is gone, or replaced by another of the same name. */
   private static void awaitDeletion(CtlApiConnection session, ObjectRef ref, String uid)
       throws InterruptedException {
-    while (true) {
-      try {
-        String current = session.get(ref.path()).stringAt("metadata", "uid");
-        if (!uid.isEmpty() && !uid.equals(current)) {
-          return;
-        }
-      } catch (ApiException e) {
-        if (e.isNotFound()) {
-          return;
-        }
-        throw e;
-      }
+    while (session
+        .find(ref.path())
+        .filter(now -> uid.isEmpty() || uid.equals(now.stringAt("metadata", "uid")))
+        .isPresent()) {
       Thread.sleep(POLL_INTERVAL);
     }
   }

@@ -1,10 +1,8 @@
 package kontiki.orchestrator.cli;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
@@ -13,16 +11,12 @@ import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectDescriber;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl describe}: shows the details and events of objects. */
 @Command(
     name = "describe",
-    mixinStandardHelpOptions = true,
     description = "Show the details of an object, with its events.",
     footer = {
       "",
@@ -31,10 +25,7 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl describe pods -l app=web",
       "  kontiki ctl describe node/kn1"
     })
-final class DescribeCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
-
+final class DescribeCommand extends AbstractCtlCommand {
   @Parameters(
       arity = "1..*",
       paramLabel = "TYPE [NAME...] | TYPE/NAME",
@@ -49,16 +40,17 @@ final class DescribeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
     try (CtlApiConnection session = cluster.open()) {
       boolean first = true;
       for (CtlFetchedObject object : CtlFetchedObject.find(session, arguments, selector)) {
-        out.print(first ? "" : "\n\n");
-        out.print(
-            ObjectDescriber.describe(object.json(), events(session, object.json()), Instant.now()));
+        out().print(first ? "" : "\n\n");
+        out()
+            .print(
+                ObjectDescriber.describe(
+                    object.json(), events(session, object.json()), Instant.now()));
         first = false;
       }
-      out.flush();
+      out().flush();
       return 0;
     }
   }
@@ -75,8 +67,7 @@ final class DescribeCommand implements Callable<Integer> {
         .get(
             events.path(namespace == null ? "default" : namespace)
                 + "?fieldSelector="
-                + CtlApiConnection.urlEncode(fields),
-            "application/json")
+                + CtlApiConnection.urlEncode(fields))
         .objects("items");
   }
 }

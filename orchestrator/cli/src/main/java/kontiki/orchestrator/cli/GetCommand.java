@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -22,17 +21,13 @@ import kontiki.orchestrator.cli.output.TableFormatter;
 import kontiki.orchestrator.client.ApiTransport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl get}: lists or watches objects. */
 @Command(
     name = "get",
-    mixinStandardHelpOptions = true,
     description = "Display one or more objects.",
     footer = {
       "",
@@ -46,11 +41,8 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl get events --sort-by .lastTimestamp",
       "  kontiki ctl get --raw /readyz"
     })
-final class GetCommand implements Callable<Integer> {
+final class GetCommand extends AbstractCtlCommand {
   static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
-
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Parameters(
       arity = "0..*",
@@ -124,7 +116,7 @@ final class GetCommand implements Callable<Integer> {
       if (watch) {
         watchChanges(session, targets.getFirst(), initial, printer);
       } else if (!initial.found() && tables) {
-        spec.commandLine().getErr().println(noResourcesMessage(session));
+        err().println(noResourcesMessage(session));
       }
       return 0;
     }
@@ -145,7 +137,7 @@ final class GetCommand implements Callable<Integer> {
   }
 
   private InitialResult printTables(CtlApiConnection session, List<ResourceArgument> targets) {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     boolean found = false;
     String version = "";
     boolean multipleKinds = targets.stream().map(ResourceArgument::resource).distinct().count() > 1;
@@ -210,7 +202,7 @@ final class GetCommand implements Callable<Integer> {
       }
     }
     boolean single = items.size() == 1 && targets.getFirst().name().isPresent();
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     List<JsonObject> ordered = sorted(items, item -> item);
     if (single || (watch && output.startsWith("jsonpath"))) {
       ordered.forEach(item -> printer.destination(out).print(printer.format(item)));
@@ -227,7 +219,7 @@ final class GetCommand implements Callable<Integer> {
       InitialResult initial,
       @Nullable ObjectPrinter printer)
       throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     TableFormatter.Style first = style(target, false);
     TableFormatter.Style style = initial.found() ? first.withoutHeaders() : first;
     List<JsonObject> columns = List.of();

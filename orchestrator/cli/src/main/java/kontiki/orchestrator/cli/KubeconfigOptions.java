@@ -18,9 +18,6 @@ public final class KubeconfigOptions {
   @Option(names = "--context", paramLabel = "NAME", description = "The kubeconfig context to use.")
   private @Nullable String context;
 
-  /** Creates the options, which picocli populates. */
-  public KubeconfigOptions() {}
-
   /** Loads the kubeconfig, or throws an IOException naming the file if it is missing or invalid. */
   public KubeConfig load() throws IOException {
     Path file = file();

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The ownerReference graph of a namespace or of cluster-scoped objects. Immutable once read. */
 final class OwnershipTree {
-  private static final String TABLE =
-      "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
-
   /** The table columns that summarize an object's status. */
   private static final Set<String> STATUS_COLUMNS =
       Set.of("Ready", "Status", "Completions", "Desired");
@@ -41,7 +38,7 @@ final class OwnershipTree {
     for (ResourceDiscovery.Resource resource : session.discovery().listableResources()) {
       if (resource.namespaced() == !namespace.isEmpty() && !resource.plural().equals(EVENTS)) {
         try {
-          graph.add(resource, session.get(resource.path(namespace), TABLE));
+          graph.add(resource, session.get(resource.path(namespace), GetCommand.TABLE));
         } catch (ApiException e) {
           if (!e.isForbidden() && !e.isNotFound()) {
             throw e;

@@ -2,7 +2,6 @@ package kontiki.orchestrator.cli;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.patch.MergePatch;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
@@ -18,7 +17,6 @@ import picocli.CommandLine.Parameters;
 /** {@code kontiki ctl scale}: sets the replica count through the scale subresource. */
 @Command(
     name = "scale",
-    mixinStandardHelpOptions = true,
     description = "Set the number of replicas of a workload.",
     footer = {
       "",
@@ -26,8 +24,7 @@ import picocli.CommandLine.Parameters;
       "  kontiki ctl scale deployment/web --replicas=5",
       "  kontiki ctl scale rs web --current-replicas=3 --replicas=2"
     })
-final class ScaleCommand implements Callable<Integer> {
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+final class ScaleCommand extends AbstractCtlCommand {
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(
@@ -82,7 +79,7 @@ final class ScaleCommand implements Callable<Integer> {
   }
 
   private void checkCurrent(CtlApiConnection session, String path) {
-    Long replicaCount = session.get(path, "application/json").integerAt("spec", "replicas");
+    Long replicaCount = session.get(path).integerAt("spec", "replicas");
     long actual = replicaCount == null ? 0 : replicaCount;
     if (currentReplicas != null && actual != currentReplicas) {
       throw new IllegalArgumentException(

@@ -32,9 +32,6 @@ public final class SubcommandPreprocessor implements IParameterPreprocessor {
           "apply",
           "edit-last-applied set-last-applied view-last-applied");
 
-  /** Created by picocli. */
-  public SubcommandPreprocessor() {}
-
   @Override
   public boolean preprocess(
       Stack<String> arguments, CommandSpec command, ArgSpec unused, Map<String, Object> info) {

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
@@ -18,11 +17,8 @@ import kontiki.orchestrator.cli.output.TableFormatter;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl top}: CPU and memory usage from the Metrics API. */
 @Command(
@@ -69,10 +65,7 @@ final class TopCommand {
   }
 
   /** The options and the table that nodes and pods share. */
-  abstract static class AbstractSubcommand {
-    @Spec CommandSpec spec = CommandSpec.create();
-    @Mixin final CtlConnectionOptions cluster = new CtlConnectionOptions();
-
+  abstract static class AbstractSubcommand extends AbstractCtlCommand {
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "Show only this one.")
     @Nullable String name;
 
@@ -121,18 +114,17 @@ final class TopCommand {
       rows.stream()
           .sorted(order.thenComparing(row -> String.join(" ", row.cells())))
           .forEach(row -> lines.add(row.cells()));
-      spec.commandLine().getOut().print(new TableFormatter().align(lines));
-      spec.commandLine().getOut().flush();
+      out().print(new TableFormatter().align(lines));
+      out().flush();
     }
   }
 
   @Command(
       name = "node",
       aliases = {"nodes", "no"},
-      mixinStandardHelpOptions = true,
       description = "Show the usage of nodes, also as a percentage of allocatable.",
       footer = {"", "Examples:", "  kontiki ctl top nodes --sort-by memory"})
-  static final class Nodes extends AbstractSubcommand implements Callable<Integer> {
+  static final class Nodes extends AbstractSubcommand {
     @Override
     public Integer call() throws IOException {
       try (CtlApiConnection session = cluster.open()) {
@@ -171,10 +163,9 @@ final class TopCommand {
   @Command(
       name = "pod",
       aliases = {"pods", "po"},
-      mixinStandardHelpOptions = true,
       description = "Show the usage of pods.",
       footer = {"", "Examples:", "  kontiki ctl top pods -l app=web --containers"})
-  static final class Pods extends AbstractSubcommand implements Callable<Integer> {
+  static final class Pods extends AbstractSubcommand {
     @Option(
         names = {"-A", "--all-namespaces"},
         description = "List pods in all namespaces.")
@@ -194,7 +185,7 @@ final class TopCommand {
           print(cells("NAMESPACE", containers ? "POD" : "NAME", "NAME", CPU, MEMORY), rows);
         } else if (read(session, "/api/v1" + scope + "/pods").isEmpty()) {
           String where = allNamespaces ? "" : " in " + session.namespace() + " namespace.";
-          spec.commandLine().getErr().println("No resources found" + where);
+          err().println("No resources found" + where);
         } else {
           throw new IllegalStateException("metrics not available yet");
         }

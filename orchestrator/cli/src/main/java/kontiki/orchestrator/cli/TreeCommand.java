@@ -3,7 +3,6 @@ package kontiki.orchestrator.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -11,16 +10,12 @@ import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl tree}: shows the ownership tree that contains an object. */
 @Command(
     name = "tree",
-    mixinStandardHelpOptions = true,
     description = "Show the owners of an object and all their dependents, as a tree.",
     footer = {
       "",
@@ -28,10 +23,7 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl tree deployment/web",
       "  kontiki ctl tree pod/web-6d4cf56db6-7x2lp -o json"
     })
-final class TreeCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
-
+final class TreeCommand extends AbstractCtlCommand {
   @Parameters(arity = "1..2", paramLabel = "TYPE/NAME", description = "The object.")
   private List<String> arguments = List.of();
 
@@ -48,23 +40,17 @@ final class TreeCommand implements Callable<Integer> {
     }
     try (CtlApiConnection session = cluster.open()) {
       ResourceArgument target = ResourceArgument.parse(session.discovery(), arguments).getFirst();
-      String name =
-          target
-              .name()
-              .orElseThrow(
-                  () -> new IllegalArgumentException("specify one object, such as deployment/web"));
       JsonObject object =
-          session.get(target.resource().path(session.namespace(), name), "application/json");
+          session.get(target.resource().path(session.namespace(), target.requireName()));
       String namespace = object.stringAt("metadata", "namespace");
       OwnershipTree graph = OwnershipTree.read(session, namespace == null ? "" : namespace);
       OwnershipTree.Node root = graph.rootOwner(String.valueOf(object.stringAt("metadata", "uid")));
-      PrintWriter out = spec.commandLine().getOut();
       if (output == null) {
-        print(out, graph, root, "", "");
+        print(out(), graph, root, "", "");
       } else {
-        out.println(Json.writeText(json(graph, root)));
+        out().println(Json.writeText(json(graph, root)));
       }
-      out.flush();
+      out().flush();
       return 0;
     }
   }

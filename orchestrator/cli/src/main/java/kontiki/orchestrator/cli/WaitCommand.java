@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
@@ -15,16 +14,12 @@ import kontiki.orchestrator.cli.output.ObjectPrinter;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl wait}: waits for objects to be created, deleted or in a given state. */
 @Command(
     name = "wait",
-    mixinStandardHelpOptions = true,
     description = "Wait for a condition on objects.",
     footer = {
       "",
@@ -34,12 +29,9 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl wait --for=create secret/web-tls",
       "  kontiki ctl wait --for=delete pods --all"
     })
-final class WaitCommand implements Callable<Integer> {
+final class WaitCommand extends AbstractCtlCommand {
   private static final Duration CREATE_POLL = Duration.ofMillis(250);
   private static final String TIMED_OUT = "timed out waiting for the condition";
-
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Parameters(
       arity = "1..*",
@@ -101,10 +93,10 @@ final class WaitCommand implements Callable<Integer> {
                 ? now -> now.filter(object::hasSameUid).isEmpty()
                 : now -> now.filter(test).isPresent();
         if (create || ObjectWaiter.of(session, object).until(remaining(), done)) {
-          spec.commandLine().getOut().println(ObjectPrinter.name(object.json()) + " condition met");
+          out().println(ObjectPrinter.name(object.json()) + " condition met");
         } else {
           String name = object.resource().plural() + "/" + object.name();
-          spec.commandLine().getErr().println("error: " + TIMED_OUT + " on " + name);
+          err().println("error: " + TIMED_OUT + " on " + name);
           code = 1;
         }
       }

@@ -5,22 +5,12 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.concurrent.Callable;
-import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Base class of benchmark commands: runs a workload, prints the report and sets the exit code. */
-@Command(mixinStandardHelpOptions = true)
-abstract class AbstractApiBench implements Callable<Integer> {
-  private static final int EXIT_NOT_CONFIRMED = 2;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
+abstract class AbstractApiBench extends AbstractLoadCommand {
   @Mixin private ApiBenchOptions bench = new ApiBenchOptions();
   @Mixin BenchObjectOptions objects = new BenchObjectOptions();
 
@@ -41,16 +31,10 @@ abstract class AbstractApiBench implements Callable<Integer> {
     KubeConfig config = kubeconfig.load();
     PrintWriter out = spec.commandLine().getOut();
     if (!bench.yes) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "error: this writes to "
-                  + config.connection().server()
-                  + ", in a temporary namespace that is deleted afterwards: confirm with --yes");
-      return EXIT_NOT_CONFIRMED;
+      return writesNotConfirmed(config);
     }
     List<BenchmarkedApiServer> servers = new ArrayList<>();
-    try (ProgressReporter progress = ApiBenchCommand.newProgressReporter()) {
+    try (ProgressReporter progress = newProgressReporter()) {
       servers.add(
           new BenchmarkedApiServer(bench.names.getFirst(), config.connection(), bench.connections));
       if (bench.against != null) {

@@ -1,8 +1,6 @@
 package kontiki.orchestrator.cli.bench;
 
-import java.time.Duration;
 import kontiki.pki.ca.internal.cli.GroupCommand;
-import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Command;
 
 /** {@code kontiki ctl bench}: the parent command of the API server benchmarks. */
@@ -36,14 +34,4 @@ import picocli.CommandLine.Command;
       "It uses a temporary namespace, kontiki-bench-..., and deletes it afterwards.",
       "If the server reports CPU time in /metrics, it is read before and after each round.",
     })
-public final class ApiBenchCommand extends GroupCommand {
-
-  /** Returns a progress reporter for a benchmark that works in a temporary namespace. */
-  public static ProgressReporter newProgressReporter() {
-    return new ProgressReporter(
-        System.console() != null,
-        true,
-        Duration.ofSeconds(60),
-        "its namespace may not have been deleted");
-  }
-}
+public final class ApiBenchCommand extends GroupCommand {}

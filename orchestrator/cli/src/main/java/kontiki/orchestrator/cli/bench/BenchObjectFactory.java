@@ -43,15 +43,9 @@ record BenchObjectFactory(Kind kind, int size, boolean protobuf) {
               JsonObject.of(
                   "kind", "ConfigMap", "apiVersion", "v1", "metadata", metadata, "data", text);
           case pod ->
-              JsonObject.of(
-                  "kind",
-                  "Pod",
-                  "apiVersion",
-                  "v1",
-                  "metadata",
-                  metadata.put("annotations", text),
-                  "spec",
-                  podSpec());
+              JsonObject.of("kind", "Pod", "apiVersion", "v1")
+                  .put("metadata", metadata.put("annotations", text))
+                  .put("spec", podSpec());
         };
     return protobuf ? KubernetesProtobuf.encode(object) : Json.write(object);
   }
@@ -59,12 +53,8 @@ record BenchObjectFactory(Kind kind, int size, boolean protobuf) {
   /** Names a scheduler that does not exist, so that the pod stays pending. */
   private static JsonObject podSpec() {
     JsonObject container = JsonObject.of("name", "main", "image", "kontiki.invalid/never-runs:1");
-    return JsonObject.of(
-        "schedulerName",
-        "kontiki-bench",
-        "automountServiceAccountToken",
-        false,
-        "containers",
-        JsonArray.of(container));
+    return JsonObject.of("schedulerName", "kontiki-bench")
+        .put("automountServiceAccountToken", false)
+        .put("containers", JsonArray.of(container));
   }
 }

@@ -15,7 +15,6 @@ final class BenchWatchOrderChecker implements WatchBenchWriteMarker.Listener {
 
   private final ApiRoundRecorder recorder;
   private final long[] next;
-  private long seen;
 
   BenchWatchOrderChecker(ApiRoundRecorder recorder, int writers) {
     this.recorder = recorder;
@@ -31,7 +30,6 @@ final class BenchWatchOrderChecker implements WatchBenchWriteMarker.Listener {
     }
     recorder.recordError(LOST, number - expected);
     next[writer] = number + 1;
-    seen++;
     recorder.recordSuccess(WatchBenchWriteMarker.now() - sentNanos, 0);
   }
 
@@ -42,9 +40,5 @@ final class BenchWatchOrderChecker implements WatchBenchWriteMarker.Listener {
       missing += Math.max(0, written[i] - next[i]);
     }
     return missing;
-  }
-
-  synchronized long seen() {
-    return seen;
   }
 }

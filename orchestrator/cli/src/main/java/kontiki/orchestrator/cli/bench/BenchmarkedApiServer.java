@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.Connection;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpsClient;
@@ -114,11 +115,9 @@ final class BenchmarkedApiServer implements AutoCloseable {
 
   /** Creates the namespace, and the default ServiceAccount unless the controller already has. */
   void prepare() throws IOException, InterruptedException {
-    fetch(post("/api/v1/namespaces", "Namespace", namespace));
+    create(ResourceDiscovery.NAMESPACES, namespace);
     try {
-      fetch(
-          post(
-              "/api/v1/namespaces/" + namespace + "/serviceaccounts", "ServiceAccount", "default"));
+      create(ResourceDiscovery.SERVICE_ACCOUNTS, "default");
     } catch (BenchHttpStatusException e) {
       if (e.status() != 409) {
         throw e;
@@ -126,14 +125,13 @@ final class BenchmarkedApiServer implements AutoCloseable {
     }
   }
 
-  private HttpRequest post(String path, String kind, String objectName) throws IOException {
-    JsonObject object =
-        JsonObject.of(
-            "kind", kind, "apiVersion", "v1", "metadata", JsonObject.of("name", objectName));
-    return request(path)
-        .header("Content-Type", "application/json")
-        .POST(BodyPublishers.ofByteArray(Json.write(object)))
-        .build();
+  private void create(ResourceDiscovery.Resource resource, String objectName)
+      throws IOException, InterruptedException {
+    fetch(
+        request(resource.path(namespace))
+            .header("Content-Type", "application/json")
+            .POST(BodyPublishers.ofByteArray(Json.write(resource.newObject(objectName))))
+            .build());
   }
 
   /** Returns the current resourceVersion, from which watches can start. */

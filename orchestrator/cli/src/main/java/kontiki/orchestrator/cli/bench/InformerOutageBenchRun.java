@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
@@ -139,17 +140,9 @@ final class InformerOutageBenchRun implements AutoCloseable {
 
   private boolean write(String method, String name) {
     number++;
-    JsonObject object =
-        JsonObject.of(
-            "kind",
-            "ConfigMap",
-            "apiVersion",
-            "v1",
-            "metadata",
-            JsonObject.of("name", NUMBER),
-            "data",
-            JsonObject.of(NUMBER, Long.toString(number)));
-    String path = "/api/v1/namespaces/" + server.namespace() + "/configmaps" + name;
+    JsonObject object = ResourceDiscovery.CONFIG_MAPS.newObject(NUMBER);
+    object.put("data", JsonObject.of(NUMBER, Long.toString(number)));
+    String path = ResourceDiscovery.CONFIG_MAPS.path(server.namespace()) + name;
     ApiRequest request =
         ApiRequest.of(method, path, "application/json", Json.write(object))
             .withTimeout(WRITE_TIMEOUT);

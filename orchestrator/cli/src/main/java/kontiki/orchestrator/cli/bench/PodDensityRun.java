@@ -1,5 +1,9 @@
 package kontiki.orchestrator.cli.bench;
 
+import static kontiki.orchestrator.cli.client.ResourceDiscovery.NAMESPACES;
+import static kontiki.orchestrator.cli.client.ResourceDiscovery.PODS;
+import static kontiki.orchestrator.cli.client.ResourceDiscovery.SERVICE_ACCOUNTS;
+
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
@@ -11,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
@@ -26,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * namespace. Not thread-safe.
  */
 final class PodDensityRun implements AutoCloseable {
-  private static final String NAMESPACES = "/api/v1/namespaces";
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final long TICK_MILLIS = 50;
   private static final int DIGITS = 3;
@@ -58,10 +62,7 @@ final class PodDensityRun implements AutoCloseable {
     this.node = node;
     this.image = image;
     this.progress = progress;
-    send(
-        NAMESPACES,
-        JsonObject.of(
-            "kind", "Namespace", "apiVersion", "v1", "metadata", JsonObject.of("name", namespace)));
+    create(NAMESPACES, NAMESPACES.newObject(namespace));
     createServiceAccount();
     this.informer =
         Informer.of(client.resource(Pod.class).inNamespace(namespace))
@@ -70,22 +71,15 @@ final class PodDensityRun implements AutoCloseable {
     boolean _ = informer.awaitSync(TIMEOUT);
   }
 
-  private void send(String path, JsonObject object) {
+  private void create(ResourceDiscovery.Resource resource, JsonObject object) {
+    String path = resource.path(namespace);
     client.send(ApiRequest.of("POST", path, "application/json", Json.write(object)));
   }
 
   /** Creates the default ServiceAccount, unless the controller has already done so. */
   private void createServiceAccount() {
     try {
-      send(
-          NAMESPACES + "/" + namespace + "/serviceaccounts",
-          JsonObject.of(
-              "kind",
-              "ServiceAccount",
-              "apiVersion",
-              "v1",
-              "metadata",
-              JsonObject.of("name", "default")));
+      create(SERVICE_ACCOUNTS, SERVICE_ACCOUNTS.newObject("default"));
     } catch (ApiException failure) {
       if (!failure.isAlreadyExists()) {
         throw failure;
@@ -140,9 +134,7 @@ final class PodDensityRun implements AutoCloseable {
   private void createPod(String name) {
     createdAtNanos.put(name, System.nanoTime());
     try {
-      send(
-          NAMESPACES + "/" + namespace + "/pods",
-          Json.parseObject(POD.formatted(name, node, image)));
+      create(PODS, Json.parseObject(POD.formatted(name, node, image)));
     } catch (ApiException failure) {
       createError.set(failure);
     }
@@ -168,12 +160,8 @@ final class PodDensityRun implements AutoCloseable {
   /** Deletes the namespace and waits for the pods to be deleted. */
   @Override
   public void close() {
-    client.send(
-        ApiRequest.of(
-            "DELETE",
-            NAMESPACES + "/" + namespace,
-            "application/json",
-            Json.write(new JsonObject())));
+    String path = NAMESPACES.path("", namespace);
+    client.send(ApiRequest.of("DELETE", path, "application/json", Json.write(new JsonObject())));
     try {
       long end = System.nanoTime() + TIMEOUT.toNanos();
       while (!informer.store().list().isEmpty() && System.nanoTime() < end) {

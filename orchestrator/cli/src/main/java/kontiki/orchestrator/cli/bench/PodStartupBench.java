@@ -1,37 +1,25 @@
 package kontiki.orchestrator.cli.bench;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.Locale;
-import java.util.concurrent.Callable;
-import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl bench run}: measures pod startup latency and kubelet usage on a real node. */
 @Command(
     name = "run",
-    mixinStandardHelpOptions = true,
     description = {
       "Run real pods on one node. Measures the latency from the create request until a watch",
       "reports the pod running, and the kubelet's resource usage during startup and when idle.",
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki ctl bench run --pods 110 --rate 10 --yes")
-final class PodStartupBench implements Callable<Integer> {
-  private static final int EXIT_NOT_CONFIRMED = 2;
+final class PodStartupBench extends AbstractLoadCommand {
   private static final int MAX_PODS = 1_000;
   private static final int MAX_RATE = 1_000;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
 
   @Option(
       names = "--node",
@@ -81,14 +69,9 @@ final class PodStartupBench implements Callable<Integer> {
     ApiBenchOptions.check("--idle", idle, 1, ApiBenchOptions.MAX_SECONDS);
     KubeConfig config = kubeconfig.load();
     if (!yes) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "error: this runs %d pods on node %s and then deletes them: confirm with --yes"
-                  .formatted(pods, node));
-      return EXIT_NOT_CONFIRMED;
+      return notConfirmed("runs %d pods on node %s and then deletes them".formatted(pods, node));
     }
-    try (ProgressReporter progress = ApiBenchCommand.newProgressReporter();
+    try (ProgressReporter progress = newProgressReporter();
         ApiClient client = ApiClient.unlimited(config, "kontiki-bench");
         PodDensityRun run = new PodDensityRun(client, node, image, progress)) {
       measure(run);
@@ -130,11 +113,5 @@ final class PodStartupBench implements Callable<Integer> {
     printLine(
         "%-22s %.0f MB resident, %.1f %% of a core",
         label, usage.residentBytes() / 1e6, cores * 100);
-  }
-
-  private void printLine(String format, Object... arguments) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(String.format(Locale.ROOT, format, arguments));
-    out.flush();
   }
 }

@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -36,18 +37,10 @@ public final class CtlApiConnection implements AutoCloseable {
   private @Nullable ResourceDiscovery discovery;
   private @Nullable HttpsClient upgradeClient;
 
-  private CtlApiConnection(ApiClient client, Connection connection, String namespace) {
-    this.connection = connection;
-    this.client = client;
+  public CtlApiConnection(KubeConfig config, String namespace) {
+    this.connection = config.connection();
+    this.client = ApiClient.connect(config);
     this.namespace = namespace;
-  }
-
-  public static CtlApiConnection open(KubeConfig config, @Nullable String namespace) {
-    Connection connection = config.connection();
-    return new CtlApiConnection(
-        ApiClient.connect(config),
-        connection,
-        namespace == null ? connection.namespace() : namespace);
   }
 
   /** Returns the namespace for objects that do not specify one. */
@@ -73,6 +66,18 @@ public final class CtlApiConnection implements AutoCloseable {
   /** Sends a GET request that accepts JSON. */
   public JsonObject get(String path) {
     return get(path, JSON);
+  }
+
+  /** Like {@link #get(String)}, but returns empty if the object does not exist. */
+  public Optional<JsonObject> find(String path) {
+    try {
+      return Optional.of(get(path));
+    } catch (ApiException e) {
+      if (e.isNotFound()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   /** Sends a JSON body, or throws ApiException if the request fails. */

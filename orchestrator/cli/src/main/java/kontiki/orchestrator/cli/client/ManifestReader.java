@@ -145,9 +145,4 @@ public final class ManifestReader {
     }
     return own;
   }
-
-  /** Formats an object as YAML. */
-  public static String yaml(JsonObject document) {
-    return Yaml.write(document);
-  }
 }

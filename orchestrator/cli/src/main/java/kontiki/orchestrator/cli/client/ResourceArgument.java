@@ -46,4 +46,10 @@ public record ResourceArgument(ResourceDiscovery.Resource resource, Optional<Str
     }
     return targets;
   }
+
+  /** Returns the name, or throws IllegalArgumentException if the argument is only a type. */
+  public String requireName() {
+    return name.orElseThrow(
+        () -> new IllegalArgumentException("specify one object, such as deployment/web"));
+  }
 }

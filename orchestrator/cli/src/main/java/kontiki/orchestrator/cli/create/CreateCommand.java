@@ -2,9 +2,8 @@ package kontiki.orchestrator.cli.create;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.FilenameOptions;
 import kontiki.orchestrator.cli.SubcommandPreprocessor;
@@ -17,7 +16,6 @@ import picocli.CommandLine.Mixin;
 /** {@code kontiki ctl create}: creates objects from manifests, or one object from flags. */
 @Command(
     name = "create",
-    mixinStandardHelpOptions = true,
     preprocessor = SubcommandPreprocessor.class,
     description = "Create objects from files or flags; an existing object is an error.",
     footer = {
@@ -32,8 +30,7 @@ import picocli.CommandLine.Mixin;
       CreateConfigMapCommand.class,
       CreateSecretCommand.class
     })
-public final class CreateCommand implements Callable<Integer> {
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+public final class CreateCommand extends AbstractCtlCommand {
   @Mixin private final FilenameOptions files = new FilenameOptions();
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 

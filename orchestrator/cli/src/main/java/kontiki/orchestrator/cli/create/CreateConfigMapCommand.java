@@ -4,9 +4,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import picocli.CommandLine.Command;
@@ -17,7 +16,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "configmap",
     aliases = "cm",
-    mixinStandardHelpOptions = true,
     description = "Create a ConfigMap from files or literal values.",
     footer = {
       "",
@@ -25,8 +23,7 @@ import picocli.CommandLine.Parameters;
       "  kontiki ctl create configmap settings --from-literal mode=fast",
       "  kontiki ctl create configmap site --from-file nginx.conf --from-file html/"
     })
-final class CreateConfigMapCommand implements Callable<Integer> {
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+final class CreateConfigMapCommand extends AbstractCtlCommand {
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
   @Mixin private final CreateDataFromOptions data = new CreateDataFromOptions();
 

@@ -2,25 +2,21 @@ package kontiki.orchestrator.cli.create;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.ArgumentParser;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
 import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl create deployment}. */
 @Command(
     name = "deployment",
     aliases = "deploy",
-    mixinStandardHelpOptions = true,
     description = "Create a Deployment.",
     footer = {
       "",
@@ -29,9 +25,7 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl create deployment idle --image busybox -- sleep 3600",
       "  kontiki ctl create deployment web --image nginx --dry-run=client -o yaml"
     })
-final class CreateDeploymentCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+final class CreateDeploymentCommand extends AbstractCtlCommand {
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(

@@ -1,9 +1,8 @@
 package kontiki.orchestrator.cli.create;
 
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import picocli.CommandLine.Command;
@@ -14,11 +13,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "namespace",
     aliases = "ns",
-    mixinStandardHelpOptions = true,
     description = "Create a namespace.",
     footer = {"", "Examples:", "  kontiki ctl create namespace shop"})
-final class CreateNamespaceCommand implements Callable<Integer> {
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+final class CreateNamespaceCommand extends AbstractCtlCommand {
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(paramLabel = "NAME", description = "The namespace's name.")

@@ -6,10 +6,9 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.SubcommandPreprocessor;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
@@ -36,8 +35,7 @@ final class CreateSecretCommand {
   private CreateSecretCommand() {}
 
   /** Creates a Secret with the type and data of a subcommand. */
-  abstract static class AbstractSubcommand implements Callable<Integer> {
-    @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
+  abstract static class AbstractSubcommand extends AbstractCtlCommand {
     @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
     @Parameters(paramLabel = "NAME", description = "The Secret's name.")
@@ -57,7 +55,6 @@ final class CreateSecretCommand {
 
   @Command(
       name = "generic",
-      mixinStandardHelpOptions = true,
       description = "Create a Secret from files or literal values.",
       footer = {"", "Examples:", "  kontiki ctl create secret generic db --from-env-file db.env"})
   static final class Generic extends AbstractSubcommand {
@@ -74,7 +71,6 @@ final class CreateSecretCommand {
 
   @Command(
       name = "docker-registry",
-      mixinStandardHelpOptions = true,
       description = "Create an image pull Secret.",
       footer = {
         "",
@@ -140,7 +136,6 @@ final class CreateSecretCommand {
 
   @Command(
       name = "tls",
-      mixinStandardHelpOptions = true,
       description = "Create a TLS Secret from a certificate and its private key.",
       footer = {
         "",

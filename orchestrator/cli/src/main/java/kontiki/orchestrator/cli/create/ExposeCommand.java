@@ -8,10 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.ArgumentParser;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
 import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
@@ -26,7 +25,6 @@ import picocli.CommandLine.Parameters;
 /** {@code kontiki ctl expose}: creates a Service for the pods of an object. */
 @Command(
     name = "expose",
-    mixinStandardHelpOptions = true,
     description = "Create a Service for a Deployment, ReplicaSet, pod or another Service.",
     footer = {
       "",
@@ -34,10 +32,9 @@ import picocli.CommandLine.Parameters;
       "  kontiki ctl expose deployment web --type NodePort --port 80",
       "  kontiki ctl expose pod/db --port 5432 --name postgres"
     })
-public final class ExposeCommand implements Callable<Integer> {
+public final class ExposeCommand extends AbstractCtlCommand {
   private static final int MAX_NAME_LENGTH = 63;
 
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(

@@ -6,27 +6,22 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl history}: shows an object's changes, with their time and field manager. */
 @Command(
     name = "history",
-    mixinStandardHelpOptions = true,
     description = {
       "Show an object's changes, with time and field manager, even after deletion.",
       "The newest change comes first. 'kontiki ctl undo' restores a revision."
@@ -38,10 +33,7 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl history deployment/web --status --limit=100",
       "  kontiki ctl history configmap/settings -o json"
     })
-public final class ObjectHistoryCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
-
+public final class ObjectHistoryCommand extends AbstractCtlCommand {
   @Parameters(arity = "1..2", paramLabel = "TYPE/NAME", description = "The object.")
   private List<String> arguments = List.of();
 
@@ -69,7 +61,6 @@ public final class ObjectHistoryCommand implements Callable<Integer> {
     if (output != null && !output.equals("json")) {
       throw new IllegalArgumentException("--output must be json: " + output);
     }
-    PrintWriter out = spec.commandLine().getOut();
     try (CtlApiConnection session = cluster.open()) {
       PastObjectVersionReader versions =
           new PastObjectVersionReader(
@@ -77,12 +68,12 @@ public final class ObjectHistoryCommand implements Callable<Integer> {
       List<Entry> entries = new ArrayList<>();
       String footer = collectEntries(versions, entries);
       if (output == null) {
-        entries.forEach(entry -> print(out, entry));
-        out.println(footer);
+        entries.forEach(entry -> print(out(), entry));
+        out().println(footer);
       } else {
-        out.println(Json.writeText(json(entries)));
+        out().println(Json.writeText(json(entries)));
       }
-      out.flush();
+      out().flush();
       return 0;
     }
   }
@@ -181,15 +172,9 @@ public final class ObjectHistoryCommand implements Callable<Integer> {
     for (Entry entry : entries) {
       JsonArray changes = ObjectDiff.toJson(entry.changes());
       list.add(
-          JsonObject.of(
-              "revision",
-              entry.revision(),
-              "time",
-              entry.time(),
-              "by",
-              entry.manager(),
-              "changes",
-              changes));
+          JsonObject.of("revision", entry.revision(), "time", entry.time())
+              .put("by", entry.manager())
+              .put("changes", changes));
     }
     return list;
   }

@@ -27,11 +27,7 @@ final class PastObjectVersionReader {
   PastObjectVersionReader(CtlApiConnection session, ResourceArgument target) {
     this.session = session;
     this.resource = target.resource();
-    this.name =
-        target
-            .name()
-            .orElseThrow(
-                () -> new IllegalArgumentException("specify one object, such as deployment/web"));
+    this.name = target.requireName();
   }
 
   String path() {
@@ -49,14 +45,7 @@ final class PastObjectVersionReader {
 
   /** Returns the current object, or empty if it does not exist. */
   Optional<JsonObject> current() {
-    try {
-      return Optional.of(session.get(path(), "application/json"));
-    } catch (ApiException e) {
-      if (e.isNotFound()) {
-        return Optional.empty();
-      }
-      throw e;
-    }
+    return session.find(path());
   }
 
   /**
@@ -67,9 +56,7 @@ final class PastObjectVersionReader {
   Optional<JsonObject> at(long revision) {
     String query = "?resourceVersionMatch=Exact&resourceVersion=" + revision + selector();
     List<JsonObject> items =
-        session
-            .get(resource.path(session.namespace()) + query, "application/json")
-            .objects("items");
+        session.get(resource.path(session.namespace()) + query).objects("items");
     items.forEach(
         item -> item.put("apiVersion", resource.apiVersion()).put("kind", resource.kind()));
     return items.stream().findFirst();
@@ -77,8 +64,7 @@ final class PastObjectVersionReader {
 
   /** Returns the last version of a deleted object, or empty if it has been compacted. */
   Optional<JsonObject> lastBeforeDeletion() {
-    long currentRevision =
-        revision(session.get(resource.path(session.namespace()) + "?limit=1", "application/json"));
+    long currentRevision = revision(session.get(resource.path(session.namespace()) + "?limit=1"));
     return findLastByWatch(currentRevision).or(() -> findLastByList(currentRevision));
   }
 

@@ -6,25 +6,22 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.GoDurationConverter;
 import kontiki.orchestrator.cli.SubcommandPreprocessor;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
-import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ObjectWaiter;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
 import kontiki.orchestrator.cli.output.TableFormatter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl rollout} and its subcommands. */
 @Command(
@@ -52,10 +49,7 @@ public final class RolloutCommand {
   private RolloutCommand() {}
 
   /** Base class of the subcommands, which run once for each selected workload. */
-  abstract static class AbstractSubcommand implements Callable<Integer> {
-    @Spec CommandSpec spec = CommandSpec.create();
-    @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
-
+  abstract static class AbstractSubcommand extends AbstractCtlCommand {
     @Parameters(
         arity = "1..*",
         paramLabel = "TYPE [NAME...] | TYPE/NAME",
@@ -77,9 +71,7 @@ public final class RolloutCommand {
       try (CtlApiConnection session = cluster.open()) {
         List<CtlFetchedObject> workloads = CtlFetchedObject.find(session, arguments, selector);
         if (workloads.isEmpty()) {
-          spec.commandLine()
-              .getErr()
-              .println("No resources found in " + session.namespace() + " namespace.");
+          err().println("No resources found in " + session.namespace() + " namespace.");
         }
         for (CtlFetchedObject workload : workloads) {
           if (!KINDS.contains(workload.kind())) {
@@ -96,14 +88,13 @@ public final class RolloutCommand {
     }
 
     void println(String line) {
-      spec.commandLine().getOut().println(line);
-      spec.commandLine().getOut().flush();
+      out().println(line);
+      out().flush();
     }
   }
 
   @Command(
       name = "status",
-      mixinStandardHelpOptions = true,
       description = "Wait until the rollout is complete.",
       footer = {"", "Examples:", "  kontiki ctl rollout status deployment/web --timeout 2m"})
   static final class Status extends AbstractSubcommand {
@@ -146,7 +137,6 @@ public final class RolloutCommand {
 
   @Command(
       name = "history",
-      mixinStandardHelpOptions = true,
       description = "List the revisions.",
       footer = {"", "Examples:", "  kontiki ctl rollout history deployment/web --revision 2"})
   static final class History extends AbstractSubcommand {
@@ -161,7 +151,7 @@ public final class RolloutCommand {
       List<RolloutRevision> revisions = RolloutRevision.of(session, workload);
       String title = ObjectPrinter.name(workload.json());
       if (number != 0) {
-        String template = ManifestReader.yaml(RolloutRevision.find(revisions, number).template());
+        String template = Yaml.write(RolloutRevision.find(revisions, number).template());
         println(title + " with revision #" + number + "\nPod Template:\n" + template.indent(2));
         return;
       }
@@ -176,7 +166,6 @@ public final class RolloutCommand {
 
   @Command(
       name = "restart",
-      mixinStandardHelpOptions = true,
       description = "Replace the pods with a rolling update.",
       footer = {"", "Examples:", "  kontiki ctl rollout restart deployment/web"})
   static final class Restart extends AbstractSubcommand {
@@ -200,7 +189,6 @@ public final class RolloutCommand {
 
   @Command(
       name = "undo",
-      mixinStandardHelpOptions = true,
       description = "Roll back to an earlier revision.",
       footer = {"", "Examples:", "  kontiki ctl rollout undo deployment/web --to-revision 2"})
   static final class Undo extends AbstractSubcommand {
@@ -237,7 +225,6 @@ public final class RolloutCommand {
 
   @Command(
       name = "pause",
-      mixinStandardHelpOptions = true,
       description = "Stop rolling out changes to a Deployment.",
       footer = {"", "Examples:", "  kontiki ctl rollout pause deployment/web"})
   static final class Pause extends AbstractSubcommand {
@@ -251,7 +238,6 @@ public final class RolloutCommand {
 
   @Command(
       name = "resume",
-      mixinStandardHelpOptions = true,
       description = "Resume a paused Deployment.",
       footer = {"", "Examples:", "  kontiki ctl rollout resume deployment/web"})
   static final class Resume extends AbstractSubcommand {

@@ -3,25 +3,20 @@ package kontiki.orchestrator.cli.history;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl undo}: restores an object to an earlier revision. */
 @Command(
     name = "undo",
-    mixinStandardHelpOptions = true,
     description = {
       "Restore an object to an earlier revision, recreating it if it was deleted.",
       "The status is not restored. 'kontiki ctl history' lists the revisions."
@@ -32,7 +27,7 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl undo deployment/web --to=1234",
       "  kontiki ctl undo deployment/web --to=1234 --dry-run -o json"
     })
-public final class UndoObjectChangeCommand implements Callable<Integer> {
+public final class UndoObjectChangeCommand extends AbstractCtlCommand {
   /** The metadata fields that the API server sets. */
   private static final List<String> SERVER_MANAGED_FIELDS =
       List.of(
@@ -43,9 +38,6 @@ public final class UndoObjectChangeCommand implements Callable<Integer> {
           "managedFields",
           "resourceVersion",
           "uid");
-
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Parameters(arity = "1..2", paramLabel = "TYPE/NAME", description = "The object to restore.")
   private List<String> arguments = List.of();
@@ -115,21 +107,20 @@ public final class UndoObjectChangeCommand implements Callable<Integer> {
   }
 
   private void report(PastObjectVersionReader versions, JsonObject before, JsonObject restored) {
-    var out = spec.commandLine().getOut();
     List<ObjectDiff.Change> changes =
         before.isEmpty() ? List.of() : ObjectDiff.between(before, restored);
     if (output == null) {
       String outcome = before.isEmpty() ? " recreated" : " restored to revision " + revision;
-      out.println(versions.title() + outcome + (dryRun ? " (dry run)" : ""));
-      changes.forEach(change -> out.println("  " + change));
+      out().println(versions.title() + outcome + (dryRun ? " (dry run)" : ""));
+      changes.forEach(change -> out().println("  " + change));
     } else {
       JsonObject result =
           JsonObject.of("object", versions.title(), "revision", revision)
               .put("madeAgain", before.isEmpty())
               .put("dryRun", dryRun)
               .put("changes", ObjectDiff.toJson(changes));
-      out.println(Json.writeText(result));
+      out().println(Json.writeText(result));
     }
-    out.flush();
+    out().flush();
   }
 }

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.pki.ca.TerminalWriter;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +90,7 @@ public final class ObjectPrinter {
       return template.execute(document);
     }
     return switch (format) {
-      case "yaml" -> (first ? "" : "---\n") + ManifestReader.yaml(document);
+      case "yaml" -> (first ? "" : "---\n") + Yaml.write(document);
       case "json" -> new String(Json.writeIndented(document), StandardCharsets.UTF_8) + "\n";
       case "name" -> items.stream().map(item -> name(item) + "\n").collect(Collectors.joining());
       default -> columns(items, first && headers);

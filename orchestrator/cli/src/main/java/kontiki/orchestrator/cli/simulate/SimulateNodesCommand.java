@@ -1,22 +1,17 @@
 package kontiki.orchestrator.cli.simulate;
 
 import java.io.IOException;
-import java.util.concurrent.Callable;
-import kontiki.orchestrator.cli.KubeconfigOptions;
-import kontiki.orchestrator.cli.bench.ApiBenchCommand;
+import kontiki.orchestrator.cli.bench.AbstractLoadCommand;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki simulate}: load-tests a control plane with simulated nodes and pods. */
 @Command(
     name = "simulate",
-    mixinStandardHelpOptions = true,
     description = {
       "Load-test a control plane with simulated nodes, which send heartbeats and",
       "report their pods as running. The API server, controllers and scheduler",
@@ -30,11 +25,7 @@ import picocli.CommandLine.Spec;
       "  kontiki simulate --pods 10000 --nodes 1000 --deployment --yes",
       "  kontiki simulate --nodes 5000 --pods 20000 --lose 1000 --yes"
     })
-public final class SimulateNodesCommand implements Callable<Integer> {
-  private static final int EXIT_NOT_CONFIRMED = 2;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
+public final class SimulateNodesCommand extends AbstractLoadCommand {
   @Mixin private SimulateNodesOptions options = new SimulateNodesOptions();
 
   @Option(
@@ -42,23 +33,17 @@ public final class SimulateNodesCommand implements Callable<Integer> {
       description = "Required: confirms adding nodes, pods and load to the cluster.")
   private boolean yes;
 
-  /** Created by the main command. */
-  public SimulateNodesCommand() {}
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     options.check();
     KubeConfig config = kubeconfig.load();
     if (!yes) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "error: this creates simulated nodes and pods on "
-                  + config.connection().server()
-                  + " and deletes them afterwards: confirm with --yes");
-      return EXIT_NOT_CONFIRMED;
+      return notConfirmed(
+          "creates simulated nodes and pods on "
+              + config.connection().server()
+              + " and deletes them afterwards");
     }
-    try (ProgressReporter progress = ApiBenchCommand.newProgressReporter();
+    try (ProgressReporter progress = newProgressReporter();
         SimulatedNodesLoadTest simulation =
             new SimulatedNodesLoadTest(
                 options,

@@ -1,9 +1,7 @@
 package kontiki.orchestrator.cli.simulate;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +83,7 @@ final class SimulatedNodes {
     String name = name(number);
     String zone = "zone-" + (long) number * zones / count;
     String podCidr = "100." + (64 + number / 256) + "." + number % 256 + ".0/24";
-    String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
+    String now = Timestamps.seconds(clock.instant());
     api.send(
         "create node", "POST", NODES, Json.parseObject(NODE.formatted(name, zone, podCidr, now)));
     leases.set(
@@ -93,7 +92,7 @@ final class SimulatedNodes {
             "create lease",
             "POST",
             LEASES,
-            Json.parseObject(LEASE.formatted(name, formatMicroTime(clock.instant())))));
+            Json.parseObject(LEASE.formatted(name, Timestamps.micros(clock.instant())))));
   }
 
   /** Renews the leases round-robin until the thread is interrupted. */
@@ -118,7 +117,7 @@ final class SimulatedNodes {
         return;
       }
       String path = LEASES + "/" + name(number);
-      String now = formatMicroTime(clock.instant());
+      String now = Timestamps.micros(clock.instant());
       JsonObject next = lease.deepCopy();
       next.ensureObject("spec").put("renewTime", now);
       JsonObject change = JsonObject.of("spec", JsonObject.of("renewTime", now));
@@ -136,14 +135,5 @@ final class SimulatedNodes {
     for (int number = 0; number < nodeCount; number++) {
       leases.set(number, null);
     }
-  }
-
-  /** Formats a Kubernetes MicroTime, which always has six fractional digits. */
-  private static String formatMicroTime(Instant time) {
-    return String.format(
-        Locale.ROOT,
-        "%s.%06dZ",
-        time.truncatedTo(ChronoUnit.SECONDS).toString().replace("Z", ""),
-        time.getNano() / 1000);
   }
 }

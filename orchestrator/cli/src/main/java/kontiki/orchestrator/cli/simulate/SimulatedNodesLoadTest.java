@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.bench.ProcessUsage;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
@@ -57,11 +58,7 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
   void run() throws InterruptedException {
     cleanUp("leftovers of an earlier simulation");
     api.send(
-        "create namespace",
-        "POST",
-        NAMESPACES,
-        JsonObject.of(
-            "kind", "Namespace", "apiVersion", "v1", "metadata", JsonObject.of("name", NAMESPACE)));
+        "create namespace", "POST", NAMESPACES, ResourceDiscovery.NAMESPACES.newObject(NAMESPACE));
     try {
       registerNodes();
       Future<?> heartbeats = startTask(() -> nodes.runHeartbeats(executor));
@@ -136,22 +133,12 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
 
   private void createDeployment(JsonObject template) {
     JsonObject labels = template.ensureObject("metadata").ensureObject("labels");
-    JsonObject deployment =
-        JsonObject.of(
-            "kind",
-            "Deployment",
-            "apiVersion",
-            "apps/v1",
-            "metadata",
-            JsonObject.of("name", "simulated"),
-            "spec",
-            JsonObject.of(
-                "replicas",
-                (long) options.pods,
-                "selector",
-                JsonObject.of("matchLabels", labels.deepCopy()),
-                "template",
-                template));
+    JsonObject deployment = ResourceDiscovery.DEPLOYMENTS.newObject("simulated");
+    deployment
+        .ensureObject("spec")
+        .put("replicas", (long) options.pods)
+        .put("selector", JsonObject.of("matchLabels", labels.deepCopy()))
+        .put("template", template);
     api.send("create deployment", "POST", DEPLOYMENTS, deployment);
   }
 
@@ -172,12 +159,8 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     }
     progress.begin("");
     printLine(
-        String.format(
-            Locale.ROOT,
-            "%d nodes were unreachable for %d s: %,d pods evicted",
-            options.lostNodes,
-            options.outageSeconds,
-            pods.terminated() - before));
+        "%d nodes were unreachable for %d s: %,d pods evicted",
+        options.lostNodes, options.outageSeconds, pods.terminated() - before);
   }
 
   private void deletePods() throws InterruptedException {
@@ -258,13 +241,8 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     progress.begin("");
     double seconds = seconds(start);
     printLine(
-        String.format(
-            Locale.ROOT,
-            "%-44s after %6.1f s, %,6.0f/s; server RSS %,.0f MB",
-            label,
-            seconds,
-            count / seconds,
-            usage().residentBytes() / 1e6));
+        "%-44s after %6.1f s, %,6.0f/s; server RSS %,.0f MB",
+        label, seconds, count / seconds, usage().residentBytes() / 1e6);
   }
 
   private ProcessUsage usage() {
@@ -276,8 +254,8 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     }
   }
 
-  private void printLine(String line) {
-    out.println(line);
+  private void printLine(String format, Object... arguments) {
+    out.println(String.format(Locale.ROOT, format, arguments));
     out.flush();
   }
 
@@ -287,20 +265,18 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
 
   private void printLatencies() {
     progress.begin("");
-    printLine("%n%-24s %9s %9s %9s %9s".formatted("latency in ms", "p50", "p99", "max", "calls"));
+    printLine("%n%-24s %9s %9s %9s %9s", "latency in ms", "p50", "p99", "max", "calls");
     for (var one : api.latencies().entrySet()) {
       AtomicHistogram micros = one.getValue();
       printLine(
-          String.format(
-              Locale.ROOT,
-              "%-24s %9.1f %9.1f %9.1f %,9d",
-              one.getKey(),
-              micros.getValueAtPercentile(50) / 1e3,
-              micros.getValueAtPercentile(99) / 1e3,
-              micros.getMaxValue() / 1e3,
-              micros.getTotalCount()));
+          "%-24s %9.1f %9.1f %9.1f %,9d",
+          one.getKey(),
+          micros.getValueAtPercentile(50) / 1e3,
+          micros.getValueAtPercentile(99) / 1e3,
+          micros.getMaxValue() / 1e3,
+          micros.getTotalCount());
     }
-    api.failures().forEach((label, count) -> printLine("failed: " + label + " " + count));
+    api.failures().forEach((label, count) -> printLine("failed: %s %s", label, count));
   }
 
   @Override

@@ -14,8 +14,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
@@ -124,8 +124,7 @@ final class SimulatedPods {
       BufferedReader lines =
           new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        JsonObject event =
-            Json.parseObject(line.getBytes(StandardCharsets.UTF_8), JsonLimits.TRUSTED);
+        JsonObject event = CtlApiConnection.parseWatchEvent(line);
         JsonObject object = event.ensureObject("object");
         String type = event.string("type", "");
         if (type.equals("ERROR")) {
@@ -204,7 +203,7 @@ final class SimulatedPods {
         }
         Thread.sleep(RETRY_DELAY);
       }
-    } catch (InterruptedException terminated) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     return false;

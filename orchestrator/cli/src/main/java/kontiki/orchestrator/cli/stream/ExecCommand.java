@@ -2,24 +2,19 @@ package kontiki.orchestrator.cli.stream;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.ArgumentParser;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl exec}: runs a command in a container and exits with its exit code. */
 @Command(
     name = "exec",
-    mixinStandardHelpOptions = true,
     description = "Run a command in a container.",
     footer = {
       "",
@@ -28,10 +23,7 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl exec -it deployment/web -- sh",
       "  kontiki ctl exec -i db-0 -c postgres -- psql < dump.sql"
     })
-public final class ExecCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
-
+public final class ExecCommand extends AbstractCtlCommand {
   @Parameters(
       arity = "1..*",
       paramLabel = "(POD | TYPE/NAME) -- COMMAND...",
@@ -88,7 +80,7 @@ public final class ExecCommand implements Callable<Integer> {
 
   private void notice(String line) {
     if (!quiet) {
-      spec.commandLine().getErr().println(line);
+      err().println(line);
     }
   }
 }

@@ -9,12 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.stream.Stream;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.GoDurationConverter;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
@@ -22,17 +21,13 @@ import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiTransport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl logs}: prints container logs. */
 @Command(
     name = "logs",
-    mixinStandardHelpOptions = true,
     description = "Print the logs of a container in a pod.",
     footer = {
       "",
@@ -43,12 +38,9 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl logs deployment/web --since 10m",
       "  kontiki ctl logs -l app=web --prefix"
     })
-public final class LogsCommand implements Callable<Integer> {
+public final class LogsCommand extends AbstractCtlCommand {
   private static final int SELECTOR_TAIL_LINES = 10;
   private static final int MAX_LINE_BYTES = 1 << 20;
-
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Parameters(arity = "0..1", paramLabel = "POD | TYPE/NAME", description = "A pod or a workload.")
   private @Nullable String target;
@@ -227,6 +219,6 @@ public final class LogsCommand implements Callable<Integer> {
   }
 
   private void notice(String line) {
-    spec.commandLine().getErr().println(line);
+    err().println(line);
   }
 }

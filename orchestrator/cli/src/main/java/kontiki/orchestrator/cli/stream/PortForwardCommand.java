@@ -4,26 +4,20 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl port-forward}: forwards local ports until interrupted or the pod is gone. */
 @Command(
     name = "port-forward",
-    mixinStandardHelpOptions = true,
     description = "Forward local TCP ports to a pod.",
     footer = {
       "",
@@ -32,15 +26,12 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl port-forward db-0 5432 9187",
       "  kontiki ctl port-forward deployment/web :80"
     })
-public final class PortForwardCommand implements Callable<Integer> {
+public final class PortForwardCommand extends AbstractCtlCommand {
   private static final Logger LOG = LoggerFactory.getLogger(PortForwardCommand.class);
   private static final String LOCALHOST = "localhost";
 
   /** The pod is polled because a watch would need more permissions than kubectl does. */
   private static final Duration POD_POLL = Duration.ofSeconds(2);
-
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Parameters(
       index = "0",
@@ -75,9 +66,8 @@ public final class PortForwardCommand implements Callable<Integer> {
             "unable to forward port because pod is not running. Current status="
                 + PodFinder.phase(pod));
       }
-      CommandLine line = spec.commandLine();
       try (PortForwardLocalListener forwarder =
-          new PortForwardLocalListener(session, pod, line.getOut(), line.getErr())) {
+          new PortForwardLocalListener(session, pod, out(), err())) {
         forwarder.check();
         for (PortForwardMapping mapping : mappings) {
           listen(forwarder, mapping);

@@ -4,10 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.ArgumentParser;
-import kontiki.orchestrator.cli.CtlConnectionOptions;
 import kontiki.orchestrator.cli.DryRunOutputOptions;
 import kontiki.orchestrator.cli.GoDurationConverter;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
@@ -17,15 +16,12 @@ import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki ctl run}: creates a pod from flags, and optionally attaches to it. */
 @Command(
     name = "run",
-    mixinStandardHelpOptions = true,
     description = "Run an image in a pod.",
     footer = {
       "",
@@ -34,7 +30,7 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl run shell --image busybox --rm -it --restart Never -- sh",
       "  kontiki ctl run idle --image busybox --env MODE=test --command -- sleep 3600"
     })
-public final class RunCommand implements Callable<Integer> {
+public final class RunCommand extends AbstractCtlCommand {
   /** The restart policies of a pod. */
   enum Restart {
     Always,
@@ -42,8 +38,6 @@ public final class RunCommand implements Callable<Integer> {
     Never
   }
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private final CtlConnectionOptions cluster = new CtlConnectionOptions();
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(
@@ -156,9 +150,7 @@ public final class RunCommand implements Callable<Integer> {
       } finally {
         attached.delete();
         if (!quiet) {
-          spec.commandLine()
-              .getOut()
-              .println("pod \"" + ManifestReader.name(created) + "\" deleted");
+          out().println("pod \"" + ManifestReader.name(created) + "\" deleted");
         }
         attached.awaitDeletion();
       }
@@ -215,7 +207,7 @@ public final class RunCommand implements Callable<Integer> {
 
   private void notice(String line) {
     if (!quiet) {
-      spec.commandLine().getErr().println(line);
+      err().println(line);
     }
   }
 }
