@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -83,6 +84,7 @@ public final class Kubelet implements AutoCloseable {
   private final MirrorPodManager mirrors;
   private final Optional<StaticPodSource> staticPods;
   private final EventRecorder events;
+  private final PodEventRecorder podEvents;
   private final PodCheckpointStore checkpoints;
   private final ApiPodSource podSource;
   private final Informer<Pod> podInformer;
@@ -97,6 +99,7 @@ public final class Kubelet implements AutoCloseable {
   private final NodeLeaseController lease;
   private final StreamingHandler streams;
   private final KubeletServer server;
+  private final List<PeriodicTask> tasks = new ArrayList<>();
   private final Thread sources = Thread.ofVirtual().name("sources").unstarted(this::watchPods);
 
   /**
@@ -124,8 +127,9 @@ public final class Kubelet implements AutoCloseable {
     limitPods(deps.cgroups(), SandboxConfigBuilder.kubepodsCgroup(config), machineInfo);
 
     events = new EventRecorder(client, "kubelet", config.nodeName(), clock);
+    podEvents = new PodEventRecorder(events);
     serviceInformer = Informer.of(client.resource(Service.class)).within(ObjectBudget.OF_PROCESS);
-    statuses = new PodStatusManager(client, new PodEventRecorder(events));
+    statuses = new PodStatusManager(client, podEvents);
     mirrors = new MirrorPodManager(client, statuses, this::activePods, this::registeredNode);
     checkpoints = new PodCheckpointStore(config.rootDir().resolve("told"), deps.mounts());
     KubeletApiObjectCache objects =
@@ -143,15 +147,12 @@ public final class Kubelet implements AutoCloseable {
             new PodWorkerDependencies(
                 deps.runtime(),
                 objects,
-                credentials(
-                    config,
-                    new PullSecretCredentials(objects, new PodEventRecorder(events)),
-                    clock),
+                credentials(config, new PullSecretCredentials(objects, podEvents), clock),
                 deps.cgroups(),
                 deps.mounts(),
                 drivers.volumes(),
                 KubeletResolvConfReader.of(config.settings().resolvConf()),
-                new PodEventRecorder(events),
+                podEvents,
                 mirrors,
                 nodeAdmitter,
                 machineInfo.allocatable(),
@@ -227,20 +228,32 @@ public final class Kubelet implements AutoCloseable {
   }
 
   private Kubelet start(KubeletConfig config) {
-    evictor.start();
-    node.start();
+    // The first node status needs the pressure conditions.
+    evictor.updateConditions();
+    repeat("evictor", evictor::synchronize);
+    repeat("node-status", node::sync);
     nodeAdmitter.start(node::nodeUpdated);
-    lease.start();
+    repeat("node-lease", lease::sync);
     serviceInformer.start();
     drivers.start();
     pods.start();
-    staticPods.ifPresent(StaticPodSource::start);
-    mirrors.start();
-    logs.start();
-    images.start();
+    if (staticPods.isPresent()) {
+      // Static pods must have workers before the sources count as complete.
+      staticPods.get().sync();
+      repeat("static-pods", staticPods.get()::sync);
+    }
+    repeat("mirror-pods", mirrors::sync);
+    repeat("log-rotation", logs::sync);
+    repeat("image-collection", images::sync);
     sources.start();
     LOG.info("node={} event=started port={}", config.nodeName(), config.port());
     return this;
+  }
+
+  private void repeat(String name, PeriodicTask.Iteration iteration) {
+    PeriodicTask task = new PeriodicTask(name, iteration);
+    tasks.add(task);
+    task.start();
   }
 
   private List<Pod> activePods() {
@@ -309,14 +322,8 @@ public final class Kubelet implements AutoCloseable {
     sources.interrupt();
     podInformer.close();
     serviceInformer.close();
-    node.close();
+    tasks.forEach(PeriodicTask::close);
     nodeAdmitter.close();
-    lease.close();
-    logs.close();
-    images.close();
-    evictor.close();
-    staticPods.ifPresent(StaticPodSource::close);
-    mirrors.close();
     pods.close();
     checkpoints.close();
     drivers.close();
@@ -377,8 +384,7 @@ public final class Kubelet implements AutoCloseable {
 
     @Override
     public void evict(Pod pod, PodKillRequest end) {
-      new PodEventRecorder(events)
-          .warning(pod, null, end.reason().reason(), end.reason().message());
+      podEvents.warning(pod, null, end.reason().reason(), end.reason().message());
       pods.requestKill(pod.getMetadata().getUid(), end);
     }
   }

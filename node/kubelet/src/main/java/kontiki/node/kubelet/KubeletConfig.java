@@ -48,48 +48,9 @@ public record KubeletConfig(
   /** How often an unchanged node status is reported. */
   public static final Duration STATUS_HEARTBEAT = Duration.ofMinutes(5);
 
-  /** Creates a configuration with the default settings. */
-  public KubeletConfig(
-      String nodeName,
-      String nodeIp,
-      Path rootDir,
-      Path logDir,
-      int port,
-      List<String> clusterDns,
-      String clusterDomain,
-      String pauseImage,
-      String cgroupRoot) {
-    this(
-        nodeName,
-        List.of(nodeIp),
-        rootDir,
-        logDir,
-        port,
-        clusterDns,
-        clusterDomain,
-        pauseImage,
-        cgroupRoot,
-        KubeletSettings.DEFAULT);
-  }
-
   /** Returns the node's primary IP address. */
   public String nodeIp() {
     return nodeIps.getFirst();
-  }
-
-  /** Returns a copy with different settings. */
-  public KubeletConfig with(KubeletSettings other) {
-    return new KubeletConfig(
-        nodeName,
-        nodeIps,
-        rootDir,
-        logDir,
-        port,
-        clusterDns,
-        clusterDomain,
-        pauseImage,
-        cgroupRoot,
-        other);
   }
 
   public KubeletConfig {

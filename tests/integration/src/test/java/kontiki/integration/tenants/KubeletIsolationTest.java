@@ -52,6 +52,7 @@ import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.ProbeCommandExpander;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.node.kubelet.runtime.SubPathAccessor;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.Json;
 import org.junit.jupiter.api.io.TempDir;
@@ -234,14 +235,15 @@ class KubeletIsolationTest extends NamespaceIsolationProperty {
     KubeletConfig config =
         new KubeletConfig(
             "n1",
-            NODE_IPS.getFirst(),
+            List.of(NODE_IPS.getFirst()),
             directory,
             directory,
             0,
             List.of("10.96.0.10"),
             "cluster.local",
             "pause",
-            "/");
+            "/",
+            KubeletSettings.DEFAULT);
     PodPaths paths = new PodPaths(directory, directory);
     PodSandboxConfig sandbox;
     try {
@@ -287,7 +289,9 @@ class KubeletIsolationTest extends NamespaceIsolationProperty {
       for (PodActions.Start start : starts) {
         Container container = PodSpecContainers.named(pod.getSpec(), start.name());
         try {
-          results.add(new PullSecretCredentials(objects).of(pod, container.getImage()));
+          results.add(
+              new PullSecretCredentials(objects, (_, _, _, _, _) -> {})
+                  .of(pod, container.getImage()));
           results.add(configure(spec, pod, container));
           runs.add(started(pod, container));
         } catch (ContainerConfigException documented) {
@@ -414,7 +418,7 @@ class KubeletIsolationTest extends NamespaceIsolationProperty {
     }
 
     @Override
-    public String serviceAccountToken(PodRef pod, String account, String audience, long seconds) {
+    public String serviceAccountToken(Pod pod, String audience, Long seconds) {
       return "token";
     }
   }

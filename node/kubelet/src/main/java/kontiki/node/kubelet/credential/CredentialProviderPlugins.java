@@ -20,6 +20,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import kontiki.node.cri.pb.AuthConfig;
+import kontiki.node.kubelet.pod.ImageNames;
 import kontiki.node.kubelet.pod.ImagePullManager;
 import kontiki.node.kubelet.pod.RegistryPattern;
 import kontiki.orchestrator.api.tree.Json;
@@ -91,7 +92,7 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
 
   @Override
   public List<AuthConfig> of(Pod pod, String image) {
-    String repository = ImagePullManager.repository(image);
+    String repository = ImageNames.repository(image);
     RegistryPattern wanted = RegistryPattern.of(repository);
     List<Entry> entries = new ArrayList<>();
     for (Plugin plugin : plugins) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.orchestrator.client.ApiClient;
@@ -34,13 +35,9 @@ record CsiApiClient(ApiClient client, KubeletApiObjectLookup objects) {
   private static final Set<String> RESIZE_CONDITIONS =
       Set.of("Resizing", "FileSystemResizePending");
 
-  private interface Call<T> {
-    T run();
-  }
-
-  private static <T> T invoke(Call<T> call) throws IOException {
+  private static <T> T invoke(Supplier<T> call) throws IOException {
     try {
-      return call.run();
+      return call.get();
     } catch (ApiException failure) {
       throw new IOException(failure.getMessage(), failure);
     }

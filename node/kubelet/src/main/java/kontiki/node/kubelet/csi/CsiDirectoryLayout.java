@@ -1,12 +1,11 @@
 package kontiki.node.kubelet.csi;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.orchestrator.api.value.Sha256;
 
@@ -51,10 +50,10 @@ record CsiDirectoryLayout(Path directory) {
   List<PodVolume> podVolumes(String uid) throws IOException {
     Path pod = directory.resolve("pods").resolve(uid);
     List<PodVolume> all = new ArrayList<>();
-    for (Path each : children(pod.resolve(MOUNTS_DIR))) {
+    for (Path each : DirectoryListing.of(pod.resolve(MOUNTS_DIR))) {
       all.add(new PodVolume(uid, each.getFileName().toString(), false));
     }
-    for (Path each : children(pod.resolve(DEVICES_DIR))) {
+    for (Path each : DirectoryListing.of(pod.resolve(DEVICES_DIR))) {
       all.add(new PodVolume(uid, each.getFileName().toString(), true));
     }
     return all;
@@ -63,7 +62,7 @@ record CsiDirectoryLayout(Path directory) {
   /** Lists the CSI volumes of all pods. */
   List<PodVolume> podVolumes() throws IOException {
     List<PodVolume> all = new ArrayList<>();
-    for (Path pod : children(directory.resolve("pods"))) {
+    for (Path pod : DirectoryListing.of(directory.resolve("pods"))) {
       all.addAll(podVolumes(pod.getFileName().toString()));
     }
     return all;
@@ -76,7 +75,7 @@ record CsiDirectoryLayout(Path directory) {
           List.of(
               devices().resolve("publish").resolve(volume.name()),
               devices().resolve(volume.name()))) {
-        if (children(each).isEmpty()) {
+        if (DirectoryListing.of(each).isEmpty()) {
           Files.deleteIfExists(each);
         }
       }
@@ -85,18 +84,5 @@ record CsiDirectoryLayout(Path directory) {
 
   CsiVolumePaths of(PodVolume volume) {
     return of(volume.uid(), volume.name(), volume.block());
-  }
-
-  static List<Path> children(Path directory) throws IOException {
-    List<Path> children = new ArrayList<>();
-    if (Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-        entries.forEach(children::add);
-      } catch (NoSuchFileException gone) {
-        // The pod was removed concurrently.
-        return List.of();
-      }
-    }
-    return children;
   }
 }

@@ -1,7 +1,6 @@
 package kontiki.node.kubelet.csi;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.storage.CSINode;
 import io.fabric8.kubernetes.api.model.storage.CSINodeBuilder;
 import io.fabric8.kubernetes.api.model.storage.CSINodeDriver;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import kontiki.node.csi.pb.NodeGetInfoResponse;
+import kontiki.node.kubelet.node.NodeStatusGenerator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Resource;
@@ -42,13 +42,7 @@ final class CsiNodeInfoManager {
                 new CSINodeBuilder()
                     .withNewMetadata()
                     .withName(name)
-                    .withOwnerReferences(
-                        new OwnerReferenceBuilder()
-                            .withApiVersion("v1")
-                            .withKind("Node")
-                            .withName(name)
-                            .withUid(node.getMetadata().getUid())
-                            .build())
+                    .withOwnerReferences(NodeStatusGenerator.ownerReference(node))
                     .endMetadata()
                     .withNewSpec()
                     .endSpec()

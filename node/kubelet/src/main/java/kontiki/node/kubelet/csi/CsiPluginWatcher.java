@@ -13,6 +13,7 @@ import kontiki.node.cri.UnixSockets;
 import kontiki.node.csi.CsiDriverClient;
 import kontiki.node.csi.PluginRegistrationClient;
 import kontiki.node.csi.pb.PluginInfo;
+import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,7 +60,7 @@ final class CsiPluginWatcher implements AutoCloseable {
   /** Reconciles the registered drivers with the sockets in the directory. */
   void reconcile(Node self) throws IOException {
     Map<Path, String> present = new HashMap<>();
-    for (Path each : CsiDirectoryLayout.children(rootDir.registrations())) {
+    for (Path each : DirectoryListing.of(rootDir.registrations())) {
       String fileId = fileId(each);
       if (!fileId.isEmpty()) {
         present.put(each, fileId);

@@ -20,11 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class CsiRequestFields {
   private static final String PREFIX = "csi.storage.k8s.io/";
   private static final String TOKENS_KEY = PREFIX + "serviceAccount.tokens";
-  private static final long DEFAULT_TOKEN_SECONDS = 3600;
 
   private CsiRequestFields() {}
 
-  /** Returns the capability. The group is the pod's fsGroup if the driver applies it, or null. */
+  /** Returns the capability. The pod's fsGroup is included only if the driver applies it. */
   static VolumeCapability capability(
       CsiVolumeSpec volume, Set<Type> capabilities, @Nullable Long group) {
     VolumeCapability.Builder capability =
@@ -38,7 +37,7 @@ final class CsiRequestFields {
         VolumeCapability.MountVolume.newBuilder()
             .setFsType(volume.mountSettings().fsType())
             .addAllMountFlags(volume.mountSettings().options());
-    if (group != null) {
+    if (group != null && capabilities.contains(Type.VOLUME_MOUNT_GROUP)) {
       mount.setVolumeMountGroup(group.toString());
     }
     return capability.setMount(mount).build();
@@ -67,14 +66,11 @@ final class CsiRequestFields {
       context.put(PREFIX + "pod.name", pod.getMetadata().getName());
       context.put(PREFIX + "pod.namespace", pod.getMetadata().getNamespace());
       context.put(PREFIX + "pod.uid", pod.getMetadata().getUid());
-      context.put(PREFIX + "serviceAccount.name", serviceAccountName(pod));
+      String account = Objects.requireNonNullElse(pod.getSpec().getServiceAccountName(), "default");
+      context.put(PREFIX + "serviceAccount.name", account);
       context.put(PREFIX + "ephemeral", Boolean.toString(volume.isEphemeral()));
     }
     return context;
-  }
-
-  private static String serviceAccountName(Pod pod) {
-    return Objects.requireNonNullElse(pod.getSpec().getServiceAccountName(), "default");
   }
 
   /** Returns the service account tokens that the driver requests, by audience, or an empty map. */
@@ -86,15 +82,7 @@ final class CsiRequestFields {
     Map<String, Object> all = new TreeMap<>();
     for (TokenRequest request : policy.tokenRequests()) {
       String audience = Objects.requireNonNullElse(request.getAudience(), "");
-      String token =
-          objects.serviceAccountToken(
-              new KubeletApiObjectLookup.PodRef(
-                  pod.getMetadata().getNamespace(),
-                  pod.getMetadata().getName(),
-                  pod.getMetadata().getUid()),
-              serviceAccountName(pod),
-              audience,
-              Objects.requireNonNullElse(request.getExpirationSeconds(), DEFAULT_TOKEN_SECONDS));
+      String token = objects.serviceAccountToken(pod, audience, request.getExpirationSeconds());
       all.put(
           audience, Map.of("token", token, "expirationTimestamp", expiration(token).toString()));
     }

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.pki.ca.internal.files.DurableFiles;
@@ -54,13 +53,9 @@ record CsiVolumeData(Map<String, String> entries) {
       // No prior existence check: another pod's file can be deleted at any time.
       return Optional.empty();
     }
-    return Optional.of(
-        new CsiVolumeData(
-            all.entrySet().stream()
-                .collect(
-                    Collectors.toMap(
-                        each -> String.valueOf(each.getKey()),
-                        each -> String.valueOf(each.getValue())))));
+    Map<String, String> entries = new TreeMap<>();
+    all.forEach((key, value) -> entries.put(String.valueOf(key), String.valueOf(value)));
+    return Optional.of(new CsiVolumeData(entries));
   }
 
   void write(Path directory) throws IOException {

@@ -135,11 +135,9 @@ public final class CsiVolumeManager {
         volume.uniqueName(),
         () -> {
           Set<Type> capabilities = driver.service().capabilities();
+          stage(driver, request, capabilities, publishContext);
+          publish(driver, policy, request, capabilities, publishContext);
           boolean driverAppliesGroup = capabilities.contains(Type.VOLUME_MOUNT_GROUP);
-          MountRequest driverRequest =
-              driverAppliesGroup ? request : new MountRequest(request.pod, volume, null);
-          stage(driver, driverRequest, capabilities, publishContext);
-          publish(driver, policy, driverRequest, capabilities, publishContext);
           if (request.group != null && !driverAppliesGroup && policy.appliesFsGroup(volume)) {
             fsGroupApplier.apply(paths.target());
           }
@@ -158,8 +156,7 @@ public final class CsiVolumeManager {
     if (!isStaged(volume, capabilities)) {
       return;
     }
-    CsiVolumePaths stagingPaths =
-        stagingPaths(volume.data(deps.node, ""), volume.name(), volume.block());
+    CsiVolumePaths stagingPaths = stagingPaths(volume);
     Optional<CsiVolumeData> existing = CsiVolumeData.read(stagingPaths.data());
     if (existing.isPresent() && isSetUp(existing.get(), stagingPaths)) {
       return;
@@ -183,9 +180,8 @@ public final class CsiVolumeManager {
         .write(stagingPaths.data());
   }
 
-  private CsiVolumePaths stagingPaths(CsiVolumeData data, String name, boolean block) {
-    return deps.layout.staging(
-        data.get(CsiVolumeData.DRIVER), data.get(CsiVolumeData.HANDLE), name, block);
+  private CsiVolumePaths stagingPaths(CsiVolumeSpec volume) {
+    return deps.layout.staging(volume.driver(), volume.handle(), volume.name(), volume.block());
   }
 
   private void publish(
@@ -227,10 +223,7 @@ public final class CsiVolumeManager {
   }
 
   private String stagingTargetPath(CsiPlugin driver, CsiVolumeSpec volume, Set<Type> capabilities) {
-    return isStaged(volume, capabilities)
-        ? driver.path(
-            stagingPaths(volume.data(deps.node, ""), volume.name(), volume.block()).target())
-        : "";
+    return isStaged(volume, capabilities) ? driver.path(stagingPaths(volume).target()) : "";
   }
 
   /** Republishes the volume if the driver requires it, and expands the file system if needed. */
@@ -243,14 +236,9 @@ public final class CsiVolumeManager {
           request.volume.uniqueName(),
           () -> {
             Set<Type> capabilities = driver.service().capabilities();
+            String attachment = data.get(CsiVolumeData.ATTACHMENT);
             publish(
-                driver,
-                policy,
-                capabilities.contains(Type.VOLUME_MOUNT_GROUP)
-                    ? request
-                    : new MountRequest(request.pod, request.volume, null),
-                capabilities,
-                deps.attachments.publishContext(data.get(CsiVolumeData.ATTACHMENT)));
+                driver, policy, request, capabilities, deps.attachments.publishContext(attachment));
           });
     }
     if (!data.get(CsiVolumeData.CAPACITY).equals(request.volume.capacity())) {
@@ -330,7 +318,9 @@ public final class CsiVolumeManager {
                     .setTargetPath(driver.path(paths.target()))
                     .build()));
     remove(paths.target());
-    CsiVolumePaths stagingPaths = stagingPaths(data, podVolume.name(), podVolume.block());
+    CsiVolumePaths stagingPaths =
+        deps.layout.staging(
+            data.get(CsiVolumeData.DRIVER), handle, podVolume.name(), podVolume.block());
     if (CsiVolumeData.read(stagingPaths.data()).isPresent() && !isUsedByOthers(podVolume, data)) {
       ignoreNotFound(() ->
           driver

@@ -37,24 +37,23 @@ record ExclusiveVolumeGuard(
     if (!volume.isSinglePod()) {
       holders.removeIf(podVolume -> apiPodUids.contains(podVolume.uid()));
     }
-    var _ =
-        poller
-            .await(() -> {
-              for (CsiDirectoryLayout.PodVolume podVolume : holders) {
-                if (uses(podVolume, volume)) {
-                  return Optional.empty();
-                }
-              }
-              return Optional.of(holders);
-            })
-            .orElseThrow(() ->
-                new IOException(
-                    (apiPodUids.contains(holders.getFirst().uid())
-                            ? "volume uses the ReadWriteOncePod access mode and is already in use"
-                                + " by another pod: uid "
-                            : "volume is still in use by a force-deleted pod that has not"
-                                + " terminated yet: uid ")
-                        + holders.getFirst().uid()));
+    Optional<Boolean> released =
+        poller.await(() -> {
+          for (CsiDirectoryLayout.PodVolume podVolume : holders) {
+            if (uses(podVolume, volume)) {
+              return Optional.empty();
+            }
+          }
+          return Optional.of(true);
+        });
+    if (released.isEmpty()) {
+      String holder = holders.getFirst().uid();
+      String reason =
+          apiPodUids.contains(holder)
+              ? "volume uses the ReadWriteOncePod access mode and is already in use by another pod"
+              : "volume is still in use by a force-deleted pod that has not terminated yet";
+      throw new IOException(reason + ": uid " + holder);
+    }
   }
 
   private boolean uses(CsiDirectoryLayout.PodVolume podVolume, CsiVolumeSpec volume)

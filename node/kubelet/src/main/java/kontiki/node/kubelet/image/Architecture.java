@@ -1,18 +1,14 @@
 package kontiki.node.kubelet.image;
 
+import java.util.Locale;
+
 /** A CPU architecture to build images for. {@link #oci()} is its name in image manifests. */
 public enum Architecture {
-  AMD64("amd64"),
-  ARM64("arm64");
-
-  private final String oci;
-
-  Architecture(String oci) {
-    this.oci = oci;
-  }
+  AMD64,
+  ARM64;
 
   public String oci() {
-    return oci;
+    return name().toLowerCase(Locale.ROOT);
   }
 
   /** Returns the architecture for a value of the JVM's {@code os.arch} property. */

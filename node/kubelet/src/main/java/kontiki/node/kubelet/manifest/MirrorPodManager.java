@@ -1,7 +1,6 @@
 package kontiki.node.kubelet.manifest;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -12,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import kontiki.node.kubelet.PeriodicTask;
+import kontiki.node.kubelet.node.NodeStatusGenerator;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodStatusSink;
 import kontiki.orchestrator.client.ApiClient;
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * on it. A mirror pod that is deleted or outdated is recreated, and an orphaned one is deleted.
  * Reconciles every {@link #PERIOD} on one virtual thread; all other methods are thread-safe.
  */
-public final class MirrorPodManager implements PodStatusSink, AutoCloseable {
+public final class MirrorPodManager implements PodStatusSink {
   static final Duration PERIOD = Duration.ofSeconds(1);
   private static final int CONFLICT = 409;
   private static final Logger LOG = LoggerFactory.getLogger(MirrorPodManager.class);
@@ -36,7 +35,6 @@ public final class MirrorPodManager implements PodStatusSink, AutoCloseable {
   private final PodStatusSink statuses;
   private final Supplier<List<Pod>> activePods;
   private final Supplier<Optional<Node>> node;
-  private final PeriodicTask loop = new PeriodicTask("mirror-pods", this::sync);
 
   /** The last logged error, by pod full name. */
   private final Map<String, String> lastLoggedErrors = new LinkedHashMap<>();
@@ -66,15 +64,6 @@ public final class MirrorPodManager implements PodStatusSink, AutoCloseable {
     this.statuses = statuses;
     this.activePods = activePods;
     this.node = node;
-  }
-
-  public void start() {
-    loop.start();
-  }
-
-  @Override
-  public void close() {
-    loop.close();
   }
 
   /** Records a mirror pod that was added or updated in the API server. */
@@ -122,7 +111,8 @@ public final class MirrorPodManager implements PodStatusSink, AutoCloseable {
     statuses.forget(uid);
   }
 
-  private Duration sync() {
+  /** Reconciles the mirror pods once and returns the delay before the next run. */
+  public Duration sync() {
     node.get().ifPresent(this::reconcile);
     return PERIOD;
   }
@@ -135,11 +125,7 @@ public final class MirrorPodManager implements PodStatusSink, AutoCloseable {
     Changes changes = decide(activePods.get(), existing);
     for (Pod mirror : changes.deletions) {
       DeleteOptions options = DeleteOptions.force(mirror.getMetadata().getUid());
-      write(
-          mirror,
-          () -> {
-            pods(mirror).deleteIfPresent(mirror.getMetadata().getName(), options);
-          });
+      write(mirror, () -> pods(mirror).deleteIfPresent(mirror.getMetadata().getName(), options));
     }
     for (Pod pod : changes.creations) {
       write(
@@ -193,13 +179,7 @@ public final class MirrorPodManager implements PodStatusSink, AutoCloseable {
         .withUid(null)
         .addToAnnotations(StaticMirrorCriticalPods.MIRROR_ANNOTATION, StaticPodParser.hash(pod))
         .withOwnerReferences(
-            new OwnerReferenceBuilder()
-                .withApiVersion("v1")
-                .withKind("Node")
-                .withName(self.getMetadata().getName())
-                .withUid(self.getMetadata().getUid())
-                .withController(true)
-                .build())
+            NodeStatusGenerator.ownerReference(self).edit().withController(true).build())
         .endMetadata()
         .withStatus(null)
         .build();

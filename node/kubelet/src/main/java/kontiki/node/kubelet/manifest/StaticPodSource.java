@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.node.kubelet.PeriodicTask;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodWorkers;
 
@@ -15,12 +14,11 @@ import kontiki.node.kubelet.pod.PodWorkers;
  * Runs the static pods defined by the host's manifests, with or without an API server. Polls every
  * {@link #PERIOD} on one virtual thread.
  */
-public final class StaticPodSource implements AutoCloseable {
+public final class StaticPodSource {
   static final Duration PERIOD = Duration.ofSeconds(1);
 
   private final StaticPodManifestReader manifests;
   private final PodWorkers workers;
-  private final PeriodicTask loop = new PeriodicTask("static-pods", this::runOnce);
 
   /**
    * The pods to start and stop.
@@ -35,26 +33,12 @@ public final class StaticPodSource implements AutoCloseable {
     this.workers = workers;
   }
 
-  /** Starts polling. Passes the current manifests to the pod workers before it returns. */
-  public void start() {
-    sync();
-    loop.start();
-  }
-
-  @Override
-  public void close() {
-    loop.close();
-  }
-
-  private Duration runOnce() {
-    sync();
-    return PERIOD;
-  }
-
-  private void sync() {
+  /** Passes the manifests to the pod workers and returns the delay before the next poll. */
+  public Duration sync() {
     Changes changes = decide(manifests.read(), workers.pods());
     changes.stops.forEach(workers::remove);
     changes.starts.forEach(workers::put);
+    return PERIOD;
   }
 
   /**

@@ -32,8 +32,6 @@ public record MachineInfo(
     Map<String, Quantity> allocatable,
     PodLimits podLimits,
     long memoryBytes) {
-  /** The Kubernetes version that this kubelet implements. */
-  public static final String VERSION = KubeletConfig.VERSION;
 
   /**
    * Reads the host's information. A missing file leaves its field empty.
@@ -64,7 +62,7 @@ public record MachineInfo(
                 runtimeVersion.getRuntimeName()
                     + "://"
                     + runtimeVersion.getRuntimeVersion().replaceFirst("[~+].*", ""))
-            .withKubeletVersion(VERSION)
+            .withKubeletVersion(KubeletConfig.VERSION)
             .withKubeProxyVersion("")
             .build();
     ReservedResources reserved = config.settings().reserved();

@@ -1,7 +1,6 @@
 package kontiki.node.kubelet.node;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import java.time.Duration;
@@ -12,7 +11,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.function.Supplier;
 import kontiki.node.kubelet.KubeletConfig;
-import kontiki.node.kubelet.PeriodicTask;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
@@ -23,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Renews the node's Lease in {@code kube-node-lease} on one virtual thread. The node lifecycle
  * controller uses it as the node's heartbeat (docs: "Node heartbeats").
  */
-public final class NodeLeaseController implements AutoCloseable {
+public final class NodeLeaseController {
   private static final String NAMESPACE = "kube-node-lease";
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
   private static final Logger LOG = LoggerFactory.getLogger(NodeLeaseController.class);
@@ -32,7 +30,6 @@ public final class NodeLeaseController implements AutoCloseable {
   private final Resource<Lease> leases;
   private final Supplier<Optional<Node>> node;
   private final InstantSource clock;
-  private final PeriodicTask loop = new PeriodicTask("node-lease", this::sync);
   private String lastLoggedError = "";
 
   /** Creates the controller. {@code node} supplies the Node once it is registered. */
@@ -44,16 +41,8 @@ public final class NodeLeaseController implements AutoCloseable {
     this.clock = clock;
   }
 
-  public void start() {
-    loop.start();
-  }
-
-  @Override
-  public void close() {
-    loop.close();
-  }
-
-  private Duration sync() {
+  /** Renews the Lease once and returns the delay before the next attempt. */
+  public Duration sync() {
     return renew() ? KubeletConfig.LEASE_RENEW_INTERVAL : RETRY_DELAY;
   }
 
@@ -89,13 +78,7 @@ public final class NodeLeaseController implements AutoCloseable {
         .withNewMetadata()
         .withName(nodeName)
         .withNamespace(NAMESPACE)
-        .withOwnerReferences(
-            new OwnerReferenceBuilder()
-                .withApiVersion("v1")
-                .withKind("Node")
-                .withName(nodeName)
-                .withUid(owner.getMetadata().getUid())
-                .build())
+        .withOwnerReferences(NodeStatusGenerator.ownerReference(owner))
         .endMetadata()
         .withNewSpec()
         .withHolderIdentity(nodeName)

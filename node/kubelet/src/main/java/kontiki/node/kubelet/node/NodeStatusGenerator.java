@@ -10,9 +10,10 @@ import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeConditionBuilder;
 import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.NodeStatusBuilder;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ import kontiki.node.cri.pb.StatusResponse;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.pressure.PressureCondition;
+import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the Node object and its status. Has no side effects. */
@@ -92,6 +94,16 @@ public final class NodeStatusGenerator {
         .withNewSpec()
         .endSpec()
         .withStatus(status)
+        .build();
+  }
+
+  /** Returns the owner reference for an object that is deleted together with the Node. */
+  public static OwnerReference ownerReference(Node node) {
+    return new OwnerReferenceBuilder()
+        .withApiVersion("v1")
+        .withKind("Node")
+        .withName(node.getMetadata().getName())
+        .withUid(node.getMetadata().getUid())
         .build();
   }
 
@@ -201,7 +213,7 @@ public final class NodeStatusGenerator {
       String reason,
       String message) {
     String status = active ? "True" : "False";
-    String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
+    String time = Timestamps.format(now);
     NodeCondition old =
         previous.stream().filter(one -> one.getType().equals(type)).findFirst().orElse(null);
     return new NodeConditionBuilder()

@@ -19,12 +19,12 @@ import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.kubelet.KubeletConfig;
-import kontiki.node.kubelet.PeriodicTask;
 import kontiki.node.kubelet.node.NodeStatusGenerator.RuntimeHealth;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.PatchType;
 import kontiki.orchestrator.client.Resource;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * change is reported immediately, and an unchanged status every {@link
  * KubeletConfig#STATUS_HEARTBEAT}.
  */
-public final class NodeStatusReporter implements AutoCloseable {
+public final class NodeStatusReporter {
   static final Duration POLL_NOT_READY = Duration.ofMillis(100);
   static final Duration POLL_READY = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
@@ -50,7 +50,6 @@ public final class NodeStatusReporter implements AutoCloseable {
   private final EventRecorder events;
   private final Supplier<NodePressureState> pressureState;
   private final InstantSource clock;
-  private final PeriodicTask loop = new PeriodicTask("node-status", this::sync);
   private @Nullable RuntimeHealth reportedRuntimeHealth;
   private NodePressureState current = NodePressureState.HEALTHY;
   private NodePressureState reportedPressureState = NodePressureState.HEALTHY;
@@ -82,10 +81,6 @@ public final class NodeStatusReporter implements AutoCloseable {
     this.clock = clock;
   }
 
-  public void start() {
-    loop.start();
-  }
-
   /** Handles an update from the API server. If Ready is Unknown, the next sync reports again. */
   public void nodeUpdated(Node observed) {
     observedStatus = Objects.requireNonNullElseGet(observed.getStatus(), NodeStatus::new);
@@ -101,13 +96,8 @@ public final class NodeStatusReporter implements AutoCloseable {
     return Optional.ofNullable(node);
   }
 
-  @Override
-  public void close() {
-    loop.close();
-  }
-
   /** Syncs the status once and returns the delay before the next sync. */
-  Duration sync() {
+  public Duration sync() {
     List<NodeCondition> serverConditions = overwritten.getAndSet(List.of());
     if (!serverConditions.isEmpty()) {
       conditions = serverConditions;
@@ -168,17 +158,10 @@ public final class NodeStatusReporter implements AutoCloseable {
       if (existing.getStatus() != null && existing.getStatus().getConditions() != null) {
         conditions = existing.getStatus().getConditions();
       }
-      Map<String, String> labels =
-          new LinkedHashMap<>(
-              Objects.requireNonNullElse(existing.getMetadata().getLabels(), Map.of()));
-      if (!labels
-          .entrySet()
-          .containsAll(NodeStatusGenerator.labels(config, machineInfo).entrySet())) {
+      Map<String, String> labels = NodeStatusGenerator.labels(config, machineInfo);
+      if (!LabelSelectors.labels(existing).entrySet().containsAll(labels.entrySet())) {
         existing =
-            nodes.mergePatch(
-                config.nodeName(),
-                Map.of(
-                    "metadata", Map.of("labels", NodeStatusGenerator.labels(config, machineInfo))));
+            nodes.mergePatch(config.nodeName(), Map.of("metadata", Map.of("labels", labels)));
       }
       node = existing;
       write(health, images);
@@ -219,14 +202,8 @@ public final class NodeStatusReporter implements AutoCloseable {
           config.nodeName(),
           health.isHealthy(),
           health.problem());
-      events.normal(
-          current,
-          health.isHealthy() ? "NodeReady" : "NodeNotReady",
-          "Node "
-              + config.nodeName()
-              + " status is now: Node"
-              + (health.isHealthy() ? "" : "Not")
-              + "Ready");
+      String reason = health.isHealthy() ? "NodeReady" : "NodeNotReady";
+      events.normal(current, reason, "Node " + config.nodeName() + " status is now: " + reason);
     }
   }
 

@@ -7,8 +7,9 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
+import kontiki.orchestrator.api.value.GoDuration;
+import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a pod's {@code containerStatuses}, with the same reasons as the upstream kubelet. */
@@ -26,7 +27,7 @@ final class ContainerStatusGenerator {
     this.runtime = runtime;
   }
 
-  /** Returns a regular container's status; {@code initialized} means init containers are done. */
+  /** Returns a regular or sidecar container's status, during or after the pod's initialization. */
   ContainerStatus ofMain(Container container, boolean initialized) {
     ContainerInstance run = inputs.runs().newest(container.getName());
     boolean started = run != null && run.running() && inputs.probeResults().started(run.id());
@@ -35,12 +36,10 @@ final class ContainerStatusGenerator {
   }
 
   ContainerStatus ofInit(Container init) {
-    ContainerInstance run = inputs.runs().newest(init.getName());
     if (PodSpecContainers.isSidecar(init)) {
-      boolean started = run != null && run.running() && inputs.probeResults().started(run.id());
-      boolean ready = run != null && run.running() && inputs.probeResults().ready(run.id());
-      return status(init, run, INITIALIZING, started, ready);
+      return ofMain(init, false);
     }
+    ContainerInstance run = inputs.runs().newest(init.getName());
     boolean ready = run != null && run.succeeded();
     return status(init, run, INITIALIZING, run != null && run.running(), ready);
   }
@@ -111,7 +110,7 @@ final class ContainerStatusGenerator {
       message =
           "back-off %s restarting failed container=%s pod=%s_%s(%s)"
               .formatted(
-                  goDuration(backOff),
+                  GoDuration.format(backOff.toNanos()),
                   name,
                   inputs.pod().getMetadata().getName(),
                   inputs.pod().getMetadata().getNamespace(),
@@ -156,14 +155,7 @@ final class ContainerStatusGenerator {
   }
 
   /** Formats a time for the API. Returns null for null, which omits the field. */
-  static @Nullable String time(@Nullable Instant time) {
-    return time == null ? null : time.truncatedTo(ChronoUnit.SECONDS).toString();
-  }
-
-  /** Formats a duration as Go does: {@code 10s}, {@code 1m20s}, {@code 5m0s}. */
-  static String goDuration(Duration duration) {
-    return duration.toMinutes() == 0
-        ? duration.toSeconds() + "s"
-        : duration.toMinutes() + "m" + duration.toSecondsPart() + "s";
+  private static @Nullable String time(@Nullable Instant time) {
+    return time == null ? null : Timestamps.format(time);
   }
 }

@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Limits on the parts of a pod that consume kubelet memory and time, which all pods share. */
 public final class KubeletPodSpecLimits {
@@ -46,11 +45,7 @@ public final class KubeletPodSpecLimits {
   /** Returns a message about the limit that the pod exceeds, or empty if there is none. */
   public static Optional<String> checkLimits(Pod pod) {
     List<Container> containers = PodSpecContainers.all(pod.getSpec());
-    long hostPorts =
-        containers.stream()
-            .flatMap(container -> container.getPorts().stream())
-            .filter(port -> port.getHostPort() != null && port.getHostPort() > 0)
-            .count();
+    int hostPorts = PodSpecContainers.hostPorts(containers).size();
     return checkLimits(containers.size(), MAX_CONTAINERS, "containers")
         .or(() -> checkLimits(hostPorts, MAX_HOST_PORTS, "host ports"))
         .or(() ->
@@ -86,11 +81,7 @@ public final class KubeletPodSpecLimits {
       texts.addAll(map.keySet());
       texts.addAll(map.values());
     }
-    for (Container container :
-        Stream.concat(
-                PodSpecContainers.all(pod.getSpec()).stream(),
-                PodSpecContainers.ephemeral(pod.getSpec()).stream())
-            .toList()) {
+    for (Container container : PodSpecContainers.allWithEphemeral(pod.getSpec())) {
       Optional.ofNullable(container.getTerminationMessagePath()).ifPresent(texts::add);
       Optional.ofNullable(container.getLifecycle())
           .map(Lifecycle::getPreStop)

@@ -54,12 +54,12 @@ public final class PodAdmissionChecks {
   /**
    * Optional features of a node.
    *
-   * @param checkAppArmor whether the kernel and the container runtime enforce AppArmor profiles
+   * @param appArmor whether the kernel and the container runtime enforce AppArmor profiles
    * @param seLinux whether the kernel and the container runtime apply SELinux labels
    * @param strictGroups whether the runtime can run a process without the groups defined in its
    *     image
    */
-  public record NodeFeatures(boolean checkAppArmor, boolean seLinux, boolean strictGroups) {}
+  public record NodeFeatures(boolean appArmor, boolean seLinux, boolean strictGroups) {}
 
   private PodAdmissionChecks(PodSpec spec, Supplier<NodeFeatures> node) {
     this.spec = spec;
@@ -131,11 +131,7 @@ public final class PodAdmissionChecks {
     return admission
         .checkOs()
         .or(admission::checkSysctls)
-        .or(() ->
-            admission.checkAppArmor(
-                Stream.concat(
-                    PodSpecContainers.all(spec).stream(),
-                    PodSpecContainers.ephemeral(spec).stream())))
+        .or(() -> admission.checkAppArmor(PodSpecContainers.allWithEphemeral(spec).stream()))
         .or(admission::checkSupplementalGroups)
         .or(admission::checkResourceClaims)
         .or(admission::checkHostIps);
@@ -164,20 +160,17 @@ public final class PodAdmissionChecks {
   }
 
   private Optional<StatusReason> checkOs() {
-    return spec.getOs() == null || "linux".equals(spec.getOs().getName())
-        ? Optional.empty()
-        : Optional.of(
-            new StatusReason(
-                "PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS"));
+    return rejectIf(
+        spec.getOs() != null && !"linux".equals(spec.getOs().getName()),
+        "PodOSNotSupported",
+        "Failed to admit pod as the OS field doesn't match node OS");
   }
 
   private Optional<StatusReason> checkResourceClaims() {
-    return spec.getResourceClaims().isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new StatusReason(
-                "DynamicResourcesNotSupported",
-                "resource claims (dynamic resource allocation) are not supported on this node"));
+    return rejectIf(
+        !spec.getResourceClaims().isEmpty(),
+        "DynamicResourcesNotSupported",
+        "resource claims (dynamic resource allocation) are not supported on this node");
   }
 
   private Optional<StatusReason> checkSysctls() {
@@ -195,9 +188,7 @@ public final class PodAdmissionChecks {
 
   /** Validates each hostIP, because the network plugin passes it on to iptables or nft. */
   private Optional<StatusReason> checkHostIps() {
-    return PodSpecContainers.all(spec).stream()
-        .flatMap(container -> container.getPorts().stream())
-        .filter(port -> port.getHostPort() != null && port.getHostPort() > 0)
+    return PodSpecContainers.hostPorts(PodSpecContainers.all(spec)).stream()
         .map(ContainerPort::getHostIP)
         .filter(address -> address != null && !address.isEmpty() && !IpAddresses.isAddress(address))
         .findFirst()
@@ -208,13 +199,11 @@ public final class PodAdmissionChecks {
   private Optional<StatusReason> checkAppArmor(Stream<Container> containers) {
     boolean requested =
         containers.anyMatch(container -> confines(appArmorProfile(spec, container)));
-    return requested && !node.get().checkAppArmor
-        ? Optional.of(
-            new StatusReason(
-                "AppArmor",
-                "Cannot enforce AppArmor: AppArmor is not enabled on the host or in its container"
-                    + " runtime, which also needs apparmor_parser"))
-        : Optional.empty();
+    return rejectIf(
+        requested && !node.get().appArmor,
+        "AppArmor",
+        "Cannot enforce AppArmor: AppArmor is not enabled on the host or in its container"
+            + " runtime, which also needs apparmor_parser");
   }
 
   /** Returns the container's effective profile: its own, or else the pod's. */
@@ -235,22 +224,18 @@ public final class PodAdmissionChecks {
   public static boolean hasSeLinuxOptions(PodSpec spec) {
     return spec.getSecurityContext() != null
             && spec.getSecurityContext().getSeLinuxOptions() != null
-        || Stream.concat(
-                PodSpecContainers.all(spec).stream(), PodSpecContainers.ephemeral(spec).stream())
+        || PodSpecContainers.allWithEphemeral(spec).stream()
             .map(Container::getSecurityContext)
             .anyMatch(context -> context != null && context.getSeLinuxOptions() != null);
   }
 
   private Optional<StatusReason> checkSupplementalGroups() {
     PodSecurityContext context = spec.getSecurityContext();
-    return context != null
-            && "Strict".equals(context.getSupplementalGroupsPolicy())
-            && !node.get().strictGroups
-        ? Optional.of(
-            new StatusReason(
-                "SupplementalGroupsPolicyNotSupported",
-                "SupplementalGroupsPolicy=Strict is not supported in this node"))
-        : Optional.empty();
+    boolean strict = context != null && "Strict".equals(context.getSupplementalGroupsPolicy());
+    return rejectIf(
+        strict && !node.get().strictGroups,
+        "SupplementalGroupsPolicyNotSupported",
+        "SupplementalGroupsPolicy=Strict is not supported in this node");
   }
 
   /**
@@ -280,12 +265,13 @@ public final class PodAdmissionChecks {
         pod.ports().stream()
             .anyMatch(port ->
                 others.stream().flatMap(one -> one.ports().stream()).anyMatch(port::conflictsWith));
-    return collides
-        ? Optional.of(
-            new StatusReason(
-                "NodePorts",
-                "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod"
-                    + " ports"))
-        : Optional.empty();
+    return rejectIf(
+        collides,
+        "NodePorts",
+        "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports");
+  }
+
+  private static Optional<StatusReason> rejectIf(boolean failed, String reason, String message) {
+    return failed ? Optional.of(new StatusReason(reason, message)) : Optional.empty();
   }
 }

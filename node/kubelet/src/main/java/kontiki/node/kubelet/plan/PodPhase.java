@@ -2,7 +2,6 @@ package kontiki.node.kubelet.plan;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
-import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
 
@@ -18,13 +17,6 @@ public final class PodPhase {
   /** Returns whether the phase is Succeeded or Failed. */
   public static boolean isTerminal(String phase) {
     return phase.equals(SUCCEEDED) || phase.equals(FAILED);
-  }
-
-  /** Returns whether the pod's status has a terminal phase. */
-  public static boolean hasTerminalPhase(Pod pod) {
-    return pod.getStatus() != null
-        && pod.getStatus().getPhase() != null
-        && isTerminal(pod.getStatus().getPhase());
   }
 
   /** Computes the phase. If the pod is stopping, exited containers will not restart. */

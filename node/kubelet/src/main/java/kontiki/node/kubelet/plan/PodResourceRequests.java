@@ -1,7 +1,5 @@
 package kontiki.node.kubelet.plan;
 
-import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.List;
@@ -42,9 +40,7 @@ public record PodResourceRequests(Amounts amounts, List<HostPort> ports) {
         PodAmounts.requests(tree)
             .plus(PodAmounts.overhead(tree))
             .with("pods", kontiki.orchestrator.api.value.Quantity.parse("1")),
-        PodSpecContainers.all(spec).stream()
-            .flatMap(container -> ports(container).stream())
-            .filter(port -> port.getHostPort() != null && port.getHostPort() > 0)
+        PodSpecContainers.hostPorts(PodSpecContainers.all(spec)).stream()
             .map(port ->
                 new HostPort(
                     Objects.requireNonNullElse(port.getProtocol(), "TCP"),
@@ -53,10 +49,6 @@ public record PodResourceRequests(Amounts amounts, List<HostPort> ports) {
                         : port.getHostIP(),
                     port.getHostPort()))
             .toList());
-  }
-
-  private static List<ContainerPort> ports(Container container) {
-    return Objects.requireNonNullElse(container.getPorts(), List.of());
   }
 
   /** Returns whether a resource is an extended resource rather than a native one. */

@@ -2,9 +2,11 @@ package kontiki.node.kubelet.plan;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EphemeralContainer;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,27 @@ public final class PodSpecContainers {
   /** Returns the init containers and then the regular ones, without ephemeral containers. */
   public static List<Container> all(PodSpec spec) {
     return Stream.concat(initContainers(spec).stream(), spec.getContainers().stream()).toList();
+  }
+
+  /** Returns the init, regular and ephemeral containers. */
+  public static List<Container> allWithEphemeral(PodSpec spec) {
+    return Stream.concat(all(spec).stream(), ephemeral(spec).stream()).toList();
+  }
+
+  /** Returns the containers that run together after initialization: sidecars and regular ones. */
+  public static List<Container> concurrent(PodSpec spec) {
+    Stream<Container> sidecars = initContainers(spec).stream().filter(PodSpecContainers::isSidecar);
+    return Stream.concat(sidecars, spec.getContainers().stream()).toList();
+  }
+
+  /** Returns the ports of these containers that are published on the host. */
+  public static List<ContainerPort> hostPorts(List<Container> containers) {
+    return containers.stream()
+        .map(Container::getPorts)
+        .filter(Objects::nonNull)
+        .flatMap(List::stream)
+        .filter(port -> port.getHostPort() != null && port.getHostPort() > 0)
+        .toList();
   }
 
   /**
@@ -72,7 +95,7 @@ public final class PodSpecContainers {
 
   /** Returns the init, regular or ephemeral container with this name, or null. */
   public static @Nullable Container named(PodSpec spec, String name) {
-    return Stream.concat(all(spec).stream(), ephemeral(spec).stream())
+    return allWithEphemeral(spec).stream()
         .filter(container -> container.getName().equals(name))
         .findFirst()
         .orElse(null);

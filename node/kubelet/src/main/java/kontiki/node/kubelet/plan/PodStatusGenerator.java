@@ -1,10 +1,10 @@
 package kontiki.node.kubelet.plan;
 
 import io.fabric8.kubernetes.api.model.ContainerStatus;
-import io.fabric8.kubernetes.api.model.HostIPBuilder;
+import io.fabric8.kubernetes.api.model.HostIP;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
-import io.fabric8.kubernetes.api.model.PodIPBuilder;
+import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.PodReadinessGate;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /** Generates the pod status that the kubelet reports. */
@@ -93,10 +95,7 @@ public final class PodStatusGenerator {
             .withObservedGeneration(inputs.pod().getMetadata().getGeneration())
             .withPhase(phase)
             .withHostIP(inputs.hostIps().getFirst())
-            .withHostIPs(
-                inputs.hostIps().stream()
-                    .map(ip -> new HostIPBuilder().withIp(ip).build())
-                    .toList())
+            .withHostIPs(inputs.hostIps().stream().map(HostIP::new).toList())
             .withInitContainerStatuses(inits)
             .withContainerStatuses(mains)
             .withEphemeralContainerStatuses(
@@ -104,7 +103,7 @@ public final class PodStatusGenerator {
             .withConditions(
                 conditions(phase, initialized ? List.of() : notInitialized, inits, mains));
     if (previous == null || previous.getStartTime() == null) {
-      status.withStartTime(ContainerStatusGenerator.time(inputs.now()));
+      status.withStartTime(Timestamps.format(inputs.now()));
     }
     if (inputs.failure() != null) {
       status.withReason(inputs.failure().reason()).withMessage(inputs.failure().message());
@@ -119,7 +118,7 @@ public final class PodStatusGenerator {
 
   private String phase(List<ContainerStatus> inits, List<ContainerStatus> mains) {
     // A terminal phase is final, even if the container runtime has since removed the containers.
-    if (PodPhase.hasTerminalPhase(inputs.pod())) {
+    if (Pods.isFinished(inputs.pod())) {
       return inputs.pod().getStatus().getPhase();
     }
     if (inputs.failure() != null && inputs.runs().isStopped()) {
@@ -152,9 +151,7 @@ public final class PodStatusGenerator {
       ips = sandbox.ips();
     }
     if (!ips.isEmpty()) {
-      status
-          .withPodIP(ips.getFirst())
-          .withPodIPs(ips.stream().map(ip -> new PodIPBuilder().withIp(ip).build()).toList());
+      status.withPodIP(ips.getFirst()).withPodIPs(ips.stream().map(PodIP::new).toList());
     }
   }
 
@@ -233,25 +230,14 @@ public final class PodStatusGenerator {
     List<PodReadinessGate> gates =
         spec.getReadinessGates() == null ? List.of() : spec.getReadinessGates();
     for (PodReadinessGate gate : gates) {
-      PodCondition condition = find(gate.getConditionType());
-      if (condition == null) {
-        return condition(
-            "Ready",
-            false,
-            "ReadinessGatesNotReady",
-            "corresponding condition of pod readiness gate \""
-                + gate.getConditionType()
-                + "\" does not exist.");
-      }
-      if (!"True".equals(condition.getStatus())) {
-        return condition(
-            "Ready",
-            false,
-            "ReadinessGatesNotReady",
-            "the status of pod readiness gate \""
-                + gate.getConditionType()
-                + "\" is not \"True\", but "
-                + condition.getStatus());
+      PodCondition condition = Pods.condition(inputs.pod(), gate.getConditionType()).orElse(null);
+      if (condition == null || !"True".equals(condition.getStatus())) {
+        String subject = "pod readiness gate \"" + gate.getConditionType() + "\"";
+        String message =
+            condition == null
+                ? "corresponding condition of " + subject + " does not exist."
+                : "the status of " + subject + " is not \"True\", but " + condition.getStatus();
+        return condition("Ready", false, "ReadinessGatesNotReady", message);
       }
     }
     return condition("Ready", true, null, null);
@@ -260,13 +246,13 @@ public final class PodStatusGenerator {
   private PodCondition condition(
       String type, boolean value, @Nullable String reason, @Nullable String message) {
     String status = value ? "True" : "False";
-    PodCondition old = find(type);
+    PodCondition old = Pods.condition(inputs.pod(), type).orElse(null);
     String transitionTime =
         old != null
                 && Objects.equals(old.getStatus(), status)
                 && old.getLastTransitionTime() != null
             ? old.getLastTransitionTime()
-            : ContainerStatusGenerator.time(inputs.now());
+            : Timestamps.format(inputs.now());
     return new PodConditionBuilder()
         .withType(type)
         .withStatus(status)
@@ -275,16 +261,6 @@ public final class PodStatusGenerator {
         .withObservedGeneration(inputs.pod().getMetadata().getGeneration())
         .withLastTransitionTime(transitionTime)
         .build();
-  }
-
-  private @Nullable PodCondition find(String type) {
-    if (previous == null || previous.getConditions() == null) {
-      return null;
-    }
-    return previous.getConditions().stream()
-        .filter(condition -> condition.getType().equals(type))
-        .findFirst()
-        .orElse(null);
   }
 
   private static String bracketed(List<String> names) {

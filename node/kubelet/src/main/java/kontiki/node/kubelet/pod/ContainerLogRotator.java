@@ -2,7 +2,6 @@ package kontiki.node.kubelet.pod;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -10,7 +9,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,10 +16,8 @@ import java.util.zip.GZIPOutputStream;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
-import kontiki.node.cri.pb.ContainerFilter;
-import kontiki.node.cri.pb.ContainerState;
-import kontiki.node.cri.pb.ContainerStateValue;
-import kontiki.node.kubelet.PeriodicTask;
+import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.runtime.RuntimeStateReader;
 import kontiki.node.kubelet.settings.PidLogImageLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * PidLogImageLimits#logFiles} files are kept per container instance, all but the two newest
  * compressed. Runs every {@link #PERIOD} on one virtual thread.
  */
-public final class ContainerLogRotator implements AutoCloseable {
+public final class ContainerLogRotator {
 
   static final Duration PERIOD = Duration.ofSeconds(10);
   private static final String GZIP_SUFFIX = ".gz";
@@ -43,14 +39,9 @@ public final class ContainerLogRotator implements AutoCloseable {
   private final CriRuntime runtime;
   private final PidLogImageLimits limits;
   private final InstantSource clock;
-  private final PeriodicTask loop = new PeriodicTask("log-rotation", this::runOnce);
 
   /** The log paths of running containers, by ID. A container's log path never changes. */
   private Map<String, Path> logs = Map.of();
-
-  public ContainerLogRotator(CriRuntime runtime, InstantSource clock) {
-    this(runtime, PidLogImageLimits.DEFAULT, clock);
-  }
 
   public ContainerLogRotator(CriRuntime runtime, PidLogImageLimits limits, InstantSource clock) {
     this.limits = limits;
@@ -58,16 +49,8 @@ public final class ContainerLogRotator implements AutoCloseable {
     this.clock = clock;
   }
 
-  public void start() {
-    loop.start();
-  }
-
-  @Override
-  public void close() {
-    loop.close();
-  }
-
-  private Duration runOnce() {
+  /** Rotates the logs once and returns the delay before the next run. */
+  public Duration sync() {
     try {
       rotateAll();
     } catch (CriException unreachable) {
@@ -77,13 +60,9 @@ public final class ContainerLogRotator implements AutoCloseable {
   }
 
   void rotateAll() {
-    ContainerFilter running =
-        ContainerFilter.newBuilder()
-            .setState(ContainerStateValue.newBuilder().setState(ContainerState.CONTAINER_RUNNING))
-            .build();
     Map<String, Path> previous = logs;
     logs = new HashMap<>();
-    for (Container container : runtime.listContainers(running)) {
+    for (Container container : runtime.listContainers(RuntimeStateReader.RUNNING_CONTAINERS)) {
       try {
         Path cached = previous.get(container.getId());
         Path log =
@@ -102,7 +81,7 @@ public final class ContainerLogRotator implements AutoCloseable {
   }
 
   private void rotate(String container, Path log) throws IOException {
-    List<Path> rotated = rotatedFiles(log);
+    List<Path> rotated = PodPaths.rotatedLogs(log);
     // The file being rotated and the new one count toward the limit.
     while (rotated.size() > limits.logFiles() - 2) {
       Files.deleteIfExists(rotated.removeFirst());
@@ -132,16 +111,5 @@ public final class ContainerLogRotator implements AutoCloseable {
     }
     Files.move(temporary, compressed, StandardCopyOption.ATOMIC_MOVE);
     Files.delete(file);
-  }
-
-  /** Returns the rotated files of a log, oldest first. Their names end in a timestamp. */
-  private static List<Path> rotatedFiles(Path log) throws IOException {
-    List<Path> files = new ArrayList<>();
-    try (DirectoryStream<Path> entries =
-        Files.newDirectoryStream(log.resolveSibling(""), log.getFileName() + ".*")) {
-      entries.forEach(files::add);
-    }
-    files.sort(null);
-    return files;
   }
 }

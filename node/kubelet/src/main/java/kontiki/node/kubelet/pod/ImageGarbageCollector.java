@@ -26,9 +26,8 @@ import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.FilesystemUsage;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
-import kontiki.node.kubelet.PeriodicTask;
-import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.settings.PidLogImageLimits;
+import kontiki.orchestrator.client.Pods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * least recently used first. Imported images are kept, because they cannot be pulled again. Runs
  * every {@link #PERIOD} on one virtual thread.
  */
-public final class ImageGarbageCollector implements AutoCloseable {
+public final class ImageGarbageCollector {
 
   static final Duration PERIOD = Duration.ofMinutes(5);
 
@@ -49,14 +48,9 @@ public final class ImageGarbageCollector implements AutoCloseable {
   private final PidLogImageLimits limits;
   private final Supplier<List<Pod>> pods;
   private final InstantSource clock;
-  private final PeriodicTask loop = new PeriodicTask("image-collection", this::runOnce);
 
   /** When each image was last used, or else first seen, by image ID. */
   private Map<String, Instant> lastUsed = Map.of();
-
-  public ImageGarbageCollector(CriRuntime runtime, String pauseImage, InstantSource clock) {
-    this(runtime, pauseImage, PidLogImageLimits.DEFAULT, List::of, clock);
-  }
 
   /**
    * Creates the collector.
@@ -77,16 +71,8 @@ public final class ImageGarbageCollector implements AutoCloseable {
     this.clock = clock;
   }
 
-  public void start() {
-    loop.start();
-  }
-
-  @Override
-  public void close() {
-    loop.close();
-  }
-
-  private Duration runOnce() {
+  /** Collects images once and returns the delay before the next run. */
+  public Duration sync() {
     try {
       collect();
     } catch (CriException | IOException failure) {
@@ -127,7 +113,7 @@ public final class ImageGarbageCollector implements AutoCloseable {
   /** Returns the IDs of the images that pods use as volumes. */
   private List<String> volumeImageIds() {
     return pods.get().stream()
-        .filter(pod -> !PodPhase.hasTerminalPhase(pod))
+        .filter(pod -> !Pods.isFinished(pod))
         .flatMap(pod -> pod.getSpec().getVolumes().stream())
         .map(Volume::getImage)
         .filter(Objects::nonNull)

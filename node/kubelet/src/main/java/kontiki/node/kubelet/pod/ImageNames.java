@@ -3,7 +3,7 @@ package kontiki.node.kubelet.pod;
 import java.util.regex.Pattern;
 
 /** Validates and normalizes image references (OCI distribution spec, "Pulling manifests"). */
-final class ImageNames {
+public final class ImageNames {
   /** Exceeds the length of any valid reference. Longer names are rejected without matching. */
   private static final int MAX_LENGTH = 1024;
 
@@ -33,7 +33,7 @@ final class ImageNames {
   }
 
   /** Returns the repository with its registry, as the distribution/reference library does. */
-  static String repository(String image) {
+  public static String repository(String image) {
     String name = withoutVersion(image);
     int slash = name.indexOf('/');
     String first = slash < 0 ? "" : name.substring(0, slash);

@@ -44,8 +44,8 @@ public final class ImagePullManager {
 
     record Pulling() implements State {}
 
-    /** The image is unavailable; retry at the given time. */
-    record Absent(String reason, String message, Instant nextRetryTime) implements State {}
+    /** The image is unavailable; see {@link ImagePullManager#nextRetryTime}. */
+    record Absent(String reason, String message) implements State {}
   }
 
   /** Looks up the registry credentials for an image of a pod. */
@@ -124,7 +124,7 @@ public final class ImagePullManager {
     if (!ImageNames.isValid(name)) {
       String message = "couldn't parse image name \"" + name + "\": invalid reference format";
       events.warning(pod, container.getName(), "InspectFailed", message);
-      return new State.Absent("InvalidImageName", message, clock.instant().plus(MAX_BACKOFF));
+      return new State.Absent("InvalidImageName", message);
     }
     Boolean pulled = pulls.get(pullKey);
     if (pulled != null && !pulled) {
@@ -149,14 +149,14 @@ public final class ImagePullManager {
     if (policy.equals("Never")) {
       String message = "Container image \"" + name + "\" is not present with pull policy of Never";
       events.warning(pod, container.getName(), "ErrImageNeverPull", message);
-      return new State.Absent("ErrImageNeverPull", message, clock.instant().plus(MAX_BACKOFF));
+      return new State.Absent("ErrImageNeverPull", message);
     }
     PodImage key = new PodImage(uid, name);
     Failure failure = failures.get(key);
     if (failure != null && failure.until().isAfter(clock.instant())) {
       return backingOff(pod, container, key, failure);
     }
-    if (ImageArchive.isBuiltInRepository(repository(name))) {
+    if (ImageArchive.isBuiltInRepository(ImageNames.repository(name))) {
       String message = "built-in images are never pulled, and \"" + name + "\" is not on this node";
       Instant until = clock.instant().plus(INITIAL_BACKOFF);
       events.warning(pod, container.getName(), "Failed", "Failed to pull image: " + message);
@@ -189,13 +189,12 @@ public final class ImagePullManager {
   private State backingOff(Pod pod, Container container, PodImage key, Failure failure) {
     if (!failure.reported()) {
       failures.put(key, new Failure(failure.message(), failure.backoff(), failure.until(), true));
-      return new State.Absent("ErrImagePull", failure.message(), clock.instant().plusSeconds(1));
+      return new State.Absent("ErrImagePull", failure.message());
     }
     String message = "Back-off pulling image \"" + key.image() + "\"";
     events.normal(pod, container.getName(), "BackOff", message);
     events.warning(pod, container.getName(), "Failed", "Error: ImagePullBackOff");
-    return new State.Absent(
-        "ImagePullBackOff", message + ": ErrImagePull: " + failure.message(), failure.until());
+    return new State.Absent("ImagePullBackOff", message + ": ErrImagePull: " + failure.message());
   }
 
   /** Runs on the thread in {@link #waiting} until the pull finishes or is interrupted. */
@@ -291,7 +290,7 @@ public final class ImagePullManager {
    * Runtimes also list the digests of other repositories that have the same content.
    */
   static boolean isImported(String name, Image image) {
-    String prefix = repository(name) + "@";
+    String prefix = ImageNames.repository(name) + "@";
     return image.getRepoDigestsList().stream().noneMatch(digest -> digest.startsWith(prefix));
   }
 
@@ -302,11 +301,6 @@ public final class ImagePullManager {
             .map(ImageNames::normalized)
             .anyMatch(ImageNames.normalized(name)::equals);
     return isImported(name, image) && (byTag || image.getRepoDigestsCount() == 0);
-  }
-
-  /** Returns the fully qualified repository of an image. The registry defaults to docker.io. */
-  public static String repository(String image) {
-    return ImageNames.repository(image);
   }
 
   private static String seconds(Duration duration) {

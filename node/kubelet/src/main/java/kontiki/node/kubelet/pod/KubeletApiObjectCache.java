@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,7 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeMatch;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches and caches the objects that pods reference. A ConfigMap or Secret is fetched again once
@@ -38,6 +41,8 @@ import kontiki.orchestrator.client.volume.VolumeMatch;
  */
 public final class KubeletApiObjectCache implements KubeletApiObjectLookup {
   static final Duration CACHE_TTL = Duration.ofSeconds(10);
+
+  private static final long DEFAULT_TOKEN_SECONDS = 3600;
 
   /** Bounds the memory of in-flight responses, each of which can exceed 1 MiB. */
   private static final int MAX_CONCURRENT_REQUESTS = 8;
@@ -161,8 +166,12 @@ public final class KubeletApiObjectCache implements KubeletApiObjectLookup {
 
   @Override
   public String serviceAccountToken(
-      PodRef pod, String serviceAccount, String audience, long seconds) {
-    String key = pod.uid() + "/" + serviceAccount + "/" + audience + "/" + seconds;
+      Pod pod, @Nullable String requestedAudience, @Nullable Long expirationSeconds) {
+    String serviceAccount =
+        Objects.requireNonNullElse(pod.getSpec().getServiceAccountName(), "default");
+    String audience = Objects.requireNonNullElse(requestedAudience, "");
+    long seconds = Objects.requireNonNullElse(expirationSeconds, DEFAULT_TOKEN_SECONDS);
+    String key = pod.getMetadata().getUid() + "/" + serviceAccount + "/" + audience + "/" + seconds;
     Instant now = clock.instant();
     CheckpointedObjectCache.CachedValue<String> cached = tokens.get(key);
     if (cached != null && now.isBefore(cached.expiresAt())) {
@@ -176,8 +185,8 @@ public final class KubeletApiObjectCache implements KubeletApiObjectLookup {
             .withNewBoundObjectRef()
             .withApiVersion("v1")
             .withKind("Pod")
-            .withName(pod.name())
-            .withUid(pod.uid())
+            .withName(pod.getMetadata().getName())
+            .withUid(pod.getMetadata().getUid())
             .endBoundObjectRef()
             .endSpec()
             .build();
@@ -186,7 +195,7 @@ public final class KubeletApiObjectCache implements KubeletApiObjectLookup {
       responseBody =
           client
               .resource(ServiceAccount.class)
-              .inNamespace(pod.namespace())
+              .inNamespace(pod.getMetadata().getNamespace())
               .subresource("POST", serviceAccount, "token", request);
     } catch (ApiException e) {
       if (cached != null && isUnavailable(e)) {

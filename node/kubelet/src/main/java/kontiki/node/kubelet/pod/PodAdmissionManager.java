@@ -15,12 +15,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import kontiki.node.kubelet.plan.KubeletPodSpecLimits;
 import kontiki.node.kubelet.plan.PodAdmissionChecks;
-import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodResizePlanner;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
 import kontiki.orchestrator.api.quota.Amounts;
+import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +44,8 @@ final class PodAdmissionManager {
       Optional.of(new StatusReason("Deferred", "The node has not finished syncing its pods"));
 
   /** An admission decision and the resources that the pod holds, or null if it holds none. */
-  private record Decision(Optional<StatusReason> admit, @Nullable PodResourceRequests requests) {}
+  private record Decision(
+      Optional<StatusReason> rejection, @Nullable PodResourceRequests requests) {}
 
   PodAdmissionManager(
       RuntimeFeatureDetector features,
@@ -61,8 +62,8 @@ final class PodAdmissionManager {
   void restore(Pod pod) {
     PodStatus status = pod.getStatus();
     if (status != null && status.getStartTime() != null) {
-      boolean terminal = status.getPhase() != null && PodPhase.isTerminal(status.getPhase());
-      Decision admitted = new Decision(Optional.empty(), terminal ? null : allocatedRequests(pod));
+      Decision admitted =
+          new Decision(Optional.empty(), Pods.isFinished(pod) ? null : allocatedRequests(pod));
       synchronized (decisions) {
         decisions.putIfAbsent(pod.getMetadata().getUid(), admitted);
       }
@@ -93,7 +94,7 @@ final class PodAdmissionManager {
     synchronized (decisions) {
       Decision decided = decisions.get(uid);
       if (decided != null) {
-        return decided.admit.orElse(null);
+        return decided.rejection.orElse(null);
       }
     }
     PodAdmissionChecks.NodeFeatures nodeFeatures = features.detect();
@@ -215,7 +216,7 @@ final class PodAdmissionManager {
       if (old == null || old.requests == null) {
         return;
       }
-      decisions.put(uid, new Decision(old.admit, null));
+      decisions.put(uid, new Decision(old.rejection, null));
     }
     wakeDeferred();
   }

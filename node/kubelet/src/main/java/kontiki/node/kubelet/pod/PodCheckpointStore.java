@@ -2,16 +2,15 @@ package kontiki.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.volume.Mounter;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.Json;
@@ -53,7 +52,7 @@ public final class PodCheckpointStore {
   public synchronized void removePod(String uid) {
     remove(PODS, uid);
     try {
-      if (files(PODS).isEmpty()) {
+      if (DirectoryListing.of(directory.resolve(PODS)).isEmpty()) {
         mounted = false;
         mounts.unmountBelow(directory);
       }
@@ -104,7 +103,7 @@ public final class PodCheckpointStore {
   synchronized <T> Map<String, T> all(String kind, Class<T> type) {
     Map<String, T> values = new LinkedHashMap<>();
     try {
-      for (Path file : files(kind)) {
+      for (Path file : DirectoryListing.of(directory.resolve(kind))) {
         Map<?, ?> entry = Json.read(Files.readAllBytes(file), Map.class);
         values.put(
             String.valueOf(entry.get("key")),
@@ -114,18 +113,6 @@ public final class PodCheckpointStore {
       LOG.warn("kind={} event=checkpoint-read-failed error={}", kind, unreadable.toString());
     }
     return values;
-  }
-
-  private List<Path> files(String kind) throws IOException {
-    Path kindDirectory = directory.resolve(kind);
-    if (Files.notExists(kindDirectory)) {
-      return List.of();
-    }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(kindDirectory)) {
-      List<Path> all = new ArrayList<>();
-      files.forEach(all::add);
-      return all;
-    }
   }
 
   /** Hashes the key, which can be too long for a file name. */

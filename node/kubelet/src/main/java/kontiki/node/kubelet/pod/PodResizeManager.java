@@ -14,7 +14,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +28,7 @@ import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.Timestamps;
 import kontiki.pki.ca.internal.files.DurableFiles;
 import org.jspecify.annotations.Nullable;
 
@@ -168,7 +168,7 @@ final class PodResizeManager {
               .withReason(condition.reason.isEmpty() ? null : condition.reason)
               .withMessage(condition.message.isEmpty() ? null : condition.message)
               .withObservedGeneration(generation)
-              .withLastTransitionTime(condition.since.truncatedTo(ChronoUnit.SECONDS).toString())
+              .withLastTransitionTime(Timestamps.format(condition.since))
               .build());
     }
     return new PodStatusBuilder(status)

@@ -38,41 +38,16 @@ import org.slf4j.LoggerFactory;
  * Performs a pod's actions in the container runtime, on the calling pod worker thread, and records
  * events for them. Calls block until the runtime responds. Thread-safe.
  */
-final class PodRuntimeManager {
+record PodRuntimeManager(
+    CriRuntime runtime,
+    RuntimeFeatureDetector features,
+    SandboxConfigBuilder sandboxes,
+    ContainerConfigBuilder containers,
+    CgroupManager cgroups,
+    PodPaths paths,
+    KubeletApiObjectLookup objects,
+    PodEventSink events) {
   private static final Logger LOG = LoggerFactory.getLogger(PodRuntimeManager.class);
-
-  private final CriRuntime runtime;
-  private final RuntimeFeatureDetector features;
-  private final SandboxConfigBuilder sandboxes;
-  private final ContainerConfigBuilder containers;
-  private final CgroupManager cgroups;
-
-  private final PodPaths paths;
-  private final KubeletApiObjectLookup objects;
-  private final PodEventSink events;
-
-  /** The dependencies. */
-  record Dependencies(
-      CriRuntime runtime,
-      RuntimeFeatureDetector features,
-      SandboxConfigBuilder sandboxes,
-      ContainerConfigBuilder containers,
-      CgroupManager cgroups,
-      PodPaths paths,
-      KubeletApiObjectLookup objects,
-      PodEventSink events) {}
-
-  PodRuntimeManager(Dependencies deps) {
-    this.runtime = deps.runtime;
-    this.features = deps.features;
-    this.sandboxes = deps.sandboxes;
-    this.containers = deps.containers;
-    this.cgroups = deps.cgroups;
-
-    this.paths = deps.paths;
-    this.objects = deps.objects;
-    this.events = deps.events;
-  }
 
   /** Thrown if a container could not be started. The reason is used in the container's status. */
   static final class StartFailure extends RuntimeException {

@@ -87,11 +87,6 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
     }
   }
 
-  /** Creates a manager that records no events. */
-  public PodStatusManager(ApiClient client) {
-    this(client, (pod, container, kind, reason, message) -> {});
-  }
-
   public PodStatusManager(ApiClient client, PodEventSink events) {
     this.client = client;
     this.events = events;

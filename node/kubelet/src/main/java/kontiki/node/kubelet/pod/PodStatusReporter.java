@@ -10,6 +10,7 @@ import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodStatusGenerator;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.probe.PodProbeManager;
+import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
 
 /** Generates, reports and remembers a pod's latest status. Used only by the pod worker thread. */
@@ -34,7 +35,7 @@ final class PodStatusReporter {
   /** Returns whether a terminal phase was reported, including before a kubelet restart. */
   boolean isTerminal(Pod pod) {
     return lastReported == null
-        ? PodPhase.hasTerminalPhase(pod)
+        ? Pods.isFinished(pod)
         : PodPhase.isTerminal(lastReported.getPhase());
   }
 

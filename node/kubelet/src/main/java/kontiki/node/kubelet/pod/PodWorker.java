@@ -8,13 +8,13 @@ import java.util.Set;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.PodActionPlanner;
 import kontiki.node.kubelet.plan.PodActions;
-import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.ProbeResults;
 import kontiki.node.kubelet.plan.SandboxInstance;
 import kontiki.node.kubelet.probe.PodProbeManager;
 import kontiki.node.kubelet.volume.VolumeException;
+import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,7 +178,7 @@ final class PodWorker implements AutoCloseable {
     PodRuntimeState runs = services.reader().read(uid);
     PodWorkerMailbox.DesiredState desired = mailbox.desired();
     Pod pod = desired.pod();
-    boolean terminating = desired.deleted() || PodPhase.hasTerminalPhase(pod);
+    boolean terminating = desired.deleted() || Pods.isFinished(pod);
     PodStatusInputs.StatusReason failure =
         desired.killRequest() == null || terminating ? null : desired.killRequest().reason();
     failure = terminating || failure != null ? failure : services.admissions().admit(pod, runs);
@@ -316,7 +316,7 @@ final class PodWorker implements AutoCloseable {
     return seconds == null
             || status == null
             || status.getStartTime() == null
-            || PodPhase.hasTerminalPhase(pod)
+            || Pods.isFinished(pod)
         ? null
         : Instant.parse(status.getStartTime()).plusSeconds(seconds);
   }

@@ -54,22 +54,21 @@ record PodWorkerServices(
     RuntimeFeatureDetector features = new RuntimeFeatureDetector(deps.runtime());
     PodRuntimeManager executor =
         new PodRuntimeManager(
-            new PodRuntimeManager.Dependencies(
-                deps.runtime(),
-                features,
-                new SandboxConfigBuilder(config, paths, deps.resolver()),
-                new ContainerConfigBuilder(
-                    paths,
-                    deps.objects(),
-                    new SubPathMounter(deps.mounts()),
-                    new ContainerConfigBuilder.NodeInfo(
-                        config.rootDir().resolve("seccomp"),
-                        deps.nodeMemoryBytes(),
-                        deps.cgroups().unified())),
-                deps.cgroups(),
+            deps.runtime(),
+            features,
+            new SandboxConfigBuilder(config, paths, deps.resolver()),
+            new ContainerConfigBuilder(
                 paths,
                 deps.objects(),
-                deps.events()));
+                new SubPathMounter(deps.mounts()),
+                new ContainerConfigBuilder.NodeInfo(
+                    config.rootDir().resolve("seccomp"),
+                    deps.nodeMemoryBytes(),
+                    deps.cgroups().unified())),
+            deps.cgroups(),
+            paths,
+            deps.objects(),
+            deps.events());
     return new PodWorkerServices(
         config,
         paths,

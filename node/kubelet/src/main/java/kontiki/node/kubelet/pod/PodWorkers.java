@@ -3,26 +3,26 @@ package kontiki.node.kubelet.pod;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.KubeletConfig;
-import kontiki.node.kubelet.plan.PodPhase;
+import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.probe.ProbeMetrics;
 import kontiki.node.kubelet.runtime.QosCgroupManager;
 import kontiki.node.kubelet.runtime.RuntimeStateReader.PodIdentity;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
+import kontiki.orchestrator.client.Pods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,8 +47,8 @@ public final class PodWorkers implements AutoCloseable {
   private final PodWorkerServices services;
   private final QosCgroupManager qos;
   private final Map<String, PodWorker> workers = new LinkedHashMap<>();
-  private final Set<String> orphans = new LinkedHashSet<>();
-  private Map<PodIdentity, String> states = Map.of();
+  private final Set<String> orphans = ConcurrentHashMap.newKeySet();
+  private Map<PodIdentity, Set<String>> states = Map.of();
   private Instant sweptAt = Instant.MIN;
   private volatile boolean sourcesComplete;
 
@@ -91,25 +91,16 @@ public final class PodWorkers implements AutoCloseable {
 
   /** Handles the removal of a pod from its source. */
   public void remove(String uid) {
-    PodWorker worker;
-    synchronized (workers) {
-      worker = workers.get(uid);
-    }
-    if (worker != null) {
-      services.admissions().release(uid);
-      worker.remove();
-    }
+    worker(uid)
+        .ifPresent(worker -> {
+          services.admissions().release(uid);
+          worker.remove();
+        });
   }
 
   /** Terminates a pod for an eviction or a node shutdown. */
   public void requestKill(String uid, PodKillRequest request) {
-    PodWorker worker;
-    synchronized (workers) {
-      worker = workers.get(uid);
-    }
-    if (worker != null) {
-      worker.requestKill(request);
-    }
+    worker(uid).ifPresent(worker -> worker.requestKill(request));
   }
 
   /** Signals that all sources have synced, so any other pod in the runtime is an orphan. */
@@ -137,7 +128,7 @@ public final class PodWorkers implements AutoCloseable {
   public void removeTerminatedContainers() {
     for (Pod pod : pods()) {
       String uid = pod.getMetadata().getUid();
-      if (PodPhase.hasTerminalPhase(pod) && services.statuses().settled(uid)) {
+      if (Pods.isFinished(pod) && services.statuses().settled(uid)) {
         PodRuntimeState runs = services.reader().read(uid);
         if (runs.isStopped()) {
           services.executor().removeFromRuntime(pod, runs);
@@ -207,14 +198,14 @@ public final class PodWorkers implements AutoCloseable {
   }
 
   private void relistOnce() throws IOException {
-    Map<PodIdentity, String> now = services.reader().states();
-    Map<PodIdentity, String> before = states;
+    Map<PodIdentity, Set<String>> now = services.reader().states();
+    Map<PodIdentity, Set<String>> before = states;
     states = now;
     Set<PodIdentity> all = new LinkedHashSet<>(before.keySet());
     all.addAll(now.keySet());
     for (PodIdentity pod : all) {
-      if (!String.valueOf(before.get(pod)).equals(String.valueOf(now.get(pod)))) {
-        wake(pod.uid());
+      if (!Objects.equals(before.get(pod), now.get(pod))) {
+        worker(pod.uid()).ifPresent(PodWorker::wake);
       }
     }
     if (sourcesComplete) {
@@ -227,27 +218,20 @@ public final class PodWorkers implements AutoCloseable {
     }
   }
 
-  private void wake(String uid) {
+  private Optional<PodWorker> worker(String uid) {
     synchronized (workers) {
-      PodWorker worker = workers.get(uid);
-      if (worker != null) {
-        worker.wake();
-      }
+      return Optional.ofNullable(workers.get(uid));
     }
   }
 
   private boolean hasWorker(String uid) {
-    synchronized (workers) {
-      return workers.containsKey(uid);
-    }
+    return worker(uid).isPresent();
   }
 
   /** Stops and removes, on a separate thread, a pod that was deleted while the kubelet was down. */
   private void stopOrphan(PodIdentity orphan) {
-    synchronized (orphans) {
-      if (!orphans.add(orphan.uid())) {
-        return;
-      }
+    if (!orphans.add(orphan.uid())) {
+      return;
     }
     LOG.info(
         "pod={}/{} uid={} event=orphan-stopped", orphan.namespace(), orphan.name(), orphan.uid());
@@ -282,9 +266,7 @@ public final class PodWorkers implements AutoCloseable {
                     orphan.name(),
                     failure.toString());
           } finally {
-            synchronized (orphans) {
-              orphans.remove(orphan.uid());
-            }
+            orphans.remove(orphan.uid());
           }
         });
   }
@@ -293,13 +275,13 @@ public final class PodWorkers implements AutoCloseable {
   private void sweepDirectories(Set<PodIdentity> inRuntime) throws IOException {
     Set<String> uids = new LinkedHashSet<>();
     inRuntime.forEach(pod -> uids.add(pod.uid()));
-    for (Path directory : children(services.paths().pods())) {
+    for (Path directory : DirectoryListing.of(services.paths().pods())) {
       String uid = directory.getFileName().toString();
       if (!uids.contains(uid) && !hasWorker(uid)) {
         removeVolumes(uid);
       }
     }
-    for (Path directory : children(services.paths().logRoot())) {
+    for (Path directory : DirectoryListing.of(services.paths().logRoot())) {
       String name = directory.getFileName().toString();
       String uid = name.substring(name.lastIndexOf('_') + 1);
       if (name.chars().filter(c -> c == '_').count() == 2
@@ -312,10 +294,8 @@ public final class PodWorkers implements AutoCloseable {
 
   /** Runs on its own thread, since a CSI driver may be slow. The next sweep retries failures. */
   private void removeVolumes(String uid) {
-    synchronized (orphans) {
-      if (!orphans.add(uid)) {
-        return;
-      }
+    if (!orphans.add(uid)) {
+      return;
     }
     Thread.ofVirtual()
         .name("volumes-" + uid)
@@ -327,20 +307,8 @@ public final class PodWorkers implements AutoCloseable {
                 .setCause(KubeletErrorClassifier.filter(failure))
                 .log("uid={} event=volumes-not-removed error={}", uid, failure.toString());
           } finally {
-            synchronized (orphans) {
-              orphans.remove(uid);
-            }
+            orphans.remove(uid);
           }
         });
-  }
-
-  private static List<Path> children(Path directory) throws IOException {
-    List<Path> children = new ArrayList<>();
-    if (Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-        entries.forEach(children::add);
-      }
-    }
-    return children;
   }
 }

@@ -45,11 +45,6 @@ public final class PullSecretCredentials implements ImagePullManager.Credentials
   /** A registry pattern and its credentials. */
   private record Entry(RegistryPattern registry, AuthConfig auth) {}
 
-  /** Creates a lookup that records no events. */
-  public PullSecretCredentials(KubeletApiObjectLookup objects) {
-    this(objects, (pod, container, kind, reason, message) -> {});
-  }
-
   public PullSecretCredentials(KubeletApiObjectLookup objects, PodEventSink events) {
     this.events = events;
     this.objects = objects;
@@ -57,7 +52,7 @@ public final class PullSecretCredentials implements ImagePullManager.Credentials
 
   @Override
   public List<AuthConfig> of(Pod pod, String image) {
-    RegistryPattern repository = RegistryPattern.of(ImagePullManager.repository(image));
+    RegistryPattern repository = RegistryPattern.of(ImageNames.repository(image));
     List<Entry> entries = new ArrayList<>();
     List<String> missing = new ArrayList<>();
     List<String> names =

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import kontiki.node.cri.CriException;
-import kontiki.node.kubelet.PeriodicTask;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodAdmitHandler;
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * exceed their ephemeral storage limits are evicted regardless of pressure. Any thread may read the
  * node conditions.
  */
-public final class EvictionManager implements PodAdmitHandler, AutoCloseable {
+public final class EvictionManager implements PodAdmitHandler {
   static final Duration PERIOD = Duration.ofSeconds(10);
 
   /** The check interval while resources are being reclaimed. */
@@ -55,7 +54,6 @@ public final class EvictionManager implements PodAdmitHandler, AutoCloseable {
   private final StatsSource stats;
   private final ResourceReclaimer reclaimer;
   private final InstantSource clock;
-  private final PeriodicTask loop = new PeriodicTask("evictor", this::synchronize);
 
   /** UIDs of pods that were evicted for node pressure and have not terminated yet. */
   private final Set<String> evicted = new LinkedHashSet<>();
@@ -98,17 +96,6 @@ public final class EvictionManager implements PodAdmitHandler, AutoCloseable {
     this.clock = clock;
   }
 
-  /** Starts monitoring. The node conditions are initialized when this returns. */
-  public void start() {
-    updateConditions();
-    loop.start();
-  }
-
-  @Override
-  public void close() {
-    loop.close();
-  }
-
   /** Returns the node's current pressure conditions. */
   public Set<PressureCondition> pressures() {
     return plan.pressures();
@@ -145,7 +132,7 @@ public final class EvictionManager implements PodAdmitHandler, AutoCloseable {
   }
 
   /** Runs one check and returns the delay until the next. */
-  Duration synchronize() {
+  public Duration synchronize() {
     updateConditions();
     try {
       if (evictPodsOverLimit()) {
@@ -163,7 +150,8 @@ public final class EvictionManager implements PodAdmitHandler, AutoCloseable {
     }
   }
 
-  private void updateConditions() {
+  /** Updates the pressure conditions without reclaiming anything. */
+  public void updateConditions() {
     Set<PressureCondition> before = pressures();
     try {
       plan = plan.next(settings, stats.observations(), clock.instant());

@@ -42,11 +42,9 @@ public record PodUsage(
             ? null
             : amount(pod.getSpec().getResources().getRequests(), signal);
     return podRequest == null
-        ? pod.getSpec().getContainers().stream().mapToLong(one -> request(one, signal)).sum()
-            + PodSpecContainers.initContainers(pod.getSpec()).stream()
-                .filter(PodSpecContainers::isSidecar)
-                .mapToLong(one -> request(one, signal))
-                .sum()
+        ? PodSpecContainers.concurrent(pod.getSpec()).stream()
+            .mapToLong(one -> request(one, signal))
+            .sum()
         : units(podRequest);
   }
 

@@ -1,18 +1,14 @@
 package kontiki.node.kubelet.probe;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Int32Value;
+import com.google.protobuf.StringValue;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -31,12 +27,13 @@ final class GrpcProber {
   /** A valid response is only two bytes long. */
   private static final int MAX_RESPONSE_BYTES = 1024;
 
-  private static final MethodDescriptor<String, Integer> CHECK =
-      MethodDescriptor.<String, Integer>newBuilder()
+  /** Each message has only field 1, the service name or the status, as the wrapper types do. */
+  private static final MethodDescriptor<StringValue, Int32Value> CHECK =
+      MethodDescriptor.<StringValue, Int32Value>newBuilder()
           .setType(MethodDescriptor.MethodType.UNARY)
           .setFullMethodName("grpc.health.v1.Health/Check")
-          .setRequestMarshaller(new RequestMarshaller())
-          .setResponseMarshaller(new ResponseMarshaller())
+          .setRequestMarshaller(ProtoUtils.marshaller(StringValue.getDefaultInstance()))
+          .setResponseMarshaller(ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
           .build();
 
   private GrpcProber() {}
@@ -51,12 +48,11 @@ final class GrpcProber {
             .userAgent(userAgent)
             .build();
     try {
+      CallOptions options =
+          CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
       int status =
-          ClientCalls.blockingUnaryCall(
-              channel,
-              CHECK,
-              CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
-              service);
+          ClientCalls.blockingUnaryCall(channel, CHECK, options, StringValue.of(service))
+              .getValue();
       return status == SERVING
           ? ProbeOrHookResult.SUCCESS
           : ProbeOrHookResult.failure(
@@ -69,55 +65,6 @@ final class GrpcProber {
               .formatted(failure.getStatus().getCode(), failure.getStatus().getDescription()));
     } finally {
       channel.shutdownNow();
-    }
-  }
-
-  /** The request: field 1 is the service's name. */
-  private static final class RequestMarshaller implements MethodDescriptor.Marshaller<String> {
-    @Override
-    public InputStream stream(String service) {
-      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-      try {
-        if (!service.isEmpty()) {
-          out.writeString(1, service);
-        }
-        out.flush();
-      } catch (IOException impossible) {
-        throw new UncheckedIOException(impossible);
-      }
-      return new ByteArrayInputStream(bytes.toByteArray());
-    }
-
-    @Override
-    public String parse(InputStream stream) {
-      throw new UnsupportedOperationException("requests are only sent");
-    }
-  }
-
-  /** The response: field 1 is the status. */
-  private static final class ResponseMarshaller implements MethodDescriptor.Marshaller<Integer> {
-    @Override
-    public InputStream stream(Integer status) {
-      throw new UnsupportedOperationException("responses are only received");
-    }
-
-    @Override
-    public Integer parse(InputStream stream) {
-      CodedInputStream in = CodedInputStream.newInstance(stream);
-      int status = 0;
-      try {
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-          if (tag == 8) {
-            status = in.readEnum();
-          } else if (!in.skipField(tag)) {
-            break;
-          }
-        }
-        return status;
-      } catch (IOException malformed) {
-        throw new UncheckedIOException(malformed);
-      }
     }
   }
 }

@@ -1,5 +1,7 @@
 package kontiki.node.kubelet.probe;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -11,10 +13,12 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodRuntimeState;
@@ -111,15 +115,7 @@ public final class PodProbeManager implements AutoCloseable {
         start(Kind.READINESS, container.getReadinessProbe(), target, run, ready);
       }
     }
-    threads
-        .entrySet()
-        .removeIf(entry -> {
-          boolean stopped = !running.contains(entry.getKey().containerId());
-          if (stopped) {
-            entry.getValue().interrupt();
-          }
-          return stopped;
-        });
+    stopProbes(key -> !running.contains(key.containerId()));
     results.keySet().removeIf(key -> !running.contains(key.containerId()));
     startupPending.retainAll(running);
   }
@@ -138,15 +134,13 @@ public final class PodProbeManager implements AutoCloseable {
   /** Stops the liveness and startup probes. A terminating pod needs only its readiness probes. */
   public synchronized void stopLivenessAndStartup() {
     readinessOnly = true;
-    threads
-        .entrySet()
-        .removeIf(entry -> {
-          boolean stopped = entry.getKey().kind() != Kind.READINESS;
-          if (stopped) {
-            entry.getValue().interrupt();
-          }
-          return stopped;
-        });
+    stopProbes(key -> key.kind() != Kind.READINESS);
+  }
+
+  private void stopProbes(Predicate<Key> filter) {
+    for (Key key : threads.keySet().stream().filter(filter).toList()) {
+      Objects.requireNonNull(threads.remove(key)).interrupt();
+    }
   }
 
   public synchronized ProbeResults health() {
@@ -165,8 +159,7 @@ public final class PodProbeManager implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    threads.values().forEach(Thread::interrupt);
-    threads.clear();
+    stopProbes(_ -> true);
     metrics.removePod(pod);
   }
 
@@ -194,15 +187,14 @@ public final class PodProbeManager implements AutoCloseable {
   private void loop(Key key, Probe probe, ProbeAndHookRunner.Target target, ContainerInstance run) {
     Instant startedAt = run.startedAt() == null ? run.createdAt() : run.startedAt();
     Duration period =
-        Duration.ofSeconds(Math.max(1, ProbeAndHookRunner.orElse(probe.getPeriodSeconds(), 10)));
-    Instant first =
-        startedAt.plusSeconds(ProbeAndHookRunner.orElse(probe.getInitialDelaySeconds(), 0));
-    int failureThreshold = Math.max(1, ProbeAndHookRunner.orElse(probe.getFailureThreshold(), 3));
-    int successThreshold = Math.max(1, ProbeAndHookRunner.orElse(probe.getSuccessThreshold(), 1));
+        Duration.ofSeconds(Math.max(1, requireNonNullElse(probe.getPeriodSeconds(), 10)));
+    Instant first = startedAt.plusSeconds(requireNonNullElse(probe.getInitialDelaySeconds(), 0));
+    int failureThreshold = Math.max(1, requireNonNullElse(probe.getFailureThreshold(), 3));
+    int successThreshold = Math.max(1, requireNonNullElse(probe.getSuccessThreshold(), 1));
     long streak = 0;
     boolean streakSuccessful = false;
     try {
-      pause(Duration.between(Instant.now(), first));
+      Thread.sleep(Duration.between(Instant.now(), first));
       if (key.kind() != Kind.STARTUP) {
         awaitStartup(key.containerId());
       }
@@ -217,7 +209,7 @@ public final class PodProbeManager implements AutoCloseable {
             return;
           }
         }
-        pause(period.minusNanos(System.nanoTime() - began));
+        Thread.sleep(period.minusNanos(System.nanoTime() - began));
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
@@ -287,11 +279,5 @@ public final class PodProbeManager implements AutoCloseable {
       onChange.run();
     }
     return key.kind() == Kind.STARTUP || key.kind() == Kind.LIVENESS && !successful;
-  }
-
-  private static void pause(Duration duration) throws InterruptedException {
-    if (duration.isPositive()) {
-      Thread.sleep(duration);
-    }
   }
 }

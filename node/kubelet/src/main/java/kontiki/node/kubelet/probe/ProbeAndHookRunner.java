@@ -43,7 +43,8 @@ public final class ProbeAndHookRunner {
   }
 
   public ProbeOrHookResult runProbe(Probe probe, Target target) {
-    Duration timeout = Duration.ofSeconds(Math.max(1, orElse(probe.getTimeoutSeconds(), 1)));
+    Duration timeout =
+        Duration.ofSeconds(Math.max(1, Objects.requireNonNullElse(probe.getTimeoutSeconds(), 1)));
     if (probe.getExec() != null) {
       try {
         return exec(
@@ -101,7 +102,9 @@ public final class ProbeAndHookRunner {
           _ -> ProbeOrHookResult.SUCCESS);
     }
     if (hook.getSleep() != null) {
-      return sleep(Duration.ofSeconds(orElse(hook.getSleep().getSeconds(), 0L)), timeout);
+      return sleep(
+          Duration.ofSeconds(Objects.requireNonNullElse(hook.getSleep().getSeconds(), 0L)),
+          timeout);
     }
     return ProbeOrHookResult.failure(
         "a hook needs exec, httpGet or sleep; tcpSocket is not supported");
@@ -211,9 +214,5 @@ public final class ProbeAndHookRunner {
       }
     }
     return name.matches("\\d{1,5}") ? Integer.parseInt(name) : -1;
-  }
-
-  static <T> T orElse(@Nullable T value, T otherwise) {
-    return value == null ? otherwise : value;
   }
 }

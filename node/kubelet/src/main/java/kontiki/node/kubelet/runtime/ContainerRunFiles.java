@@ -2,12 +2,12 @@ package kontiki.node.kubelet.runtime;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kontiki.node.kubelet.files.DirectoryListing;
 
 /** Manages the files of each container run on the node: its termination message and its log. */
 final class ContainerRunFiles {
@@ -36,15 +36,13 @@ final class ContainerRunFiles {
   }
 
   private static void deleteUpTo(Path directory, int attempt) throws IOException {
-    if (attempt < 0 || Files.notExists(directory)) {
+    if (attempt < 0) {
       return;
     }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-      for (Path file : files) {
-        Matcher name = ATTEMPT.matcher(file.getFileName().toString());
-        if (name.matches() && Integer.parseInt(name.group(1)) <= attempt) {
-          Files.deleteIfExists(file);
-        }
+    for (Path file : DirectoryListing.of(directory)) {
+      Matcher name = ATTEMPT.matcher(file.getFileName().toString());
+      if (name.matches() && Integer.parseInt(name.group(1)) <= attempt) {
+        Files.deleteIfExists(file);
       }
     }
   }

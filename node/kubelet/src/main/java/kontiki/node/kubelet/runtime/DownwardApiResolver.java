@@ -85,12 +85,7 @@ public final class DownwardApiResolver {
         };
     BigDecimal value = amount(amount);
     if (value.signum() == 0 && parts[0].equals("limits")) {
-      var podResources = pod.getSpec().getResources();
-      value =
-          amount(
-              podResources == null || podResources.getLimits() == null
-                  ? null
-                  : podResources.getLimits().get(parts[1]));
+      value = amount(PodCgroupResourceCalculator.podLevelLimit(pod.getSpec(), parts[1]));
       value = value.signum() == 0 ? amount(nodeAllocatable.get(parts[1])) : value;
     }
     BigDecimal divisor = amount(selector.getDivisor());

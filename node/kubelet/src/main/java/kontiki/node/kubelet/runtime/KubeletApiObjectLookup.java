@@ -3,10 +3,12 @@ package kontiki.node.kubelet.runtime;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up the API objects that pods reference. Results may be cached, and stay cached while the
@@ -39,10 +41,8 @@ public interface KubeletApiObjectLookup {
    * Returns a token for a pod's service account, valid for at least a fifth of the requested
    * lifetime.
    *
-   * @param audience empty for the API server's own audience
+   * @param audience null or empty for the API server's own audience
+   * @param expirationSeconds null for the default
    */
-  String serviceAccountToken(PodRef pod, String serviceAccount, String audience, long seconds);
-
-  /** The pod that a token is bound to. */
-  record PodRef(String namespace, String name, String uid) {}
+  String serviceAccountToken(Pod pod, @Nullable String audience, @Nullable Long expirationSeconds);
 }

@@ -27,22 +27,16 @@ public final class PodCgroupResourceCalculator {
 
   private static final long MAX_BYTES = 1L << 50;
 
-  /** The QoS classes, with their API names (docs: "Pod Quality of Service Classes"). */
+  /** The QoS classes (docs: "Pod Quality of Service Classes"). */
   public enum Qos {
-    GUARANTEED("Guaranteed", ""),
-    BURSTABLE("Burstable", "/burstable"),
-    BEST_EFFORT("BestEffort", "/besteffort");
+    GUARANTEED(""),
+    BURSTABLE("/burstable"),
+    BEST_EFFORT("/besteffort");
 
-    private final String apiName;
     private final String cgroup;
 
-    Qos(String apiName, String cgroup) {
-      this.apiName = apiName;
+    Qos(String cgroup) {
       this.cgroup = cgroup;
-    }
-
-    public String apiName() {
-      return apiName;
     }
 
     /** Returns the possibly empty part of the cgroup path between {@code kubepods} and the pod. */
@@ -142,8 +136,7 @@ public final class PodCgroupResourceCalculator {
 
   /** Returns the CPU request of the whole pod. */
   static long cpuRequestMillis(PodSpec spec) {
-    Quantity podLevel =
-        spec.getResources() == null ? null : of(spec.getResources().getRequests(), "cpu");
+    Quantity podLevel = podLevelRequest(spec, "cpu");
     long millis =
         podLevel != null
             ? millis(podLevel)
@@ -170,8 +163,12 @@ public final class PodCgroupResourceCalculator {
         : null;
   }
 
+  private static @Nullable Quantity podLevelRequest(PodSpec spec, String resource) {
+    return spec.getResources() == null ? null : of(spec.getResources().getRequests(), resource);
+  }
+
   /** Returns the pod-level limit, or null if there is none. */
-  private static @Nullable Quantity podLevelLimit(PodSpec spec, String resource) {
+  static @Nullable Quantity podLevelLimit(PodSpec spec, String resource) {
     return spec.getResources() == null
         ? null
         : unlessZero(of(spec.getResources().getLimits(), resource));
@@ -209,18 +206,12 @@ public final class PodCgroupResourceCalculator {
 
   /** Returns each container's equal share of the pod-level memory request that none requests. */
   private static long unclaimedMemory(PodSpec spec) {
-    Quantity podLevel =
-        spec.getResources() == null ? null : of(spec.getResources().getRequests(), "memory");
+    Quantity podLevel = podLevelRequest(spec, "memory");
     if (podLevel == null) {
       return 0;
     }
     long claimed = sum(spec, container -> bytes(request(container, "memory")));
-    long total =
-        spec.getContainers().size()
-            + PodSpecContainers.initContainers(spec).stream()
-                .filter(PodSpecContainers::isSidecar)
-                .count();
-    return Math.max(0, bytes(podLevel) - claimed) / total;
+    return Math.max(0, bytes(podLevel) - claimed) / PodSpecContainers.concurrent(spec).size();
   }
 
   /** App containers and sidecars run concurrently, after the other init containers run in turn. */

@@ -2,8 +2,11 @@ package kontiki.node.kubelet.runtime;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Volume;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.files.RawFileNameBytes;
 
 /** The layout of pod files and directories on the node. */
@@ -71,16 +74,17 @@ public record PodPaths(Path rootDir, Path logRoot) {
   }
 
   public Path logs(ObjectMeta pod) {
-    return logs(pod.getNamespace(), pod.getName(), pod.getUid());
-  }
-
-  public Path logs(String namespace, String name, String uid) {
-    return logRoot.resolve(element(namespace + "_" + name + "_" + uid));
+    return logRoot.resolve(element(pod.getNamespace() + "_" + pod.getName() + "_" + pod.getUid()));
   }
 
   /** Returns a log file's path relative to the pod's log directory. */
   public static String logFile(String container, int attempt) {
     return container + "/" + attempt + ".log";
+  }
+
+  /** Returns a mutable list of a log's rotated files, oldest first. Their names end in a time. */
+  public static List<Path> rotatedLogs(Path log) throws IOException {
+    return DirectoryListing.of(log.toAbsolutePath().resolveSibling(""), log.getFileName() + ".*");
   }
 
   /** Checks that a name from an API object is at most one path element. */

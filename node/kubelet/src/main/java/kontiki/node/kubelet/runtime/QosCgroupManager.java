@@ -3,9 +3,9 @@ package kontiki.node.kubelet.runtime;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.util.List;
-import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
 import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.Qos;
+import kontiki.orchestrator.client.Pods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +31,7 @@ public final class QosCgroupManager {
   public void update(List<Pod> pods) {
     long millis =
         pods.stream()
-            .filter(pod -> !PodPhase.hasTerminalPhase(pod))
+            .filter(pod -> !Pods.isFinished(pod))
             .map(Pod::getSpec)
             .filter(spec -> PodCgroupResourceCalculator.qos(spec) == Qos.BURSTABLE)
             .mapToLong(PodCgroupResourceCalculator::cpuRequestMillis)

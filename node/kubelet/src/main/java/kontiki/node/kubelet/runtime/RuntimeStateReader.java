@@ -2,16 +2,18 @@ package kontiki.node.kubelet.runtime;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.ContainerFilter;
+import kontiki.node.cri.pb.ContainerState;
+import kontiki.node.cri.pb.ContainerStateValue;
 import kontiki.node.cri.pb.ContainerStatus;
 import kontiki.node.cri.pb.PodIP;
 import kontiki.node.cri.pb.PodSandbox;
@@ -28,6 +30,11 @@ import org.jspecify.annotations.Nullable;
 public final class RuntimeStateReader {
   /** A pod's identity, taken from the labels of its sandboxes and containers. */
   public record PodIdentity(String uid, String namespace, String name) {}
+
+  public static final ContainerFilter RUNNING_CONTAINERS =
+      ContainerFilter.newBuilder()
+          .setState(ContainerStateValue.newBuilder().setState(ContainerState.CONTAINER_RUNNING))
+          .build();
 
   private final CriRuntime runtime;
   private final IpFamily family;
@@ -47,9 +54,7 @@ public final class RuntimeStateReader {
       sandboxes.add(sandbox(sandbox));
     }
     List<ContainerInstance> containers = new ArrayList<>();
-    for (Container container :
-        runtime.listContainers(
-            ContainerFilter.newBuilder().putLabelSelector(CriLabels.POD_UID, uid).build())) {
+    for (Container container : containersOf(uid)) {
       ContainerInstance run = container(container);
       if (run != null) {
         containers.add(run);
@@ -58,39 +63,35 @@ public final class RuntimeStateReader {
     return new PodRuntimeState(sandboxes, containers);
   }
 
-  /** Returns every pod that has a sandbox or a container, with a fingerprint of its state. */
-  public Map<PodIdentity, String> states() {
-    // Sorted, because the container runtime lists them in arbitrary order.
+  /** Returns every pod that has a sandbox or a container, with the ID and state of each. */
+  public Map<PodIdentity, Set<String>> states() {
     Map<PodIdentity, Set<String>> states = new LinkedHashMap<>();
     for (PodSandbox sandbox : runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance())) {
       states
-          .computeIfAbsent(identity(sandbox.getLabelsMap()), id -> new TreeSet<>())
+          .computeIfAbsent(identity(sandbox.getLabelsMap()), id -> new HashSet<>())
           .add(sandbox.getId() + sandbox.getStateValue());
     }
     for (Container container : runtime.listContainers(ContainerFilter.getDefaultInstance())) {
       states
-          .computeIfAbsent(identity(container.getLabelsMap()), id -> new TreeSet<>())
+          .computeIfAbsent(identity(container.getLabelsMap()), id -> new HashSet<>())
           .add(container.getId() + container.getStateValue());
     }
-    Map<PodIdentity, String> fingerprints = new LinkedHashMap<>();
-    states.forEach((identity, text) -> {
-      if (!identity.uid().isEmpty()) {
-        fingerprints.put(identity, text.toString());
-      }
-    });
-    return fingerprints;
+    states.keySet().removeIf(identity -> identity.uid().isEmpty());
+    return states;
   }
 
   /** Returns the grace period that a pod's containers were created with; empty if it has none. */
   public OptionalLong gracePeriodSeconds(String uid) {
-    return runtime
-        .listContainers(
-            ContainerFilter.newBuilder().putLabelSelector(CriLabels.POD_UID, uid).build())
-        .stream()
+    return containersOf(uid).stream()
         .map(container -> container.getAnnotationsMap().getOrDefault(CriLabels.GRACE_PERIOD, ""))
         .filter(text -> text.matches("\\d{1,9}"))
         .mapToLong(Long::parseLong)
         .max();
+  }
+
+  private List<Container> containersOf(String uid) {
+    return runtime.listContainers(
+        ContainerFilter.newBuilder().putLabelSelector(CriLabels.POD_UID, uid).build());
   }
 
   private static PodIdentity identity(Map<String, String> labels) {
@@ -123,7 +124,7 @@ public final class RuntimeStateReader {
         sandbox.getMetadata().getAttempt(),
         ready,
         "true".equals(sandbox.getAnnotationsMap().get(CriLabels.HOST_NETWORK)),
-        instant(sandbox.getCreatedAt()),
+        Instant.EPOCH.plusNanos(sandbox.getCreatedAt()),
         // Runtimes order IPs differently. In Kubernetes, the node's primary IP family comes first.
         family.first(ips));
   }
@@ -150,9 +151,9 @@ public final class RuntimeStateReader {
           case CONTAINER_EXITED -> ContainerInstance.State.EXITED;
           case CONTAINER_UNKNOWN, UNRECOGNIZED -> ContainerInstance.State.UNKNOWN;
         },
-        instant(container.getCreatedAt()),
-        status.getStartedAt() == 0 ? null : instant(status.getStartedAt()),
-        status.getFinishedAt() == 0 ? null : instant(status.getFinishedAt()),
+        Instant.EPOCH.plusNanos(container.getCreatedAt()),
+        status.getStartedAt() == 0 ? null : Instant.EPOCH.plusNanos(status.getStartedAt()),
+        status.getFinishedAt() == 0 ? null : Instant.EPOCH.plusNanos(status.getFinishedAt()),
         status.getExitCode(),
         status.getReason(),
         status.getMessage(),
@@ -160,9 +161,5 @@ public final class RuntimeStateReader {
         status.getImageRef(),
         annotations.getOrDefault(CriLabels.HASH, ""),
         annotations.get(CriLabels.TERMINATION_FILE));
-  }
-
-  private static Instant instant(long nanos) {
-    return Instant.ofEpochSecond(nanos / 1_000_000_000, nanos % 1_000_000_000);
   }
 }

@@ -1,14 +1,10 @@
 package kontiki.node.kubelet.runtime;
 
-import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.cri.pb.LinuxPodSandboxConfig;
 import kontiki.node.cri.pb.PodSandboxConfig;
@@ -136,13 +132,8 @@ public final class SandboxConfigBuilder {
             config.clusterDomain());
     if (name.length() > MAX_KERNEL_HOSTNAME) {
       throw new IllegalArgumentException(
-          "failed to construct FQDN from pod hostname and cluster domain, FQDN "
-              + name
-              + " is too long ("
-              + MAX_KERNEL_HOSTNAME
-              + " characters is the max, "
-              + name.length()
-              + " characters requested)");
+          "failed to construct FQDN from pod hostname and cluster domain, FQDN %s is too long (%s characters is the max, %s characters requested)"
+              .formatted(name, MAX_KERNEL_HOSTNAME, name.length()));
     }
     return name;
   }
@@ -170,26 +161,15 @@ public final class SandboxConfigBuilder {
   }
 
   private static List<PortMapping> ports(PodSpec spec) {
-    List<PortMapping> mappings = new ArrayList<>();
-    for (Container container :
-        Stream.concat(
-                PodSpecContainers.initContainers(spec).stream()
-                    .filter(PodSpecContainers::isSidecar),
-                spec.getContainers().stream())
-            .toList()) {
-      for (ContainerPort port : container.getPorts()) {
-        if (port.getHostPort() != null && port.getHostPort() > 0) {
-          mappings.add(
-              PortMapping.newBuilder()
-                  .setProtocol(protocol(port.getProtocol()))
-                  .setContainerPort(port.getContainerPort())
-                  .setHostPort(port.getHostPort())
-                  .setHostIp(Objects.requireNonNullElse(port.getHostIP(), ""))
-                  .build());
-        }
-      }
-    }
-    return mappings;
+    return PodSpecContainers.hostPorts(PodSpecContainers.concurrent(spec)).stream()
+        .map(port ->
+            PortMapping.newBuilder()
+                .setProtocol(protocol(port.getProtocol()))
+                .setContainerPort(port.getContainerPort())
+                .setHostPort(port.getHostPort())
+                .setHostIp(Objects.requireNonNullElse(port.getHostIP(), ""))
+                .build())
+        .toList();
   }
 
   private static Protocol protocol(String name) {

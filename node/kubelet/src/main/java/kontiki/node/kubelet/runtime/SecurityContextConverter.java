@@ -62,9 +62,7 @@ public final class SecurityContextConverter {
   static LinuxSandboxSecurityContext ofSandbox(PodSpec spec) {
     boolean privileged =
         PodSpecContainers.all(spec).stream()
-            .anyMatch(container ->
-                container.getSecurityContext() != null
-                    && Boolean.TRUE.equals(container.getSecurityContext().getPrivileged()));
+            .anyMatch(container -> Boolean.TRUE.equals(contextOf(container).getPrivileged()));
     LinuxSandboxSecurityContext.Builder context =
         LinuxSandboxSecurityContext.newBuilder()
             .setNamespaceOptions(namespaces(spec))
@@ -74,23 +72,21 @@ public final class SecurityContextConverter {
             .setSeccomp(
                 SecurityProfile.newBuilder()
                     .setProfileType(SecurityProfile.ProfileType.RuntimeDefault));
-    PodSecurityContext pod = spec.getSecurityContext();
-    if (pod != null && pod.getRunAsUser() != null) {
+    PodSecurityContext pod = contextOf(spec);
+    if (pod.getRunAsUser() != null) {
       context.setRunAsUser(value(pod.getRunAsUser()));
       if (pod.getRunAsGroup() != null) {
         context.setRunAsGroup(value(pod.getRunAsGroup()));
       }
     }
-    if (pod != null) {
-      seLinux(pod.getSeLinuxOptions()).ifPresent(context::setSelinuxOptions);
-    }
+    seLinux(pod.getSeLinuxOptions()).ifPresent(context::setSelinuxOptions);
     return context.build();
   }
 
   static Map<String, String> sysctls(PodSpec spec) {
     Map<String, String> sysctls = new LinkedHashMap<>();
-    PodSecurityContext pod = spec.getSecurityContext();
-    if (pod != null && pod.getSysctls() != null) {
+    PodSecurityContext pod = contextOf(spec);
+    if (pod.getSysctls() != null) {
       for (Sysctl sysctl : pod.getSysctls()) {
         sysctls.put(sysctl.getName().replace('/', '.'), sysctl.getValue());
       }
@@ -105,10 +101,8 @@ public final class SecurityContextConverter {
    */
   static LinuxContainerSecurityContext of(
       PodSpec spec, Container container, Image image, Path seccompDir) {
-    SecurityContext containerContext =
-        Objects.requireNonNullElseGet(container.getSecurityContext(), SecurityContext::new);
-    PodSecurityContext pod =
-        Objects.requireNonNullElseGet(spec.getSecurityContext(), PodSecurityContext::new);
+    SecurityContext containerContext = contextOf(container);
+    PodSecurityContext pod = contextOf(spec);
     boolean privileged = Boolean.TRUE.equals(containerContext.getPrivileged());
     LinuxContainerSecurityContext.Builder context =
         LinuxContainerSecurityContext.newBuilder()
@@ -119,16 +113,11 @@ public final class SecurityContextConverter {
             .addAllSupplementalGroups(groups(spec))
             .setSeccomp(
                 seccomp(
-                    containerContext.getSeccompProfile() == null
-                        ? pod.getSeccompProfile()
-                        : containerContext.getSeccompProfile(),
+                    effective(containerContext.getSeccompProfile(), pod.getSeccompProfile()),
                     seccompDir))
             .setSupplementalGroupsPolicy(groupsPolicy(spec));
     applyAppArmor(context, PodAdmissionChecks.appArmorProfile(spec, container));
-    seLinux(
-            containerContext.getSeLinuxOptions() == null
-                ? pod.getSeLinuxOptions()
-                : containerContext.getSeLinuxOptions())
+    seLinux(effective(containerContext.getSeLinuxOptions(), pod.getSeLinuxOptions()))
         .ifPresent(context::setSelinuxOptions);
     applyUser(context, spec, container, image);
     Capabilities capabilities = containerContext.getCapabilities();
@@ -169,22 +158,11 @@ public final class SecurityContextConverter {
       PodSpec spec,
       Container container,
       Image image) {
-    SecurityContext containerContext =
-        Objects.requireNonNullElseGet(container.getSecurityContext(), SecurityContext::new);
-    PodSecurityContext pod =
-        Objects.requireNonNullElseGet(spec.getSecurityContext(), PodSecurityContext::new);
-    Long user =
-        containerContext.getRunAsUser() == null
-            ? pod.getRunAsUser()
-            : containerContext.getRunAsUser();
-    Long group =
-        containerContext.getRunAsGroup() == null
-            ? pod.getRunAsGroup()
-            : containerContext.getRunAsGroup();
-    Boolean runAsNonRoot =
-        containerContext.getRunAsNonRoot() == null
-            ? pod.getRunAsNonRoot()
-            : containerContext.getRunAsNonRoot();
+    SecurityContext containerContext = contextOf(container);
+    PodSecurityContext pod = contextOf(spec);
+    Long user = effective(containerContext.getRunAsUser(), pod.getRunAsUser());
+    Long group = effective(containerContext.getRunAsGroup(), pod.getRunAsGroup());
+    Boolean runAsNonRoot = effective(containerContext.getRunAsNonRoot(), pod.getRunAsNonRoot());
     if (user == null && image.hasUid()) {
       user = image.getUid().getValue();
       if (user < 0 || user > MAX_UID) {
@@ -208,6 +186,18 @@ public final class SecurityContextConverter {
     if (group != null) {
       context.setRunAsGroup(value(group));
     }
+  }
+
+  private static PodSecurityContext contextOf(PodSpec spec) {
+    return Objects.requireNonNullElseGet(spec.getSecurityContext(), PodSecurityContext::new);
+  }
+
+  private static SecurityContext contextOf(Container container) {
+    return Objects.requireNonNullElseGet(container.getSecurityContext(), SecurityContext::new);
+  }
+
+  private static <T> @Nullable T effective(@Nullable T ofContainer, @Nullable T ofPod) {
+    return ofContainer == null ? ofPod : ofContainer;
   }
 
   private static void checkNotRoot(@Nullable Long user, Image image, String container) {
@@ -245,22 +235,19 @@ public final class SecurityContextConverter {
   }
 
   private static List<Long> groups(PodSpec spec) {
-    PodSecurityContext pod = spec.getSecurityContext();
+    PodSecurityContext pod = contextOf(spec);
     List<Long> groups = new ArrayList<>();
-    if (pod != null) {
-      if (pod.getSupplementalGroups() != null) {
-        groups.addAll(pod.getSupplementalGroups());
-      }
-      if (pod.getFsGroup() != null && !groups.contains(pod.getFsGroup())) {
-        groups.add(pod.getFsGroup());
-      }
+    if (pod.getSupplementalGroups() != null) {
+      groups.addAll(pod.getSupplementalGroups());
+    }
+    if (pod.getFsGroup() != null && !groups.contains(pod.getFsGroup())) {
+      groups.add(pod.getFsGroup());
     }
     return groups;
   }
 
   private static SupplementalGroupsPolicy groupsPolicy(PodSpec spec) {
-    PodSecurityContext pod = spec.getSecurityContext();
-    return pod != null && "Strict".equals(pod.getSupplementalGroupsPolicy())
+    return "Strict".equals(contextOf(spec).getSupplementalGroupsPolicy())
         ? SupplementalGroupsPolicy.Strict
         : SupplementalGroupsPolicy.Merge;
   }

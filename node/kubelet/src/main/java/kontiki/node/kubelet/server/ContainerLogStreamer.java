@@ -3,14 +3,13 @@ package kontiki.node.kubelet.server;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import kontiki.node.kubelet.runtime.PodPaths;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +69,7 @@ final class ContainerLogStreamer {
 
   /** Opens the files from newest to oldest, until they have enough lines for the tail. */
   private void open(Path newest) throws IOException {
-    List<Path> paths = new ArrayList<>(rotated(newest));
+    List<Path> paths = PodPaths.rotatedLogs(newest);
     paths.add(newest);
     long missing = options.tailLines();
     for (Path path : paths.reversed()) {
@@ -139,19 +138,5 @@ final class ContainerLogStreamer {
       printer.beginFile(0);
       print(newest);
     }
-  }
-
-  /** Returns the rotated files of a log, oldest first. Their names end with the rotation time. */
-  static List<Path> rotated(Path file) throws IOException {
-    List<Path> files = new ArrayList<>();
-    Path directory = file.toAbsolutePath().getParent();
-    if (directory != null && Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> entries =
-          Files.newDirectoryStream(directory, file.getFileName() + ".*")) {
-        entries.forEach(files::add);
-      }
-    }
-    files.sort(null);
-    return files;
   }
 }

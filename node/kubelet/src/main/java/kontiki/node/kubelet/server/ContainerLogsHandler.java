@@ -8,10 +8,8 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,10 +18,10 @@ import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.pod.PodWorkers;
 import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.orchestrator.client.Timestamps;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.ResponseBody;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,7 +56,7 @@ public final class ContainerLogsHandler {
     ContainerInstance run = selectRun(pod, runs, container, previous);
     ContainerLogStreamer.Options options = options(exchange);
     Path file = paths.logs(pod.getMetadata()).resolve(PodPaths.logFile(container, run.attempt()));
-    if (Files.notExists(file) && ContainerLogStreamer.rotated(file).isEmpty() && run.exited()) {
+    if (Files.notExists(file) && PodPaths.rotatedLogs(file).isEmpty() && run.exited()) {
       throw new KubeletHttpException(
           404, "the log of container \"" + container + "\" no longer exists");
     }
@@ -69,14 +67,7 @@ public final class ContainerLogsHandler {
       exchange.onClose(reader::interrupt);
     }
     try {
-      ContainerLogStreamer.write(
-          file,
-          options,
-          () -> {
-            ContainerInstance now = currentState(uid, run);
-            return now != null && !now.exited();
-          },
-          body);
+      ContainerLogStreamer.write(file, options, () -> mayStillWrite(uid, run), body);
     } catch (IOException disconnected) {
       LOG.debug(
           "container={} event=log-client-disconnected error={}",
@@ -85,11 +76,9 @@ public final class ContainerLogsHandler {
     }
   }
 
-  private @Nullable ContainerInstance currentState(String uid, ContainerInstance run) {
+  private boolean mayStillWrite(String uid, ContainerInstance run) {
     return pods.runtimeState(uid).containers().stream()
-        .filter(now -> now.id().equals(run.id()))
-        .findFirst()
-        .orElse(null);
+        .anyMatch(now -> now.id().equals(run.id()) && !now.exited());
   }
 
   private static ContainerInstance selectRun(
@@ -174,10 +163,7 @@ public final class ContainerLogsHandler {
   }
 
   private static Instant time(String text) {
-    try {
-      return OffsetDateTime.parse(text).toInstant();
-    } catch (DateTimeException invalid) {
-      throw new KubeletHttpException(400, "sinceTime must be an RFC 3339 timestamp: " + text);
-    }
+    String error = "sinceTime must be an RFC 3339 timestamp: " + text;
+    return Timestamps.parse(text).orElseThrow(() -> new KubeletHttpException(400, error));
   }
 }

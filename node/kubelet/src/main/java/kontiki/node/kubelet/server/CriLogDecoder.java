@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,7 +105,8 @@ final class CriLogDecoder {
 
   private boolean matchesSince(CriLogLine candidate) {
     Instant since = options.since();
-    return since == null || !candidate.time().map(time -> time.isBefore(since)).orElse(false);
+    return since == null
+        || !Timestamps.parse(candidate.timestamp()).map(time -> time.isBefore(since)).orElse(false);
   }
 
   private void write(byte[] bytes, int offset, int length) throws IOException {

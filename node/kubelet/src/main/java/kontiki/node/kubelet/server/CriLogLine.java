@@ -1,8 +1,5 @@
 package kontiki.node.kubelet.server;
 
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.Optional;
 
 /**
@@ -11,7 +8,7 @@ import java.util.Optional;
  *
  * @param timestamp as written, in RFC 3339 with nanoseconds
  */
-public record CriLogLine(String timestamp, String stream, boolean partial, String text) {
+public record CriLogLine(String timestamp, boolean partial, String text) {
 
   /** Parses a line without its newline. Returns empty if the line is malformed. */
   public static Optional<CriLogLine> parse(String line) {
@@ -20,21 +17,11 @@ public record CriLogLine(String timestamp, String stream, boolean partial, Strin
       return Optional.empty();
     }
     return Optional.of(
-        new CriLogLine(
-            parts[0], parts[1], parts[2].startsWith("P"), parts.length == 4 ? parts[3] : ""));
+        new CriLogLine(parts[0], parts[2].startsWith("P"), parts.length == 4 ? parts[3] : ""));
   }
 
   /** Returns the text, followed by a newline unless the line is partial. */
   public String textWithNewline() {
     return partial ? text : text + "\n";
-  }
-
-  /** Returns the parsed timestamp, or empty if it is invalid. */
-  public Optional<Instant> time() {
-    try {
-      return Optional.of(OffsetDateTime.parse(timestamp).toInstant());
-    } catch (DateTimeException invalid) {
-      return Optional.empty();
-    }
   }
 }

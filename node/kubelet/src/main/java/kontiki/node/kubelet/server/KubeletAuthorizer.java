@@ -33,7 +33,7 @@ public final class KubeletAuthorizer {
   private final TokenReviewAuthenticator tokens;
   private final Map<AccessRequest, CachedDecision> cache = new ConcurrentHashMap<>();
 
-  private record AccessRequest(KubeletRequestUser authenticate, String verb, String subresource) {}
+  private record AccessRequest(KubeletRequestUser caller, String verb, String subresource) {}
 
   private record CachedDecision(boolean allowed, Instant expiresAt) {}
 
@@ -137,10 +137,10 @@ public final class KubeletAuthorizer {
             node);
     Map<String, Object> spec =
         Map.of(
-            "user", request.authenticate().user(),
-            "uid", request.authenticate().uid(),
-            "groups", request.authenticate().groups(),
-            "extra", request.authenticate().extra(),
+            "user", request.caller().user(),
+            "uid", request.caller().uid(),
+            "groups", request.caller().groups(),
+            "extra", request.caller().extra(),
             "resourceAttributes", attributes);
     Map<String, Object> review =
         Map.of(
@@ -154,7 +154,7 @@ public final class KubeletAuthorizer {
           500,
           "Authorization error (user=%s, verb=%s, resource=nodes, subresource=%s): %s"
               .formatted(
-                  request.authenticate().user(),
+                  request.caller().user(),
                   request.verb(),
                   request.subresource(),
                   failure.getMessage()));

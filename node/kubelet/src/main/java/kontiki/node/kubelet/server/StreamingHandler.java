@@ -1,8 +1,8 @@
 package kontiki.node.kubelet.server;
 
+import com.google.protobuf.ByteString;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Supplier;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.AttachRequest;
@@ -125,7 +126,7 @@ public final class StreamingHandler implements AutoCloseable {
   }
 
   /** {@code /run/NAMESPACE/POD[/UID]/CONTAINER?cmd=...}: responds with the output on exit. */
-  void run(HttpExchange exchange, String[] path) throws IOException {
+  void run(HttpExchange exchange, String[] path) {
     Pod pod = pod(path, 4);
     String container = runningContainerId(pod, path[path.length - 1]);
     List<String> command = List.of(exchange.query("cmd").orElse("").split(" ", -1));
@@ -142,9 +143,7 @@ public final class StreamingHandler implements AutoCloseable {
           "command '%s' exited with %d: %s"
               .formatted(String.join(" ", command), response.getExitCode(), errors));
     }
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    response.getStdout().writeTo(output);
-    response.getStderr().writeTo(output);
+    ByteString output = response.getStdout().concat(response.getStderr());
     exchange.respond(200, Headers.of("content-type", "application/json"), output.toByteArray());
   }
 
@@ -187,19 +186,15 @@ public final class StreamingHandler implements AutoCloseable {
     return ports;
   }
 
-  private interface StreamUrlSource {
-    String address();
-  }
-
   /** Proxies the client's connection to the runtime's streaming URL until either side closes. */
-  private void proxy(HttpExchange exchange, Pod pod, StreamUrlSource urlSource)
+  private void proxy(HttpExchange exchange, Pod pod, Supplier<String> urlSource)
       throws IOException, InterruptedException {
     if (exchange.header("upgrade").isEmpty()) {
       throw new KubeletHttpException(400, "Upgrade request required");
     }
     String address;
     try {
-      address = urlSource.address();
+      address = urlSource.get();
     } catch (CriException failure) {
       throw toHttpError(failure);
     }

@@ -1,11 +1,9 @@
 package kontiki.node.kubelet.server;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +37,7 @@ final class TokenReviewAuthenticator {
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT_REVIEWS);
   private final Map<String, CacheEntry> cache = new ConcurrentHashMap<>();
 
-  private record CacheEntry(KubeletRequestUser authenticate, Instant expiresAt) {}
+  private record CacheEntry(KubeletRequestUser caller, Instant expiresAt) {}
 
   TokenReviewAuthenticator(ApiClient client, InstantSource clock) {
     this.client = client;
@@ -48,11 +46,10 @@ final class TokenReviewAuthenticator {
 
   /** Returns the token's user. Throws a 401 error if the token is invalid. */
   KubeletRequestUser authenticate(String token) {
-    byte[] hash = Sha256.of(token.getBytes(StandardCharsets.UTF_8));
-    String key = Base64.getEncoder().encodeToString(hash);
+    String key = Sha256.hex(token);
     CacheEntry cached = cache.get(key);
     if (cached != null && clock.instant().isBefore(cached.expiresAt())) {
-      return cached.authenticate();
+      return cached.caller();
     }
     if (!permits.tryAcquire()) {
       throw new KubeletHttpException(503, "too many concurrent token reviews: try again");

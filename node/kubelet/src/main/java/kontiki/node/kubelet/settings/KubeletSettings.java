@@ -28,27 +28,6 @@ public record KubeletSettings(
     Optional<String> resolvConf) {
   public static final KubeletSettings DEFAULT = of(new JsonObject());
 
-  /** Uses the host's DNS settings. */
-  public KubeletSettings(
-      Optional<Path> staticPods,
-      EvictionSettings pressure,
-      ReservedResources reserved,
-      ShutdownSettings shutdown,
-      Optional<CredentialProviderPlugins.PluginPaths> credentialProviders,
-      PidLogImageLimits limits) {
-    this(staticPods, pressure, reserved, shutdown, credentialProviders, limits, Optional.empty());
-  }
-
-  /** Uses the default limits. */
-  public KubeletSettings(
-      Optional<Path> staticPods,
-      EvictionSettings pressure,
-      ReservedResources reserved,
-      ShutdownSettings shutdown,
-      Optional<CredentialProviderPlugins.PluginPaths> credentialProviders) {
-    this(staticPods, pressure, reserved, shutdown, credentialProviders, PidLogImageLimits.DEFAULT);
-  }
-
   /** Parses and removes the supported fields. An IllegalArgumentException names an invalid one. */
   public static KubeletSettings of(JsonObject fields) {
     return new KubeletSettings(

@@ -6,14 +6,15 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import kontiki.node.cri.CriException;
-import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodAdmitHandler;
 import kontiki.node.kubelet.pod.PodKillRequest;
 import kontiki.node.kubelet.pod.PodWorkers;
+import kontiki.orchestrator.client.Pods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +63,7 @@ public final class NodeShutdownManager implements PodAdmitHandler {
     shuttingDown = true;
     try {
       settings
-          .grouped(pods.pods().stream().filter(pod -> !PodPhase.hasTerminalPhase(pod)).toList())
+          .grouped(pods.pods().stream().filter(pod -> !Pods.isFinished(pod)).toList())
           .forEach((group, groupPods) -> {
             LOG.info("priority={} pods={} event=shutdown", group.priority(), groupPods.size());
             terminate(groupPods, group.gracePeriod());
@@ -71,8 +72,8 @@ public final class NodeShutdownManager implements PodAdmitHandler {
           await(
               () ->
                   pods.pods().stream()
-                      .allMatch(pod ->
-                          StaticMirrorCriticalPods.isStatic(pod) || PodPhase.hasTerminalPhase(pod)),
+                      .allMatch(
+                          pod -> StaticMirrorCriticalPods.isStatic(pod) || Pods.isFinished(pod)),
               STATUS_REPORT_TIMEOUT);
       LOG.info("event=shutdown-done statusReported={}", reported);
     } catch (CriException failure) {
@@ -89,15 +90,11 @@ public final class NodeShutdownManager implements PodAdmitHandler {
     }
   }
 
-  private interface Condition {
-    boolean holds();
-  }
-
   /** Waits for the condition, and returns whether it held before the timeout. */
-  private boolean await(Condition condition, Duration timeout) {
+  private boolean await(BooleanSupplier condition, Duration timeout) {
     Instant deadline = clock.instant().plus(timeout);
     try {
-      while (!condition.holds()) {
+      while (!condition.getAsBoolean()) {
         if (clock.instant().isAfter(deadline)) {
           return false;
         }

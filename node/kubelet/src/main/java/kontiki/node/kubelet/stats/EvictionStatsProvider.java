@@ -14,13 +14,12 @@ import java.util.function.Supplier;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.FilesystemUsage;
 import kontiki.node.kubelet.KubeletConfig;
-import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.pressure.EvictionManager;
 import kontiki.node.kubelet.pressure.EvictionSignal;
 import kontiki.node.kubelet.pressure.PodUsage;
 import kontiki.node.kubelet.pressure.SignalObservation;
 import kontiki.node.kubelet.runtime.PodPaths;
-import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
+import kontiki.orchestrator.client.Pods;
 
 /** Provides the node's available resources and the pods' usage for eviction. Not thread-safe. */
 public final class EvictionStatsProvider implements EvictionManager.StatsSource {
@@ -47,9 +46,7 @@ public final class EvictionStatsProvider implements EvictionManager.StatsSource 
     this.nodeMemory = nodeMemoryBytes;
     this.clock = clock;
     this.pods = pods;
-    this.stats =
-        new StatsProvider(
-            runtime, pods, pod -> SandboxConfigBuilder.cgroupParent(config, pod), clock);
+    this.stats = new StatsProvider(runtime, pods, config, clock);
   }
 
   @Override
@@ -108,7 +105,7 @@ public final class EvictionStatsProvider implements EvictionManager.StatsSource 
     FilesystemStats disk = FilesystemStats.of(config.rootDir(), reading.at());
     List<PodUsage> usages = new ArrayList<>();
     for (NodeStatsSnapshot.PodStats pod : reading.pods()) {
-      if (!PodPhase.hasTerminalPhase(pod.pod())) {
+      if (!Pods.isFinished(pod.pod())) {
         usages.add(podUsage(pod, disk));
       }
     }

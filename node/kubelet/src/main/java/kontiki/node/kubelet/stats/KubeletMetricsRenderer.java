@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
 import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.PodSandbox;
 import kontiki.node.cri.pb.PodSandboxState;
@@ -67,63 +66,33 @@ final class KubeletMetricsRenderer {
           out.gauge("node_memory_working_set_bytes", "Current working set of the node")
               .sample(usage.at(), usage.workingSetBytes());
         });
-    pods(
-        out.counter("pod_cpu_usage_seconds_total", "Cumulative cpu time of the pod"),
-        snapshot,
-        KubeletMetricsRenderer::cpuSeconds);
-    pods(
-        out.gauge("pod_memory_working_set_bytes", "Current working set of the pod"),
-        snapshot,
-        CpuMemoryUsage::workingSetBytes);
-
-    containers(
-        out.counter("container_cpu_usage_seconds_total", "Cumulative cpu time consumed"),
-        snapshot,
-        container -> cpuSeconds(container.usage()));
-    containers(
-        out.gauge("container_memory_working_set_bytes", "Current working set"),
-        snapshot,
-        container -> container.usage().workingSetBytes());
-    containers(
-        out.gauge("container_start_time_seconds", "Start time since the unix epoch"),
-        snapshot,
-        container -> container.startedAt().toEpochMilli() / 1e3);
+    for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
+      String[] labels = {"namespace", pod.namespace(), "pod", pod.name()};
+      pod.usage().ifPresent(usage -> podResources(out, usage, labels));
+      for (NodeStatsSnapshot.ContainerSnapshot container : pod.containers()) {
+        containerResources(out, container, concat(labels, "container", container.name()));
+      }
+    }
     out.gauge("resource_scrape_error", "1 if there was an error, 0 otherwise").sample(0);
     return out.text();
   }
 
-  private static void pods(
-      Family family, NodeStatsSnapshot snapshot, ToDoubleFunction<CpuMemoryUsage> value) {
-    for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
-      pod.usage()
-          .ifPresent(usage ->
-              family.sample(
-                  usage.at(),
-                  value.applyAsDouble(usage),
-                  "namespace",
-                  pod.namespace(),
-                  "pod",
-                  pod.name()));
-    }
+  private static void podResources(MetricsWriter out, CpuMemoryUsage usage, String[] labels) {
+    out.counter("pod_cpu_usage_seconds_total", "Cumulative cpu time of the pod")
+        .sample(usage.at(), cpuSeconds(usage), labels);
+    out.gauge("pod_memory_working_set_bytes", "Current working set of the pod")
+        .sample(usage.at(), usage.workingSetBytes(), labels);
   }
 
-  private static void containers(
-      Family family,
-      NodeStatsSnapshot snapshot,
-      ToDoubleFunction<NodeStatsSnapshot.ContainerSnapshot> value) {
-    for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
-      for (NodeStatsSnapshot.ContainerSnapshot container : pod.containers()) {
-        family.sample(
-            container.usage().at(),
-            value.applyAsDouble(container),
-            "container",
-            container.name(),
-            "namespace",
-            pod.namespace(),
-            "pod",
-            pod.name());
-      }
-    }
+  private static void containerResources(
+      MetricsWriter out, NodeStatsSnapshot.ContainerSnapshot container, String[] labels) {
+    CpuMemoryUsage usage = container.usage();
+    out.counter("container_cpu_usage_seconds_total", "Cumulative cpu time consumed")
+        .sample(usage.at(), cpuSeconds(usage), labels);
+    out.gauge("container_memory_working_set_bytes", "Current working set")
+        .sample(usage.at(), usage.workingSetBytes(), labels);
+    out.gauge("container_start_time_seconds", "Start time since the unix epoch")
+        .sample(usage.at(), container.startedAt().toEpochMilli() / 1e3, labels);
   }
 
   /** Renders {@code /metrics/cadvisor}: machine, cgroup and network metrics. */
@@ -136,31 +105,16 @@ final class KubeletMetricsRenderer {
         .sample(Runtime.getRuntime().availableProcessors());
     out.gauge("machine_memory_bytes", "Amount of memory installed on the machine.")
         .sample(machineMemoryBytes);
-    groups(
-        out.counter("container_cpu_usage_seconds_total", "Cumulative cpu time consumed"),
-        snapshot,
-        KubeletMetricsRenderer::cpuSeconds,
-        "cpu",
-        "total");
-    groups(
-        out.gauge("container_memory_usage_bytes", "Current memory usage"),
-        snapshot,
-        CpuMemoryUsage::memoryBytes);
-    groups(
-        out.gauge("container_memory_working_set_bytes", "Current working set"),
-        snapshot,
-        CpuMemoryUsage::workingSetBytes);
-    groups(
-        out.gauge("container_memory_rss", "Size of RSS in bytes."),
-        snapshot,
-        CpuMemoryUsage::rssBytes);
+    snapshot.node().ifPresent(usage -> cgroupUsage(out, usage, labels("/")));
     Family started = out.gauge("container_start_time_seconds", "Start time since the unix epoch");
     Family written =
         out.gauge("container_fs_usage_bytes", "Bytes used by the container's writable layer");
     for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
+      pod.usage().ifPresent(usage -> cgroupUsage(out, usage, labels(pod)));
       limits(out, limitsOf.apply(pod.cgroup()), labels(pod));
       for (NodeStatsSnapshot.ContainerSnapshot container : pod.containers()) {
         String[] labels = labels(pod, container);
+        cgroupUsage(out, container.usage(), labels);
         started.sample(container.startedAt().getEpochSecond(), labels);
         written.sample(container.writableLayer().bytes(), labels);
         limits(out, limitsOf.apply(pod.cgroup() + "/" + container.id()), labels);
@@ -172,29 +126,16 @@ final class KubeletMetricsRenderer {
     return out.text();
   }
 
-  /** Writes a sample for the cgroups of the node, each pod and each container. */
-  private static void groups(
-      Family family,
-      NodeStatsSnapshot snapshot,
-      ToDoubleFunction<CpuMemoryUsage> value,
-      String... extraLabels) {
-    snapshot
-        .node()
-        .ifPresent(usage ->
-            family.sample(
-                usage.at(), value.applyAsDouble(usage), concat(labels("/"), extraLabels)));
-    for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
-      pod.usage()
-          .ifPresent(usage ->
-              family.sample(
-                  usage.at(), value.applyAsDouble(usage), concat(labels(pod), extraLabels)));
-      for (NodeStatsSnapshot.ContainerSnapshot container : pod.containers()) {
-        family.sample(
-            container.usage().at(),
-            value.applyAsDouble(container.usage()),
-            concat(labels(pod, container), extraLabels));
-      }
-    }
+  /** Writes the usage of the cgroup of the node, a pod or a container. */
+  private static void cgroupUsage(MetricsWriter out, CpuMemoryUsage usage, String[] labels) {
+    out.counter("container_cpu_usage_seconds_total", "Cumulative cpu time consumed")
+        .sample(usage.at(), cpuSeconds(usage), concat(labels, "cpu", "total"));
+    out.gauge("container_memory_usage_bytes", "Current memory usage")
+        .sample(usage.at(), usage.memoryBytes(), labels);
+    out.gauge("container_memory_working_set_bytes", "Current working set")
+        .sample(usage.at(), usage.workingSetBytes(), labels);
+    out.gauge("container_memory_rss", "Size of RSS in bytes.")
+        .sample(usage.at(), usage.rssBytes(), labels);
   }
 
   private static void limits(MetricsWriter out, Map<CgroupMetric, Double> values, String[] labels) {

@@ -11,7 +11,6 @@ import kontiki.node.cri.pb.PodSandboxFilter;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.csi.CsiVolumeStatsProvider;
 import kontiki.node.kubelet.probe.ProbeMetrics;
-import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.orchestrator.client.Json;
 
 /**
@@ -20,11 +19,7 @@ import kontiki.orchestrator.client.Json;
  */
 public final class StatsHandler {
   private final KubeletConfig config;
-  private final CriRuntime runtime;
-  private final ProbeMetrics probes;
-  private final Supplier<List<Pod>> pods;
-  private final CsiVolumeStatsProvider drivers;
-  private final long nodeMemory;
+  private final Sources sources;
   private final StatsProvider stats;
   private final StatsSummaryBuilder summary;
 
@@ -38,16 +33,9 @@ public final class StatsHandler {
 
   public StatsHandler(KubeletConfig config, Sources sources, InstantSource clock) {
     this.config = config;
-    this.runtime = sources.runtime();
-    this.probes = sources.probes();
-    this.pods = sources.pods();
-    this.drivers = sources.drivers();
-    this.nodeMemory = sources.nodeMemoryBytes();
-    this.stats =
-        new StatsProvider(
-            runtime, sources.pods(), pod -> SandboxConfigBuilder.cgroupParent(config, pod), clock);
-    this.summary =
-        new StatsSummaryBuilder(config, nodeMemory, new CpuRateTracker(), sources.drivers());
+    this.sources = sources;
+    this.stats = new StatsProvider(sources.runtime, sources.pods, config, clock);
+    this.summary = new StatsSummaryBuilder(config, sources.nodeMemoryBytes, sources.drivers);
   }
 
   /** Returns a path's metrics in the Prometheus text format, or empty if the path is unknown. */
@@ -57,14 +45,17 @@ public final class StatsHandler {
           Optional.of(
               KubeletMetricsRenderer.kubelet(
                   config.nodeName(),
-                  runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance()),
-                  runtime.listContainers(ContainerFilter.getDefaultInstance()),
-                  pods.get().stream().flatMap(pod -> drivers.of(pod).stream()).toList()));
+                  sources.runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance()),
+                  sources.runtime.listContainers(ContainerFilter.getDefaultInstance()),
+                  sources.pods.get().stream()
+                      .flatMap(pod -> sources.drivers.of(pod).stream())
+                      .toList()));
       case "/metrics/cadvisor" ->
-          Optional.of(KubeletMetricsRenderer.groups(stats.read(), nodeMemory, stats::limits));
+          Optional.of(
+              KubeletMetricsRenderer.groups(stats.read(), sources.nodeMemoryBytes, stats::limits));
       case "/metrics/resource" ->
           Optional.of(KubeletMetricsRenderer.resource(stats.readCpuAndMemory()));
-      case "/metrics/probes" -> Optional.of(probes.text());
+      case "/metrics/probes" -> Optional.of(sources.probes.text());
       default -> Optional.empty();
     };
   }
@@ -75,6 +66,6 @@ public final class StatsHandler {
     return Json.write(
         onlyCpuAndMemory
             ? summary.cpuAndMemory(snapshot)
-            : summary.full(snapshot, stats.nodeInterfaces(), runtime.imageFilesystems()));
+            : summary.full(snapshot, stats.nodeInterfaces(), sources.runtime.imageFilesystems()));
   }
 }

@@ -13,12 +13,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
-import kontiki.node.cri.pb.ContainerFilter;
-import kontiki.node.cri.pb.ContainerState;
-import kontiki.node.cri.pb.ContainerStateValue;
 import kontiki.node.cri.pb.ContainerStats;
 import kontiki.node.cri.pb.ContainerStatsFilter;
+import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.runtime.CriLabels;
+import kontiki.node.kubelet.runtime.RuntimeStateReader;
+import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 
 /**
  * Collects node and pod stats from cgroups, and container stats from the container runtime. Nothing
@@ -27,20 +27,16 @@ import kontiki.node.kubelet.runtime.CriLabels;
 final class StatsProvider {
   private final CriRuntime runtime;
   private final Supplier<List<Pod>> pods;
-  private final Function<Pod, String> cgroupOf;
+  private final KubeletConfig config;
   private final InstantSource clock;
   private final CgroupStatsReader cgroups =
       new CgroupStatsReader(Path.of("/sys/fs/cgroup"), Path.of("/proc"));
 
-  /** Creates a provider for the node's pods. {@code cgroupOf} returns a pod's cgroup path. */
   StatsProvider(
-      CriRuntime runtime,
-      Supplier<List<Pod>> pods,
-      Function<Pod, String> cgroupOf,
-      InstantSource clock) {
+      CriRuntime runtime, Supplier<List<Pod>> pods, KubeletConfig config, InstantSource clock) {
     this.runtime = runtime;
     this.pods = pods;
-    this.cgroupOf = cgroupOf;
+    this.config = config;
     this.clock = clock;
   }
 
@@ -73,7 +69,7 @@ final class StatsProvider {
     Instant now = clock.instant();
     List<NodeStatsSnapshot.PodStats> podStats = new ArrayList<>();
     for (Pod pod : pods.get().stream().filter(filter).toList()) {
-      String cgroup = cgroupOf.apply(pod);
+      String cgroup = SandboxConfigBuilder.cgroupParent(config, pod);
       List<Long> processes = processesOf.apply(cgroup);
       podStats.add(
           new NodeStatsSnapshot.PodStats(
@@ -94,11 +90,7 @@ final class StatsProvider {
         .listContainerStats(ContainerStatsFilter.getDefaultInstance())
         .forEach(each -> stats.put(each.getAttributes().getId(), each));
     Map<String, List<NodeStatsSnapshot.ContainerSnapshot>> byPod = new LinkedHashMap<>();
-    ContainerFilter running =
-        ContainerFilter.newBuilder()
-            .setState(ContainerStateValue.newBuilder().setState(ContainerState.CONTAINER_RUNNING))
-            .build();
-    for (Container container : runtime.listContainers(running)) {
+    for (Container container : runtime.listContainers(RuntimeStateReader.RUNNING_CONTAINERS)) {
       ContainerStats containerStats = stats.get(container.getId());
       if (containerStats != null) {
         byPod
@@ -112,7 +104,7 @@ final class StatsProvider {
                     container.getImage().getUserSpecifiedImage().isEmpty()
                         ? container.getImage().getImage()
                         : container.getImage().getUserSpecifiedImage(),
-                    instant(container.getCreatedAt()),
+                    Instant.EPOCH.plusNanos(container.getCreatedAt()),
                     usage(containerStats),
                     new DiskUsage(
                         containerStats.getWritableLayer().getUsedBytes().getValue(),
@@ -124,16 +116,12 @@ final class StatsProvider {
 
   private static CpuMemoryUsage usage(ContainerStats stats) {
     return new CpuMemoryUsage(
-        instant(stats.getCpu().getTimestamp()),
+        Instant.EPOCH.plusNanos(stats.getCpu().getTimestamp()),
         stats.getCpu().getUsageCoreNanoSeconds().getValue(),
         stats.getMemory().getUsageBytes().getValue(),
         stats.getMemory().getWorkingSetBytes().getValue(),
         stats.getMemory().getRssBytes().getValue(),
         stats.getMemory().getPageFaults().getValue(),
         stats.getMemory().getMajorPageFaults().getValue());
-  }
-
-  private static Instant instant(long nanos) {
-    return Instant.ofEpochSecond(nanos / 1_000_000_000, nanos % 1_000_000_000);
   }
 }

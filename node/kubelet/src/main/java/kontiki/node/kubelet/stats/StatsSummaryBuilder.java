@@ -20,19 +20,14 @@ final class StatsSummaryBuilder {
   private final KubeletConfig config;
   private final PodPaths paths;
   private final long nodeMemory;
-  private final CpuRateTracker rates;
+  private final CpuRateTracker rates = new CpuRateTracker();
   private final VolumeStatsProvider volumes = new VolumeStatsProvider();
   private final CsiVolumeStatsProvider drivers;
 
-  StatsSummaryBuilder(
-      KubeletConfig config,
-      long nodeMemoryBytes,
-      CpuRateTracker rates,
-      CsiVolumeStatsProvider drivers) {
+  StatsSummaryBuilder(KubeletConfig config, long nodeMemoryBytes, CsiVolumeStatsProvider drivers) {
     this.config = config;
     this.paths = new PodPaths(config.rootDir(), config.logDir());
     this.nodeMemory = nodeMemoryBytes;
-    this.rates = rates;
     this.drivers = drivers;
   }
 

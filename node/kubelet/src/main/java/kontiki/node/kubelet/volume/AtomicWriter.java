@@ -33,11 +33,7 @@ final class AtomicWriter {
   private static final int DIRECTORY_MODE = 0755;
 
   /** A file to write, with its permission bits and its owner's UID (null for the kubelet's). */
-  record FileProjection(byte[] bytes, int mode, @Nullable Long owner) {
-    FileProjection(byte[] bytes, int mode) {
-      this(bytes, mode, null);
-    }
-  }
+  record FileProjection(byte[] bytes, int mode, @Nullable Long owner) {}
 
   private final PathHandle volume;
   private final Map<List<RawFileNameBytes>, FileProjection> files = new LinkedHashMap<>();

@@ -2,7 +2,6 @@ package kontiki.node.kubelet.volume;
 
 import io.grpc.Status;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import kontiki.node.csi.pb.NodeStageVolumeRequest;
 import kontiki.node.csi.pb.NodeUnpublishVolumeRequest;
 import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
 import kontiki.node.csi.pb.VolumeUsage;
+import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import org.slf4j.Logger;
@@ -49,16 +49,12 @@ public final class NodeDiskDriver implements CsiNodeService {
 
   /** Opens the volumes under a directory. Deletes leftovers, and logs any that it cannot. */
   public static NodeDiskDriver open(Path root, Mounter mounts) throws IOException {
-    if (Files.isDirectory(root)) {
-      try (DirectoryStream<Path> leftovers =
-          Files.newDirectoryStream(root, "{" + DELETING_PREFIX + "," + CREATING_PREFIX + "}*")) {
-        for (Path each : leftovers) {
-          try {
-            TreeDeleter.delete(each);
-          } catch (IOException failure) {
-            LOG.warn("path={} event=leftover-not-deleted error={}", each, failure.toString());
-          }
-        }
+    String leftovers = "{" + DELETING_PREFIX + "," + CREATING_PREFIX + "}*";
+    for (Path each : DirectoryListing.of(root, leftovers)) {
+      try {
+        TreeDeleter.delete(each);
+      } catch (IOException failure) {
+        LOG.warn("path={} event=leftover-not-deleted error={}", each, failure.toString());
       }
     }
     return new NodeDiskDriver(root, mounts);

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /** Builds the files of configMap, secret, downwardAPI and projected volumes. */
 final class VolumePayloadBuilder {
   private static final int DEFAULT_MODE = 0644;
-  private static final long DEFAULT_TOKEN_SECONDS = 3600;
 
   /** The cost of each file and directory besides its content. */
   private static final int ENTRY_BYTES = 1024;
@@ -105,13 +104,7 @@ final class VolumePayloadBuilder {
     budget.charge(PodSetupHeapLimiter.LOOKUP_BYTES);
     String token =
         objects.serviceAccountToken(
-            new KubeletApiObjectLookup.PodRef(
-                pod.getMetadata().getNamespace(),
-                pod.getMetadata().getName(),
-                pod.getMetadata().getUid()),
-            Objects.requireNonNullElse(pod.getSpec().getServiceAccountName(), "default"),
-            Objects.requireNonNullElse(projection.getAudience(), ""),
-            Objects.requireNonNullElse(projection.getExpirationSeconds(), DEFAULT_TOKEN_SECONDS));
+            pod, projection.getAudience(), projection.getExpirationSeconds());
     Long user = commonUser();
     add(projection.getPath(), bytes(token), user != null || hasFsGroup() ? 0600 : mode, user);
   }
@@ -119,9 +112,7 @@ final class VolumePayloadBuilder {
   private @Nullable Long commonUser() {
     var ofPod = Optional.ofNullable(pod.getSpec().getSecurityContext());
     List<Optional<Long>> users =
-        Stream.concat(
-                PodSpecContainers.initContainers(pod.getSpec()).stream(),
-                pod.getSpec().getContainers().stream())
+        PodSpecContainers.all(pod.getSpec()).stream()
             .map(container ->
                 Optional.ofNullable(container.getSecurityContext())
                     .map(SecurityContext::getRunAsUser)

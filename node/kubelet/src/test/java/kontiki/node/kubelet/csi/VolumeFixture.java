@@ -29,6 +29,7 @@ import kontiki.node.kubelet.pod.KubeletApiObjectCache;
 import kontiki.node.kubelet.pod.PodCheckpointStore;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
 import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.node.kubelet.volume.ImageVolumes;
 import kontiki.node.kubelet.volume.LinuxMounter;
 import kontiki.node.kubelet.volume.NoOpMounts;
@@ -67,7 +68,16 @@ public final class VolumeFixture implements AutoCloseable {
             clock);
     var config =
         new KubeletConfig(
-            "n1", "10.0.0.1", directory, directory, 0, List.of(), "cluster.local", "pause", "/");
+            "n1",
+            List.of("10.0.0.1"),
+            directory,
+            directory,
+            0,
+            List.of(),
+            "cluster.local",
+            "pause",
+            "/",
+            KubeletSettings.DEFAULT);
     disks = NodeDiskDriver.open(directory.resolve("disks"), mounts);
     drivers =
         new CsiManager(

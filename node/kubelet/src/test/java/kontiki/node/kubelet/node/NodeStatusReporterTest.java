@@ -15,6 +15,7 @@ import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.pressure.PressureCondition;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.orchestrator.api.patch.StrategicMergePatch;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
@@ -79,7 +80,16 @@ class NodeStatusReporterTest {
         };
     KubeletConfig one =
         new KubeletConfig(
-            NODE, "10.0.0.1", directory, directory, 0, List.of(), "cluster.local", "pause", "/");
+            NODE,
+            List.of("10.0.0.1"),
+            directory,
+            directory,
+            0,
+            List.of(),
+            "cluster.local",
+            "pause",
+            "/",
+            KubeletSettings.DEFAULT);
     KubeletConfig both =
         new KubeletConfig(
             NODE,
@@ -93,16 +103,16 @@ class NodeStatusReporterTest {
             "/",
             one.settings());
     ApiClient watched = new ApiClient(listening);
-    try (EventRecorder events = new EventRecorder(watched, "kubelet", NODE, clock);
-        NodeStatusReporter reporter =
-            new NodeStatusReporter(
-                both,
-                MachineInfo.read(both, runtime.version()),
-                runtime,
-                watched,
-                events,
-                () -> pressureState,
-                clock)) {
+    try (EventRecorder events = new EventRecorder(watched, "kubelet", NODE, clock)) {
+      NodeStatusReporter reporter =
+          new NodeStatusReporter(
+              both,
+              MachineInfo.read(both, runtime.version()),
+              runtime,
+              watched,
+              events,
+              () -> pressureState,
+              clock);
       reporter.sync();
       runtime.addImage("a");
       reporter.sync();
@@ -122,18 +132,27 @@ class NodeStatusReporterTest {
   void reportsStatusOnChangeAndPeriodically() throws IOException {
     KubeletConfig config =
         new KubeletConfig(
-            NODE, "10.0.0.1", directory, directory, 0, List.of(), "cluster.local", "pause", "/");
+            NODE,
+            List.of("10.0.0.1"),
+            directory,
+            directory,
+            0,
+            List.of(),
+            "cluster.local",
+            "pause",
+            "/",
+            KubeletSettings.DEFAULT);
     List.of("a", "b", "c").forEach(runtime::addImage);
-    try (EventRecorder events = new EventRecorder(client, "kubelet", NODE, clock);
-        NodeStatusReporter reporter =
-            new NodeStatusReporter(
-                config,
-                MachineInfo.read(config, runtime.version()),
-                runtime,
-                client,
-                events,
-                () -> pressureState,
-                clock)) {
+    try (EventRecorder events = new EventRecorder(client, "kubelet", NODE, clock)) {
+      NodeStatusReporter reporter =
+          new NodeStatusReporter(
+              config,
+              MachineInfo.read(config, runtime.version()),
+              runtime,
+              client,
+              events,
+              () -> pressureState,
+              clock);
       reporter.sync();
       String registered = version();
       for (int i = 0; i < 10; i++) {

@@ -94,23 +94,22 @@ class ImageGarbageCollectorTest {
             .endVolume()
             .endSpec()
             .build();
-    try (ImageGarbageCollector collection =
+    ImageGarbageCollector collection =
         new ImageGarbageCollector(
             runtime,
             "example.com/pause:1",
             limits("imageMinimumGCAge", "1h"),
             () -> List.of(pod),
-            clock)) {
-      collection.removeUnused();
-      clock.advance(Duration.ofMinutes(59));
-      collection.removeUnused();
-      assertThat(runtime.listImages()).hasSize(4);
+            clock);
+    collection.removeUnused();
+    clock.advance(Duration.ofMinutes(59));
+    collection.removeUnused();
+    assertThat(runtime.listImages()).hasSize(4);
 
-      clock.advance(Duration.ofMinutes(2));
-      collection.removeUnused();
-      assertThat(runtime.listImages())
-          .extracting(Image::getId)
-          .containsExactlyInAnyOrder("pause", "run", "volume");
-    }
+    clock.advance(Duration.ofMinutes(2));
+    collection.removeUnused();
+    assertThat(runtime.listImages())
+        .extracting(Image::getId)
+        .containsExactlyInAnyOrder("pause", "run", "volume");
   }
 }

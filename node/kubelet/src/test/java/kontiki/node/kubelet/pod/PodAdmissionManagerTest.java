@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.plan.PodPhase;
+import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,8 +60,7 @@ class PodAdmissionManagerTest {
   private String outcome(String name, PodSpecBuilder spec) {
     kubelet.create(name, spec.build());
     Pod pod =
-        kubelet.await(
-            name, "decided", one -> KubeletUnderTest.ready(one) || PodPhase.hasTerminalPhase(one));
+        kubelet.await(name, "decided", one -> KubeletUnderTest.ready(one) || Pods.isFinished(one));
     // kubectl would show a waiting container's reason instead of the pod's.
     assertThat(pod.getStatus().getContainerStatuses())
         .allMatch(one -> one.getState().getWaiting() == null);

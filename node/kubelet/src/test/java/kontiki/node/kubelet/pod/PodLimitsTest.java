@@ -57,12 +57,11 @@ class PodLimitsTest {
         KubeletSettings.of(JsonObject.of("containerLogMaxSize", "4", "containerLogMaxFiles", 3L))
             .limits();
 
-    try (ContainerLogRotator rotation = new ContainerLogRotator(runtime, limits, clock)) {
-      for (String text : List.of("first", "second", "third", "fourth", "last")) {
-        Files.writeString(directory.resolve("0.log"), text);
-        clock.advance(ContainerLogRotator.PERIOD);
-        rotation.rotateAll();
-      }
+    ContainerLogRotator rotation = new ContainerLogRotator(runtime, limits, clock);
+    for (String text : List.of("first", "second", "third", "fourth", "last")) {
+      Files.writeString(directory.resolve("0.log"), text);
+      clock.advance(ContainerLogRotator.PERIOD);
+      rotation.rotateAll();
     }
     assertThat(directory.resolve("0.log")).hasContent("last");
     assertThat(directory.toFile().list()).hasSize(3);

@@ -35,7 +35,7 @@ class PodStatusManagerTest {
   private final Semaphore released = new Semaphore(0);
   private final Queue<String> written = new ConcurrentLinkedQueue<>();
   private final PodStatusManager statuses =
-      new PodStatusManager(new ApiClient(new FaultyTransport()));
+      new PodStatusManager(new ApiClient(new FaultyTransport()), (_, _, _, _, _) -> {});
 
   private final class FaultyTransport implements ApiTransport {
     @Override

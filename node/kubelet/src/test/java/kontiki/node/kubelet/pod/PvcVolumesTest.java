@@ -24,6 +24,7 @@ import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.csi.CsiManager;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
 import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.node.kubelet.volume.ImageVolumes;
 import kontiki.node.kubelet.volume.NoOpMounts;
 import kontiki.node.kubelet.volume.NodeDiskDriver;
@@ -94,7 +95,16 @@ class PvcVolumesTest {
     objects.invalidate("default");
     KubeletConfig config =
         new KubeletConfig(
-            "n1", "10.0.0.1", directory, directory, 0, List.of(), "cluster.local", "pause", "/");
+            "n1",
+            List.of("10.0.0.1"),
+            directory,
+            directory,
+            0,
+            List.of(),
+            "cluster.local",
+            "pause",
+            "/",
+            KubeletSettings.DEFAULT);
     try (CsiManager drivers =
         new CsiManager(
             config,

@@ -25,9 +25,7 @@ class RegistryPatternTest {
     "registry.example.com, registryXexample.com/a, false"
   })
   void matchesImagesUnderItsPath(String entry, String image, boolean covers) {
-    assertThat(
-            RegistryPattern.of(entry)
-                .covers(RegistryPattern.of(ImagePullManager.repository(image))))
+    assertThat(RegistryPattern.of(entry).covers(RegistryPattern.of(ImageNames.repository(image))))
         .isEqualTo(covers);
   }
 

@@ -24,6 +24,7 @@ import kontiki.node.cri.pb.Mount;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.pod.KubeletApiObjectCache;
 import kontiki.node.kubelet.pod.PodCheckpointStore;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.node.kubelet.volume.NoOpMounts;
 import kontiki.node.kubelet.volume.SubPathMounter;
 import kontiki.orchestrator.client.ApiClient;
@@ -302,7 +303,16 @@ class ContainerInputsTest {
             Pod.class);
     var kubelet =
         new KubeletConfig(
-            "n1", "10.0.0.1", directory, directory, 0, List.of(), "cluster.local", "pause", "/");
+            "n1",
+            List.of("10.0.0.1"),
+            directory,
+            directory,
+            0,
+            List.of(),
+            "cluster.local",
+            "pause",
+            "/",
+            KubeletSettings.DEFAULT);
     PodDnsSettings settings = PodDnsSettings.of(pod, kubelet, DNSConfig::getDefaultInstance);
     assertThat(settings.config().getOptionsList()).containsExactly("rotate");
     assertThat(settings.warnings()).singleElement().asString().contains("dnsConfig");

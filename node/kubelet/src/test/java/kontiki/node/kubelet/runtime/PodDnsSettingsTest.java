@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import org.junit.jupiter.api.Test;
 
 class PodDnsSettingsTest {
@@ -44,14 +45,15 @@ class PodDnsSettingsTest {
     KubeletConfig kubelet =
         new KubeletConfig(
             "n1",
-            "10.200.0.11",
+            List.of("10.200.0.11"),
             Path.of("/r"),
             Path.of("/l"),
             0,
             List.of(clusterDns),
             "cluster.local",
             "pause",
-            "/");
+            "/",
+            KubeletSettings.DEFAULT);
     return PodDnsSettings.of(pod, kubelet, () -> NODE);
   }
 

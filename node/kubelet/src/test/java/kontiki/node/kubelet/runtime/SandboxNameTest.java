@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,14 +18,15 @@ class SandboxNameTest {
   private static final KubeletConfig KUBELET =
       new KubeletConfig(
           "n1",
-          "10.200.0.11",
+          List.of("10.200.0.11"),
           Path.of("/r"),
           Path.of("/l"),
           0,
           List.of("10.96.0.10"),
           "cluster.local",
           "pause",
-          "/");
+          "/",
+          KubeletSettings.DEFAULT);
 
   private static String hostname(String subdomain, boolean full) {
     Pod pod =

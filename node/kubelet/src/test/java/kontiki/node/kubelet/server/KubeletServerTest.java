@@ -18,6 +18,7 @@ import kontiki.node.kubelet.Kubelet;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.runtime.CgroupManager;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.node.kubelet.volume.LinuxMounter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.memory.MemoryApi;
@@ -57,14 +58,15 @@ class KubeletServerTest {
     KubeletConfig config =
         new KubeletConfig(
             KubeletUnderTest.NODE,
-            "127.0.0.1",
+            List.of("127.0.0.1"),
             directory.resolve("kubelet"),
             directory.resolve("pod-logs"),
             0,
             List.of("10.96.0.10"),
             "cluster.local",
             "docker.io/kontiki/pause:1",
-            "/kontiki-test");
+            "/kontiki-test",
+            KubeletSettings.DEFAULT);
     kubelet =
         Kubelet.start(
             config,
