@@ -1,5 +1,7 @@
 package kontiki.node.proxy;
 
+import static kontiki.node.proxy.ServiceTranslator.list;
+
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.Service;
@@ -8,7 +10,6 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -17,7 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.node.proxy.input.IpAddressParser;
 import kontiki.orchestrator.api.value.Sha256;
-import org.jspecify.annotations.Nullable;
+import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.client.Store;
 
 /**
  * Elects the node that announces each LoadBalancer Service IP on the node network. Every proxy
@@ -30,7 +32,6 @@ final class LoadBalancerAnnouncements {
 
   private static final String EXCLUDE_LABEL =
       "node.kubernetes.io/exclude-from-external-load-balancers";
-  private static final String SERVICE_NAME = "kubernetes.io/service-name";
 
   private LoadBalancerAnnouncements() {}
 
@@ -63,10 +64,7 @@ final class LoadBalancerAnnouncements {
   }
 
   static boolean isEligible(Node node) {
-    boolean isExcluded =
-        node.getMetadata().getLabels() != null
-            && node.getMetadata().getLabels().containsKey(EXCLUDE_LABEL);
-    return !isExcluded
+    return !LabelSelectors.labels(node).containsKey(EXCLUDE_LABEL)
         && node.getStatus() != null
         && list(node.getStatus().getConditions()).stream()
             .anyMatch(LoadBalancerAnnouncements::isReady);
@@ -92,13 +90,7 @@ final class LoadBalancerAnnouncements {
   private static Set<String> nodesWithEndpoints(
       Service service, Collection<EndpointSlice> slices, Set<String> eligible) {
     return slices.stream()
-        .filter(slice ->
-            Objects.equals(slice.getMetadata().getNamespace(), service.getMetadata().getNamespace())
-                && slice.getMetadata().getLabels() != null
-                && service
-                    .getMetadata()
-                    .getName()
-                    .equals(slice.getMetadata().getLabels().get(SERVICE_NAME)))
+        .filter(slice -> ProxyObjectReader.serviceKeys(slice).contains(Store.key(service)))
         .flatMap(slice -> list(slice.getEndpoints()).stream())
         .filter(endpoint ->
             endpoint.getConditions() == null
@@ -112,9 +104,5 @@ final class LoadBalancerAnnouncements {
   private static Optional<String> electNode(String address, Set<String> candidates) {
     return candidates.stream()
         .max(Comparator.comparing((String node) -> Sha256.hex(address + "/" + node)));
-  }
-
-  private static <T> List<T> list(@Nullable List<T> list) {
-    return list == null ? List.of() : list;
   }
 }

@@ -107,7 +107,7 @@ public final class NodeNetworkSyncer implements AutoCloseable {
   private Set<String> acceptedAddresses = Set.of();
 
   /** Determines which pods network policies are enforced for. */
-  private record EnforcedPolicyScope(List<String> ranges, Optional<ExternalCniPlugin> findPlugin) {}
+  private record EnforcedPolicyScope(List<String> ranges, Optional<ExternalCniPlugin> plugin) {}
 
   /**
    * Creates the proxy and starts its informers.
@@ -281,16 +281,15 @@ public final class NodeNetworkSyncer implements AutoCloseable {
     List<String> ranges = PodNetworkPlan.localPodCidrs(nodes.result(), localNode.node());
     plugin = findPlugin();
     EnforcedPolicyScope next = new EnforcedPolicyScope(ranges, plugin);
-    PolicyEnforcementScope scope = PolicyEnforcementScope.of(next.findPlugin());
+    PolicyEnforcementScope scope = PolicyEnforcementScope.of(plugin);
     report(Stage.POLICIES, policies.apply(ranges, scope, nodes.result()));
     if (!next.equals(enforcedScope)) {
-      next.findPlugin()
-          .ifPresent(one ->
-              LOG.warn(
-                  "another CNI plugin sets up the network of new pods, and network policies {}:"
-                      + " plugin={}",
-                  scope.description(),
-                  one.type()));
+      plugin.ifPresent(one ->
+          LOG.warn(
+              "another CNI plugin sets up the network of new pods, and network policies {}:"
+                  + " plugin={}",
+              scope.description(),
+              one.type()));
       enforcedScope = next;
       loop.markDirty(Stage.NETWORK);
     }

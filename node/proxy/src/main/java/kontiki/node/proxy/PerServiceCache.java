@@ -19,7 +19,7 @@ import kontiki.orchestrator.client.Store;
  * Caches a value computed from each Service and its slices. API objects are never modified, so a
  * value is recomputed only when the Service or a slice is a different instance. Not thread-safe.
  */
-final class PerServiceCache<T> {
+public final class PerServiceCache<T> {
   private record CacheEntry<T>(String key, T result) {}
 
   private final BiFunction<Service, List<EndpointSlice>, T> compute;
@@ -27,12 +27,12 @@ final class PerServiceCache<T> {
   private IdentityHashMap<Service, CacheEntry<T>> entries = new IdentityHashMap<>();
   private List<EndpointSlice> knownSlices = List.of();
 
-  PerServiceCache(BiFunction<Service, List<EndpointSlice>, T> compute) {
+  public PerServiceCache(BiFunction<Service, List<EndpointSlice>, T> compute) {
     this.compute = compute;
   }
 
   /** Returns the results in the order of the Services. */
-  List<T> of(Collection<Service> services, Collection<EndpointSlice> slices) {
+  public List<T> of(Collection<Service> services, Collection<EndpointSlice> slices) {
     Set<String> changedKeys = indexSlices(List.copyOf(slices));
     IdentityHashMap<Service, CacheEntry<T>> before = entries;
     entries = new IdentityHashMap<>(services.size());

@@ -38,44 +38,29 @@ final class ProxyInformers implements AutoCloseable {
             .withinProcessBudget(events)
             .index(BY_SERVICE, ProxyObjectReader::serviceKeys);
     nodes = Informer.of(api.resource(Node.class));
-    services.handler(new FieldChangeHandler<Service>(one -> one, this::serviceChanged)).start();
-    slices.handler(new FieldChangeHandler<EndpointSlice>(one -> one, this::sliceChanged)).start();
+    services.handler(onChange(one -> one, this::serviceChanged)).start();
+    slices.handler(onChange(one -> one, this::sliceChanged)).start();
     nodes
+        .handler(onChange(NodeNetworkConflictResolver::claims, _ -> networkChanged()))
         .handler(
-            new FieldChangeHandler<Node>(
-                NodeNetworkConflictResolver::claims, _ -> networkChanged()))
+            onChange(ProxyExternalIpValidator::allowedNamespaces, _ -> loop.markDirty(Stage.RULES)))
+        .handler(onChange(ProxyObjectReader::zone, one -> notifyIfLocalNode(one, Stage.RULES)))
         .handler(
-            new FieldChangeHandler<Node>(
-                ProxyExternalIpValidator::allowedNamespaces, _ -> loop.markDirty(Stage.RULES)))
-        .handler(
-            new FieldChangeHandler<Node>(
-                ProxyObjectReader::zone, one -> notifyIfLocalNode(one, Stage.RULES)))
-        .handler(
-            new FieldChangeHandler<Node>(
-                LoadBalancerAnnouncements::isEligible, _ -> loop.markDirty(Stage.BALANCERS)))
+            onChange(LoadBalancerAnnouncements::isEligible, _ -> loop.markDirty(Stage.BALANCERS)))
         .start();
   }
 
   /** Reports added and deleted objects, and both versions if the extracted field has changed. */
-  private record FieldChangeHandler<T>(Function<T, Object> of, Consumer<T> changed)
-      implements ResourceHandler<T> {
-    @Override
-    public void added(T object) {
-      changed.accept(object);
-    }
-
-    @Override
-    public void updated(T old, T object) {
-      if (!of.apply(old).equals(of.apply(object))) {
-        changed.accept(old);
-        changed.accept(object);
-      }
-    }
-
-    @Override
-    public void deleted(T object) {
-      changed.accept(object);
-    }
+  private static <T> ResourceHandler<T> onChange(Function<T, Object> field, Consumer<T> changed) {
+    return ResourceHandler.of(
+        changed,
+        (old, object) -> {
+          if (!field.apply(old).equals(field.apply(object))) {
+            changed.accept(old);
+            changed.accept(object);
+          }
+        },
+        changed);
   }
 
   private void serviceChanged(Service service) {

@@ -5,12 +5,11 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.node.proxy.peers.ConnectivityProbeTarget;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
-import org.jspecify.annotations.Nullable;
+import kontiki.orchestrator.client.LabelSelectors;
 
 /**
  * Extracts the values that the proxy needs from Services, EndpointSlices and Nodes. Pure; never
@@ -36,14 +35,10 @@ final class ProxyObjectReader {
 
   /** Returns the key of the Service that a slice holds IPs for, or an empty list. */
   static List<String> serviceKeys(EndpointSlice slice) {
-    String service = labels(slice.getMetadata().getLabels()).get(SERVICE_NAME);
+    String service = LabelSelectors.labels(slice).get(SERVICE_NAME);
     return service == null || "FQDN".equals(slice.getAddressType())
         ? List.of()
         : List.of(slice.getMetadata().getNamespace() + "/" + service);
-  }
-
-  private static Map<String, String> labels(@Nullable Map<String, String> labels) {
-    return labels == null ? Map.of() : labels;
   }
 
   /** Returns a peer for each node that already has an address. */
@@ -58,6 +53,6 @@ final class ProxyObjectReader {
 
   /** Returns a node's zone, or an empty string if it has none. */
   static String zone(Node node) {
-    return labels(node.getMetadata().getLabels()).getOrDefault("topology.kubernetes.io/zone", "");
+    return LabelSelectors.labels(node).getOrDefault("topology.kubernetes.io/zone", "");
   }
 }

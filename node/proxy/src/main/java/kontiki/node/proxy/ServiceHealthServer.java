@@ -9,10 +9,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -73,13 +73,9 @@ final class ServiceHealthServer {
   /** Serves exactly these ports. A port that is in use does not block the others. */
   void apply(SortedMap<Integer, ServiceHealth> desired) throws IOException {
     healthByPort = Map.copyOf(desired);
-    for (int stalePort :
-        servers.keySet().stream()
-            .filter(port -> !desired.containsKey(port))
-            .collect(Collectors.toSet())) {
-      TlsServer server = servers.remove(stalePort);
-      if (server != null) {
-        server.close();
+    for (int port : List.copyOf(servers.keySet())) {
+      if (!desired.containsKey(port)) {
+        Objects.requireNonNull(servers.remove(port)).close();
       }
     }
     List<String> failed = new ArrayList<>();

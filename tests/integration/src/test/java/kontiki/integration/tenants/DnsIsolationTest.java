@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import kontiki.node.proxy.PerServiceCache;
 import kontiki.node.proxy.dns.ClusterDnsZone;
 import kontiki.node.proxy.dns.DnsName;
 import kontiki.node.proxy.dns.DnsRecordData;
@@ -67,7 +68,10 @@ class DnsIsolationTest extends NamespaceIsolationProperty {
     ClusterDnsZone zone =
         new ClusterDnsZone(
             PLACE,
-            ServiceDnsTranslator.of(objects.of(Service.class), objects.of(EndpointSlice.class)));
+            new PerServiceCache<>(ServiceDnsTranslator::translate)
+                .of(objects.of(Service.class), objects.of(EndpointSlice.class)).stream()
+                    .flatMap(one -> one.result().stream())
+                    .toList());
     assertThat(records(zone, TENANT, 2)).allMatch(Optional::isPresent);
     // The tenant's example already lists one of the bystander's endpoints.
     List<Optional<DnsResponse>> responses = records(zone, BYSTANDER, 3);

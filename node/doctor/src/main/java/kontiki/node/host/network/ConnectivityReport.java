@@ -122,7 +122,7 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
             .forEach(link -> {
               NodeProbeResult reachability = link.getValue();
               Failure failure =
-                  new Failure(reachability.peer(), reachability.parseFailure().orElseThrow());
+                  new Failure(reachability.peer(), reachability.failure().orElseThrow());
               failures
                   .computeIfAbsent(failure, _ -> new LinkedHashMap<>())
                   .put(link.getKey(), reachability);

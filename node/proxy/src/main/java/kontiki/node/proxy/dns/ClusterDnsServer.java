@@ -1,17 +1,18 @@
 package kontiki.node.proxy.dns;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.security.SecureRandom;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import kontiki.node.proxy.program.CommandRunner;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Informer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,14 +30,14 @@ public final class ClusterDnsServer implements AutoCloseable {
   private final ClusterDnsZone.Config zoneConfig;
   private final InetAddress address;
   private final DnsQueryHandler handler;
-  private final List<String> ip;
+  private final NetworkNamespaceCommandRunner ip;
   private final Supplier<List<InetSocketAddress>> upstream;
   private volatile ClusterDnsZone zone;
   private volatile DnsForwarders forwarders;
   private List<ServiceDnsInfo> served = List.of();
   private @Nullable DnsUdpServer udp;
   private @Nullable DnsTcpServer tcp;
-  private @Nullable DnsConfigWatcher settings;
+  private @Nullable Informer<ConfigMap> settings;
 
   /**
    * Creates a server that starts listening at the first {@link #apply}.
@@ -55,7 +56,7 @@ public final class ClusterDnsServer implements AutoCloseable {
     this.upstream = upstream;
     this.forwarders = createForwarders(DnsSettings.NONE);
     this.handler = new DnsQueryHandler(() -> zone, () -> forwarders);
-    this.ip = List.copyOf(ip);
+    this.ip = new NetworkNamespaceCommandRunner(ip);
   }
 
   private DnsForwarders createForwarders(DnsSettings settings) {
@@ -110,15 +111,8 @@ public final class ClusterDnsServer implements AutoCloseable {
   }
 
   private void ip(String verb) throws IOException {
-    List<String> command = new ArrayList<>(ip);
-    command.addAll(
-        List.of(
-            "addr",
-            verb,
-            address.getHostAddress() + "/" + 8 * address.getAddress().length,
-            "dev",
-            "lo"));
-    CommandRunner.run(command.toArray(String[]::new));
+    String cidr = address.getHostAddress() + "/" + 8 * address.getAddress().length;
+    ip.run("addr", verb, cidr, "dev", "lo");
   }
 
   @Override

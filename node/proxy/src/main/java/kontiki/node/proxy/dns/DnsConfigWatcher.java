@@ -10,48 +10,39 @@ import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Watches the {@code kube-system/kube-dns} ConfigMap and configures the node's DNS server. */
-final class DnsConfigWatcher implements AutoCloseable {
+final class DnsConfigWatcher {
   private static final String NAMESPACE = "kube-system";
   private static final String NAME = "kube-dns";
 
   private static final Logger LOG = LoggerFactory.getLogger(DnsConfigWatcher.class);
 
-  private final Consumer<DnsSettings> listener;
-  private @Nullable Informer<ConfigMap> informer;
-
-  private DnsConfigWatcher(Consumer<DnsSettings> listener) {
-    this.listener = listener;
-  }
+  private DnsConfigWatcher() {}
 
   /** Reads the ConfigMap and starts watching it. The defaults apply while it does not exist. */
-  static DnsConfigWatcher start(ApiClient api, Consumer<DnsSettings> listener) {
-    DnsConfigWatcher watcher = new DnsConfigWatcher(listener);
+  static Informer<ConfigMap> start(ApiClient api, Consumer<DnsSettings> listener) {
+    Consumer<ConfigMap> update = configMap -> update(configMap, listener);
     Resource<ConfigMap> configMaps = api.resource(ConfigMap.class).inNamespace(NAMESPACE);
     try {
-      configMaps.find(NAME).ifPresent(watcher::update);
+      configMaps.find(NAME).ifPresent(update);
     } catch (ApiException e) {
       // The API server is down or still starting; the informer retries.
       LOG.warn("cannot read the DNS settings yet, using the defaults: reason={}", e.getMessage());
     }
-    watcher.informer =
-        Informer.of(configMaps, ListOptions.fields("metadata.name=" + NAME))
-            .handler(watcher.handler())
-            .start();
-    return watcher;
-  }
-
-  private ResourceHandler<ConfigMap> handler() {
-    return ResourceHandler.of(
-        this::update, (_, configMap) -> update(configMap), _ -> listener.accept(DnsSettings.NONE));
+    return Informer.of(configMaps, ListOptions.fields("metadata.name=" + NAME))
+        .handler(
+            ResourceHandler.of(
+                update,
+                (_, configMap) -> update.accept(configMap),
+                _ -> listener.accept(DnsSettings.NONE)))
+        .start();
   }
 
   /** Ignores an invalid ConfigMap, so that external names keep resolving. */
-  private void update(ConfigMap configMap) {
+  private static void update(ConfigMap configMap, Consumer<DnsSettings> listener) {
     try {
       listener.accept(DnsSettings.of(Optional.ofNullable(configMap.getData()).orElse(Map.of())));
     } catch (IllegalArgumentException e) {
@@ -60,13 +51,6 @@ final class DnsConfigWatcher implements AutoCloseable {
           NAMESPACE,
           NAME,
           e.getMessage());
-    }
-  }
-
-  @Override
-  public void close() {
-    if (informer != null) {
-      informer.close();
     }
   }
 }

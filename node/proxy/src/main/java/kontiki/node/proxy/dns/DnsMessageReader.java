@@ -2,6 +2,7 @@ package kontiki.node.proxy.dns;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -38,9 +39,7 @@ final class DnsMessageReader {
 
   byte[] readBytes(int count) throws MalformedDnsMessageException {
     skip(count);
-    byte[] octets = new byte[count];
-    System.arraycopy(message, position - count, octets, 0, count);
-    return octets;
+    return Arrays.copyOfRange(message, position - count, position);
   }
 
   void skip(int count) throws MalformedDnsMessageException {

@@ -164,12 +164,7 @@ final class DnsQueryHandler {
                         Code.NOERROR, List.of(), List.of(), List.of(), Optional.of(target)));
     List<DnsRecord> all = new ArrayList<>(List.of(alias));
     all.addAll(targetResponse.answers());
-    return new DnsResponse(
-        targetResponse.code(),
-        all,
-        targetResponse.authority(),
-        targetResponse.additional(),
-        targetResponse.externalTarget());
+    return targetResponse.withAnswers(all);
   }
 
   /** Adds an external CNAME target's addresses, since pods' stub resolvers do not follow CNAMEs. */
@@ -190,11 +185,6 @@ final class DnsQueryHandler {
     }
     List<DnsRecord> rotated = new ArrayList<>(response.answers());
     Collections.rotate(rotated, query.id());
-    return new DnsResponse(
-        response.code(),
-        rotated,
-        response.authority(),
-        response.additional(),
-        response.externalTarget());
+    return response.withAnswers(rotated);
   }
 }

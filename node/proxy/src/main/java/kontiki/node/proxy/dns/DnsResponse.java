@@ -36,4 +36,9 @@ public record DnsResponse(
   static DnsResponse of(Code code) {
     return new DnsResponse(code, List.of(), List.of(), List.of(), Optional.empty());
   }
+
+  /** Returns a copy with another answer section. */
+  DnsResponse withAnswers(List<DnsRecord> other) {
+    return new DnsResponse(code, other, authority, additional, externalTarget);
+  }
 }

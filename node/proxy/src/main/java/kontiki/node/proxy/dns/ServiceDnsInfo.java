@@ -29,12 +29,7 @@ public record ServiceDnsInfo(
    *
    * @param isPod whether the EndpointSlice controller found a pod of the namespace at the address
    */
-  public record Host(String hostname, InetAddress address, List<Port> ports, boolean isPod) {
-    /** Creates an endpoint that a user has listed manually. */
-    public Host(String hostname, InetAddress address, List<Port> ports) {
-      this(hostname, address, ports, false);
-    }
-  }
+  public record Host(String hostname, InetAddress address, List<Port> ports, boolean isPod) {}
 
   /** Creates an instance without a creation time. */
   public ServiceDnsInfo(

@@ -6,11 +6,8 @@ import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -22,7 +19,6 @@ import kontiki.node.proxy.input.ProxyConflictAgeOrder;
 import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.input.ServiceProxyInputResult;
 import kontiki.orchestrator.client.LabelSelectors;
-import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * another.
  */
 public final class ServiceDnsTranslator {
-
-  private static final String SERVICE_NAME = "kubernetes.io/service-name";
 
   private static final Pattern HOSTNAME = Pattern.compile("[A-Za-z0-9-]{1,63}");
   private static final Pattern EXTERNAL_NAME = Pattern.compile("[A-Za-z0-9_.-]+");
@@ -47,24 +41,6 @@ public final class ServiceDnsTranslator {
   static final int MAX_SLICE_PORTS = 100;
 
   private ServiceDnsTranslator() {}
-
-  /** Translates all Services. */
-  public static List<ServiceDnsInfo> of(
-      Collection<Service> services, Collection<EndpointSlice> slices) {
-    Map<String, List<EndpointSlice>> byService = new HashMap<>();
-    for (EndpointSlice slice : slices) {
-      Map<String, String> labels = slice.getMetadata().getLabels();
-      String service = labels == null ? null : labels.get(SERVICE_NAME);
-      if (service != null && !"FQDN".equals(slice.getAddressType())) {
-        String key = slice.getMetadata().getNamespace() + "/" + service;
-        byService.computeIfAbsent(key, absent -> new ArrayList<>()).add(slice);
-      }
-    }
-    return services.stream()
-        .map(service -> translate(service, byService.getOrDefault(Store.key(service), List.of())))
-        .flatMap(names -> names.result().stream())
-        .toList();
-  }
 
   /** Translates one Service with its slices. The result is empty if that fails. */
   public static ServiceProxyInputResult<Optional<ServiceDnsInfo>> translate(

@@ -104,22 +104,22 @@ final class UpstreamDnsResolver {
     }
     List<InetSocketAddress> all = servers.get();
     if (all.isEmpty()) {
-      return DnsMessageWriter.encodeResponse(
-          query, DnsResponse.of(Code.REFUSED), query.maxUdpBytes());
+      return error(query, Code.REFUSED);
     }
     Optional<UpstreamDnsResponse> response = forward(normalized, transport, all);
-    response
-        .filter(UpstreamDnsResolver::isCacheable)
-        .ifPresent(one -> {
-          synchronized (cache) {
-            cache.put(key, new CacheEntry(one, clock.instant()));
-          }
-        });
-    return response
-        .map(one -> one.encodeFor(query, 0))
-        .orElseGet(() ->
-            DnsMessageWriter.encodeResponse(
-                query, DnsResponse.of(Code.SERVFAIL), query.maxUdpBytes()));
+    if (response.isEmpty()) {
+      return error(query, Code.SERVFAIL);
+    }
+    if (isCacheable(response.get())) {
+      synchronized (cache) {
+        cache.put(key, new CacheEntry(response.get(), clock.instant()));
+      }
+    }
+    return response.get().encodeFor(query, 0);
+  }
+
+  private static byte[] error(DnsQuery query, Code code) {
+    return DnsMessageWriter.encodeResponse(query, DnsResponse.of(code), query.maxUdpBytes());
   }
 
   /** Returns a name's addresses and the CNAMEs that lead to them, or an empty list on failure. */

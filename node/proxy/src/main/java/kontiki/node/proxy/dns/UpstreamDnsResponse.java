@@ -2,6 +2,8 @@ package kontiki.node.proxy.dns;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.node.proxy.dns.DnsRecordData.Address;
@@ -69,26 +71,15 @@ record UpstreamDnsResponse(byte[] message, List<Integer> ttlOffsets, int minTtlS
    * {@code age} seconds.
    */
   byte[] encodeFor(DnsQuery query, int age) {
-    byte[] copy = message.clone();
-    copy[0] = (byte) (query.id() >> 8);
-    copy[1] = (byte) query.id();
-    int position = DnsQuery.HEADER_BYTES;
+    ByteBuffer copy = ByteBuffer.wrap(message.clone());
+    copy.putShort((short) query.id()).position(DnsQuery.HEADER_BYTES);
     for (String label : query.name().labels()) {
-      position++;
-      for (int i = 0; i < label.length(); i++) {
-        copy[position++] = (byte) label.charAt(i);
-      }
+      copy.put((byte) label.length()).put(label.getBytes(StandardCharsets.ISO_8859_1));
     }
     for (int ttl : ttlOffsets) {
-      long remaining = -age;
-      for (int i = 0; i < Integer.BYTES; i++) {
-        remaining += (copy[ttl + i] & 0xffL) << 24 - 8 * i;
-      }
-      for (int i = 0; i < Integer.BYTES; i++) {
-        copy[ttl + i] = (byte) (Math.max(remaining, 0) >> 24 - 8 * i);
-      }
+      copy.putInt(ttl, (int) Math.max(Integer.toUnsignedLong(copy.getInt(ttl)) - age, 0));
     }
-    return copy;
+    return copy.array();
   }
 
   /** Returns the A, AAAA and CNAME records of the answer section. */

@@ -1,7 +1,6 @@
 package kontiki.node.proxy.network;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -28,7 +27,7 @@ public final class LoadBalancerIpAnnouncer {
 
   private static final Logger LOG = LoggerFactory.getLogger(LoadBalancerIpAnnouncer.class);
 
-  private final List<String> ip;
+  private final NetworkNamespaceCommandRunner ip;
   private final String nodeAddress;
 
   /**
@@ -38,7 +37,7 @@ public final class LoadBalancerIpAnnouncer {
    * @param nodeAddress the node's IP, which identifies the interface to announce on
    */
   public LoadBalancerIpAnnouncer(List<String> ip, String nodeAddress) {
-    this.ip = List.copyOf(ip);
+    this.ip = new NetworkNamespaceCommandRunner(ip);
     this.nodeAddress = nodeAddress;
   }
 
@@ -48,7 +47,7 @@ public final class LoadBalancerIpAnnouncer {
     for (String address : desired) {
       if (!current.containsKey(address)) {
         if (IpFamily.of(address) == IpFamily.IPV4) {
-          ip("addr", "add", address + "/32", "dev", "lo", "label", LABEL);
+          ip.run("addr", "add", address + "/32", "dev", "lo", "label", LABEL);
           sendGratuitousArp(address);
         } else {
           addIpv6(address);
@@ -59,7 +58,7 @@ public final class LoadBalancerIpAnnouncer {
     for (String address : current.keySet()) {
       if (!desired.contains(address)) {
         String cidr = address + "/" + IpFamily.of(address).bits();
-        ip("addr", "del", cidr, "dev", current.getOrDefault(address, ""));
+        ip.run("addr", "del", cidr, "dev", current.getOrDefault(address, ""));
         LOG.info("withdrew load balancer IP: address={}", address);
       }
     }
@@ -76,7 +75,7 @@ public final class LoadBalancerIpAnnouncer {
     for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
       String mark = family == IpFamily.IPV4 ? LABEL : METRIC;
       for (String line :
-          ip(IpOutputParser.familyFlag(family), "-o", "addr", "show").lines().toList()) {
+          ip.run(IpOutputParser.familyFlag(family), "-o", "addr", "show").lines().toList()) {
         // 1: lo    inet 10.200.0.128/32 scope global lo:balancer
         // 2: eth0  inet6 fd00:10:200::80/128 metric 7575 scope global deprecated
         if (IpOutputParser.has(line.replace("\\", ""), mark)) {
@@ -93,7 +92,7 @@ public final class LoadBalancerIpAnnouncer {
    * neighbors if it is configured to.
    */
   private void addIpv6(String address) throws IOException {
-    ip(
+    ip.run(
         "addr",
         "add",
         address + "/128",
@@ -108,7 +107,7 @@ public final class LoadBalancerIpAnnouncer {
 
   /** Returns the interface that has the node's IP. */
   private String nodeInterface() throws IOException {
-    String[] words = ip("-o", "addr", "show", "to", nodeAddress).strip().split("\\s+");
+    String[] words = ip.run("-o", "addr", "show", "to", nodeAddress).strip().split("\\s+");
     if (words.length < 2) {
       throw new IOException("no interface has the node's address " + nodeAddress);
     }
@@ -125,11 +124,5 @@ public final class LoadBalancerIpAnnouncer {
     if (!result.isSuccess()) {
       LOG.debug("gratuitous ARP failed: address={} reason={}", address, result.lastLine());
     }
-  }
-
-  private String ip(String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(ip);
-    command.addAll(List.of(arguments));
-    return CommandRunner.run(command.toArray(String[]::new));
   }
 }

@@ -81,17 +81,10 @@ public final class PodNetwork {
   }
 
   /**
-   * Applies the plan's interfaces, routes and CNI configuration. An unchanged plan is compared with
-   * the kernel again only after {@link #RESYNC_INTERVAL}, or when the node's certificates change.
-   */
-  public void apply(PodNetworkPlan plan) throws IOException {
-    apply(plan, Optional.empty(), true);
-  }
-
-  /**
-   * Applies the plan, and writes the CNI configuration only if {@code writeCniConfig} is set. With
-   * a third-party plugin, writes that plugin's configuration and leaves routes and interfaces to
-   * it.
+   * Applies the plan's interfaces and routes, and writes the CNI configuration only if {@code
+   * writeCniConfig} is set. With a third-party plugin, writes that plugin's configuration and
+   * leaves routes and interfaces to it. An unchanged plan is compared with the kernel again only
+   * after {@link #RESYNC_INTERVAL}, or when the node's certificates change.
    *
    * @throws NodeRoutesRejectedException if everything succeeded except the routes to some nodes
    */
@@ -207,16 +200,9 @@ public final class PodNetwork {
     SortedMap<String, String> routes = new TreeMap<>();
     List<String> lines = new ArrayList<>();
     for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
-      node.run(
-              "ip",
-              IpOutputParser.familyFlag(family),
-              "-o",
-              "route",
-              "show",
-              "proto",
-              ROUTE_PROTOCOL)
-          .lines()
-          .forEach(lines::add);
+      String flag = IpOutputParser.familyFlag(family);
+      String listing = node.run("ip", flag, "-o", "route", "show", "proto", ROUTE_PROTOCOL);
+      lines.addAll(listing.lines().toList());
     }
     for (String line : lines) {
       String via = IpOutputParser.after(line, "via");

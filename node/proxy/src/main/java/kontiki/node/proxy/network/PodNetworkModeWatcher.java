@@ -11,6 +11,7 @@ import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +29,7 @@ public final class PodNetworkModeWatcher implements AutoCloseable {
 
   private volatile String modeName;
   private volatile boolean isLoaded;
-  private AutoCloseable informer = () -> {};
+  private @Nullable Informer<ConfigMap> informer;
   private BooleanSupplier isKnown = () -> true;
 
   private PodNetworkModeWatcher(String modeName) {
@@ -107,24 +108,16 @@ public final class PodNetworkModeWatcher implements AutoCloseable {
       return PodNetworkMode.of(modeName);
     } catch (IllegalArgumentException e) {
       throw new IOException(
-          "the key "
-              + KEY
-              + " of the ConfigMap "
-              + NAMESPACE
-              + "/"
-              + NAME
-              + " is invalid: "
-              + e.getMessage(),
+          "the key %s of the ConfigMap %s/%s is invalid: %s"
+              .formatted(KEY, NAMESPACE, NAME, e.getMessage()),
           e);
     }
   }
 
   @Override
   public void close() {
-    try {
+    if (informer != null) {
       informer.close();
-    } catch (Exception e) {
-      LOG.warn("cannot stop watching the cluster's settings: reason={}", e.getMessage());
     }
   }
 }

@@ -1,16 +1,14 @@
 package kontiki.node.proxy.network;
 
 import java.io.IOException;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.NftRuleSet.Chain;
-import kontiki.node.proxy.rules.NftablesTable;
+import kontiki.node.proxy.rules.NftablesTables;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -21,25 +19,21 @@ import kontiki.orchestrator.api.value.IpFamily;
 final class PodNetworkTamperFilter {
   private static final String TABLE = "kontiki-pods";
 
-  private final Map<IpFamily, NftablesTable> tables = new EnumMap<>(IpFamily.class);
+  private final NftablesTables tables;
 
   PodNetworkTamperFilter(NetworkNamespaceCommandRunner node) {
-    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
-      tables.put(family, new NftablesTable(node.command("nft"), NftFamily.of(family), TABLE));
-    }
+    tables = new NftablesTables(node.command("nft"), TABLE);
   }
 
   void apply(PodNetworkPlan plan) throws IOException {
-    for (Map.Entry<IpFamily, NftablesTable> table : tables.entrySet()) {
-      table.getValue().verify();
-      table.getValue().apply(rules(plan, table.getKey()));
+    for (IpFamily family : tables.families()) {
+      tables.of(family).verify();
+      tables.of(family).apply(rules(plan, family));
     }
   }
 
   void remove() throws IOException {
-    for (NftablesTable table : tables.values()) {
-      table.remove();
-    }
+    tables.remove();
   }
 
   private static NftRuleSet rules(PodNetworkPlan plan, IpFamily family) {

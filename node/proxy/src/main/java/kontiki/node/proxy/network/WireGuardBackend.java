@@ -3,12 +3,10 @@ package kontiki.node.proxy.network;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -20,7 +18,7 @@ import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.NftRuleSet.Chain;
-import kontiki.node.proxy.rules.NftablesTable;
+import kontiki.node.proxy.rules.NftablesTables;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.api.value.Sha256;
@@ -53,7 +51,7 @@ final class WireGuardBackend implements PodNetworkBackend {
 
   private final NetworkNamespaceCommandRunner node;
   private final WireGuardKeys keys;
-  private final Map<NftFamily, NftablesTable> rules = new EnumMap<>(NftFamily.class);
+  private final NftablesTables tables;
 
   /** The endpoint last configured for each key. WireGuard may roam to another one afterwards. */
   private final Map<String, String> endpoints = new HashMap<>();
@@ -64,10 +62,7 @@ final class WireGuardBackend implements PodNetworkBackend {
   WireGuardBackend(NetworkNamespaceCommandRunner node, WireGuardKeys keys) {
     this.node = node;
     this.keys = keys;
-    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
-      NftFamily fields = NftFamily.of(family);
-      rules.put(fields, new NftablesTable(node.command("nft"), fields, TABLE));
-    }
+    this.tables = new NftablesTables(node.command("nft"), TABLE);
   }
 
   /**
@@ -93,9 +88,7 @@ final class WireGuardBackend implements PodNetworkBackend {
 
   @Override
   public void remove() throws IOException {
-    for (NftablesTable table : rules.values()) {
-      table.remove();
-    }
+    tables.remove();
   }
 
   @Override
@@ -107,8 +100,7 @@ final class WireGuardBackend implements PodNetworkBackend {
     }
     // Apply the rules first, so that no traffic leaves unencrypted if a later step fails.
     for (String cluster : plan.clusterCidrs()) {
-      NftFamily family = NftFamily.of(cluster);
-      Objects.requireNonNull(rules.get(family)).apply(rules(family.keyword(), cluster));
+      tables.of(IpFamily.of(cluster)).apply(rules(NftFamily.of(cluster).keyword(), cluster));
     }
     ensureLink(plan.localAddress());
     TunnelAddresses.assign(node, link, plan.localPodCidrs());
@@ -174,11 +166,8 @@ final class WireGuardBackend implements PodNetworkBackend {
     if (!kernel.isSuccess()) {
       if (!isInstalled(USERSPACE_BINARY)) {
         throw new IOException(
-            "the kernel of this node has no WireGuard ("
-                + kernel.lastLine()
-                + "): load it with 'modprobe wireguard', or 'apt-get install "
-                + USERSPACE_BINARY
-                + "', or choose another pod network");
+            "the kernel of this node has no WireGuard (%s): load it with 'modprobe wireguard', or 'apt-get install %s', or choose another pod network"
+                .formatted(kernel.lastLine(), USERSPACE_BINARY));
       }
       node.run(USERSPACE_BINARY, link);
     }

@@ -138,15 +138,15 @@ public final class NodeConnectivityProber {
           failure,
           String.valueOf(e.getMessage()),
           before == null ? Duration.ZERO : before.roundTrip(),
-          before == null || !before.parseFailure().equals(failure) ? now : before.since());
+          before == null || !before.failure().equals(failure) ? now : before.since());
     }
   }
 
   private void record(NodeProbeResult result) {
     NodeProbeResult before = results.put(result.peer().name(), result);
     metrics.record(result);
-    Optional<Obstacle> previousFailure = before == null ? Optional.empty() : before.parseFailure();
-    if (result.parseFailure().equals(previousFailure)) {
+    Optional<Obstacle> previousFailure = before == null ? Optional.empty() : before.failure();
+    if (result.failure().equals(previousFailure)) {
       return;
     }
     if (result.isReachable()) {
@@ -156,7 +156,7 @@ public final class NodeConnectivityProber {
           "node is unreachable: node={} address={} obstacle={} reason=\"{}\"",
           result.peer().name(),
           result.peer().address(),
-          NodeProbeResult.label(result.parseFailure().orElseThrow()),
+          NodeProbeResult.label(result.failure().orElseThrow()),
           result.detail());
     }
   }

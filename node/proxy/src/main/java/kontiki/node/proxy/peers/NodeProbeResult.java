@@ -15,20 +15,20 @@ import kontiki.pki.transport.Reach.Obstacle;
 /**
  * The result of probing another node.
  *
- * @param parseFailure the kind of failure; empty if the node is reachable
+ * @param failure the kind of failure; empty if the node is reachable
  * @param detail the system's error message
  * @param roundTrip the round-trip time of the last successful probe; zero if there was none
  * @param since when this state began
  */
 public record NodeProbeResult(
     ConnectivityProbeTarget peer,
-    Optional<Obstacle> parseFailure,
+    Optional<Obstacle> failure,
     String detail,
     Duration roundTrip,
     Instant since) {
 
   public boolean isReachable() {
-    return parseFailure.isEmpty();
+    return failure.isEmpty();
   }
 
   /** Returns the JSON form that {@link #of} reads. */
@@ -45,7 +45,7 @@ public record NodeProbeResult(
             since.toString(),
             "roundTripMicros",
             TimeUnit.NANOSECONDS.toMicros(roundTrip.toNanos()));
-    parseFailure.ifPresent(one -> json.put("obstacle", label(one)).put("detail", detail));
+    failure.ifPresent(one -> json.put("obstacle", label(one)).put("detail", detail));
     return json;
   }
 

@@ -7,17 +7,13 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpecBuilder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
-import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
-import kontiki.node.proxy.rules.NftFamily;
-import kontiki.node.proxy.rules.NftablesTable;
+import kontiki.node.proxy.rules.NftablesTables;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Informer;
@@ -44,7 +40,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
   private record PeerInformers(Informer<Pod> pods, Informer<Namespace> namespaces) {}
 
   private final ApiClient api;
-  private final Map<IpFamily, NftablesTable> tables = new EnumMap<>(IpFamily.class);
+  private final NftablesTables tables;
   private final String node;
   private final String dnsAddress;
   private final PolicyTableBuilder.FilterHook hook;
@@ -73,9 +69,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
     this.api = api;
     this.dnsAddress = dnsAddress;
     this.hook = hook;
-    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
-      tables.put(family, new NftablesTable(nft, NftFamily.of(family), TABLE));
-    }
+    this.tables = new NftablesTables(nft, TABLE);
     this.node = node;
     this.onChange = onChange;
     this.policies =
@@ -106,7 +100,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
     if (all.isEmpty() && peerInformers == null) {
       if (!clean) {
         // An earlier run may have left rules for policies that have since been deleted.
-        remove();
+        tables.remove();
         clean = true;
       }
       return List.of();
@@ -124,12 +118,10 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
               .toList();
       PolicyPeerIndex peers = new PolicyPeerIndex(family, pods, namespaces, nodes);
       PolicyNode policyNode = new PolicyNode(node, cidr, dnsAddress, hook, scope);
-      problems.addAll(
-          planner.apply(all, peers, policyNode, Objects.requireNonNull(tables.get(family))));
+      problems.addAll(planner.apply(all, peers, policyNode, tables.of(family)));
     }
-    NftablesTable ipv6 = tables.get(IpFamily.IPV6);
-    if (ipv6 != null && IpFamily.IPV6.among(podCidrs).isEmpty()) {
-      ipv6.apply(PolicyTableBuilder.linkLocalTable(all));
+    if (tables.families().contains(IpFamily.IPV6) && IpFamily.IPV6.among(podCidrs).isEmpty()) {
+      tables.of(IpFamily.IPV6).apply(PolicyTableBuilder.linkLocalTable(all));
     }
     return problems;
   }
@@ -161,9 +153,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
 
   /** Restores the rules if another program has changed them. */
   public void verify() throws IOException {
-    for (NftablesTable table : tables.values()) {
-      table.verify();
-    }
+    tables.verify();
   }
 
   /** Returns true if the cluster has policies, or if the informer has not synced yet. */
@@ -173,17 +163,9 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
         || !policies.store().unreadable().isEmpty();
   }
 
-  private void remove() throws IOException {
-    for (NftablesTable table : tables.values()) {
-      table.remove();
-    }
-  }
-
   /** Removes the rules of any earlier run from this network namespace. */
   public static void removeRules(List<String> nft) throws IOException {
-    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
-      new NftablesTable(nft, NftFamily.of(family), TABLE).remove();
-    }
+    new NftablesTables(nft, TABLE).remove();
   }
 
   /** Waits only on the first call, so that unavailable policies do not delay Services or DNS. */

@@ -132,26 +132,17 @@ public final class IptablesRules {
               + service.protocol().keyword()
               + " --dport "
               + frontend.port();
-      frontend
-          .entryChain()
-          .ifPresent(entryChain ->
-              addRule(
-                  nat,
-                  frontend.address().isPresent() ? SERVICES : NODE_PORTS,
-                  match
-                      + " -m comment --comment \""
-                      + service.id()
-                      + "\" -g "
-                      + name(entryChain, service)));
-      frontend
-          .denyAction()
-          .ifPresent(refusal ->
-              addRule(
-                  filter,
-                  REFUSE,
-                  (frontend.address().isPresent() ? "" : LOCAL_DESTINATION)
-                      + match
-                      + (refusal == DenyAction.DROP ? " -j DROP" : " -g " + REJECT)));
+      boolean isAddress = frontend.address().isPresent();
+      if (frontend.entryChain().isPresent()) {
+        String comment = " -m comment --comment \"" + service.id() + "\"";
+        String target = " -g " + name(frontend.entryChain().get(), service);
+        addRule(nat, isAddress ? SERVICES : NODE_PORTS, match + comment + target);
+      }
+      if (frontend.denyAction().isPresent()) {
+        String target =
+            frontend.denyAction().get() == DenyAction.DROP ? " -j DROP" : " -g " + REJECT;
+        addRule(filter, REFUSE, (isAddress ? "" : LOCAL_DESTINATION) + match + target);
+      }
     }
     addEntryChains(plan);
     Set<ServiceEndpoint> endpoints = new LinkedHashSet<>(plan.cluster());
@@ -231,14 +222,12 @@ public final class IptablesRules {
         chain,
         List.of(
             "-s " + endpoint.address() + " -j " + MARK,
-            "-p "
-                + service.protocol().keyword()
-                + " "
-                + affinityMatch
-                + "-j DNAT --to-destination "
-                + endpoint.address()
-                + ":"
-                + endpoint.port()));
+            "-p %s %s-j DNAT --to-destination %s:%s"
+                .formatted(
+                    service.protocol().keyword(),
+                    affinityMatch,
+                    endpoint.address(),
+                    endpoint.port())));
   }
 
   private static String name(EntryChain entryChain, ServicePortInfo service) {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +127,7 @@ public final class IpvsVirtualServers {
     current.forEach((address, server) -> {
       Server next = desired.get(address);
       Set<String> kept = next == null ? Set.of() : new HashSet<>(next.endpoints());
-      List<String> draining = new ArrayList<>();
+      boolean anyDraining = false;
       for (Map.Entry<String, RealServer> one : server.endpoints().entrySet()) {
         if (!kept.contains(one.getKey())) {
           // UDP flows never close, so only TCP endpoints are drained.
@@ -138,12 +137,10 @@ public final class IpvsVirtualServers {
           } else if (one.getValue().hasWeight()) {
             add(commands, "-e", address + " -r " + one.getKey() + " -m -w 0");
           }
-          if (isDraining) {
-            draining.add(one.getKey());
-          }
+          anyDraining |= isDraining;
         }
       }
-      if (next == null && draining.isEmpty()) {
+      if (next == null && !anyDraining) {
         add(commands, "-D", address);
       }
     });

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -91,9 +90,7 @@ public record NftRuleSet(
     }
     Change change = new Change(family + " " + table + " ");
     sets.forEach((name, definition) -> change.set(name, definition, earlier.sets.get(name)));
-    maps.keySet().stream()
-        .filter(name -> !earlier.maps.containsKey(name))
-        .forEach(name -> change.newMap(name, maps));
+    maps.forEach((name, map) -> change.declare(name, map, earlier.maps.get(name)));
     chains.forEach((name, chain) -> change.declare(name, chain, earlier.chains.get(name)));
     chains.forEach((name, chain) -> change.fill(name, chain, earlier.chains.get(name)));
     maps.forEach((name, map) -> change.elements(name, map, earlier.maps.get(name)));
@@ -129,9 +126,10 @@ public record NftRuleSet(
       }
     }
 
-    void newMap(String name, SortedMap<String, VerdictMap> maps) {
-      VerdictMap map = Objects.requireNonNull(maps.get(name));
-      add("add map", name, " { " + map.definition() + " }");
+    void declare(String name, VerdictMap map, @Nullable VerdictMap before) {
+      if (before == null) {
+        add("add map", name, " { " + map.definition() + " }");
+      }
     }
 
     void declare(String name, Chain chain, @Nullable Chain before) {

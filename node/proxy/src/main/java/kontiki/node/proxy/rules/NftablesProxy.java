@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -14,7 +13,7 @@ import kontiki.orchestrator.api.value.IpFamily;
  * of the cluster. A table that an earlier run left for another family is removed.
  */
 public final class NftablesProxy implements ServiceProxyModeBackend {
-  private final Map<IpFamily, NftablesTable> tables = new EnumMap<>(IpFamily.class);
+  private final NftablesTables tables;
   private final Map<IpFamily, ServiceNftTableBuilder> rules = new EnumMap<>(IpFamily.class);
   private final List<ClusterCidrs> ranges;
   private boolean staleTablesRemoved;
@@ -22,14 +21,10 @@ public final class NftablesProxy implements ServiceProxyModeBackend {
   /** Creates the proxy for the cluster's CIDRs, given as one entry per IP family. */
   public NftablesProxy(NetworkNamespaceCommandRunner node, List<ClusterCidrs> ranges) {
     this.ranges = List.copyOf(ranges);
-    for (IpFamily family : NetworkNamespaceCommandRunner.families()) {
-      NftFamily nftFamily = NftFamily.of(family);
-      tables.put(
-          family, new NftablesTable(node.command("nft"), nftFamily, ServiceNftTableBuilder.TABLE));
-    }
+    this.tables = new NftablesTables(node.command("nft"), ServiceNftTableBuilder.TABLE);
     for (ClusterCidrs entry : ranges) {
       IpFamily family = IpFamily.of(entry.cluster());
-      if (!tables.containsKey(family)) {
+      if (!tables.families().contains(family)) {
         throw new IllegalArgumentException(
             "the kernel of this node has no IPv6, but the cluster has the pod CIDR "
                 + entry.cluster());
@@ -42,13 +37,12 @@ public final class NftablesProxy implements ServiceProxyModeBackend {
   public void apply(List<ServicePlan> services) throws IOException {
     for (Map.Entry<IpFamily, ServiceNftTableBuilder> entry : rules.entrySet()) {
       List<ServicePlan> familyPlans = ofFamily(services, entry.getKey());
-      Objects.requireNonNull(tables.get(entry.getKey()))
-          .apply(entry.getValue().update(familyPlans));
+      tables.of(entry.getKey()).apply(entry.getValue().update(familyPlans));
     }
     if (!staleTablesRemoved) {
-      for (Map.Entry<IpFamily, NftablesTable> entry : tables.entrySet()) {
-        if (!rules.containsKey(entry.getKey())) {
-          entry.getValue().remove();
+      for (IpFamily family : tables.families()) {
+        if (!rules.containsKey(family)) {
+          tables.of(family).remove();
         }
       }
       staleTablesRemoved = true;
@@ -60,7 +54,7 @@ public final class NftablesProxy implements ServiceProxyModeBackend {
     for (ClusterCidrs entry : ranges) {
       IpFamily family = IpFamily.of(entry.cluster());
       NftRuleSet all = ServiceNftTableBuilder.of(ofFamily(services, family), entry);
-      Optional<String> error = Objects.requireNonNull(tables.get(family)).check(all);
+      Optional<String> error = tables.of(family).check(all);
       if (error.isPresent()) {
         return error;
       }
@@ -74,15 +68,11 @@ public final class NftablesProxy implements ServiceProxyModeBackend {
 
   @Override
   public void verify() throws IOException {
-    for (NftablesTable table : tables.values()) {
-      table.verify();
-    }
+    tables.verify();
   }
 
   @Override
   public void remove() throws IOException {
-    for (NftablesTable table : tables.values()) {
-      table.remove();
-    }
+    tables.remove();
   }
 }

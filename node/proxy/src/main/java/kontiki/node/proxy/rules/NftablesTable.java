@@ -1,10 +1,10 @@
 package kontiki.node.proxy.rules;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import kontiki.node.proxy.program.CommandRunner;
+import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +18,7 @@ public final class NftablesTable {
 
   private static final Logger LOG = LoggerFactory.getLogger(NftablesTable.class);
 
-  private final List<String> nft;
+  private final NetworkNamespaceCommandRunner nft;
   private final NftFamily family;
   private final String name;
   private @Nullable NftRuleSet applied;
@@ -33,14 +33,9 @@ public final class NftablesTable {
    * @param name the table's name; nothing else may write to the table
    */
   public NftablesTable(List<String> nft, NftFamily family, String name) {
-    this.nft = List.copyOf(nft);
+    this.nft = new NetworkNamespaceCommandRunner(nft);
     this.family = family;
     this.name = name;
-  }
-
-  /** Manages an IPv4 table. */
-  public NftablesTable(List<String> nft, String name) {
-    this(nft, NftFamily.IP, name);
   }
 
   /** Updates the kernel's table to match the rule set. */
@@ -85,7 +80,7 @@ public final class NftablesTable {
   /** Checks a rule set without applying it. Returns nft's error, or empty if it is valid. */
   public Optional<String> check(NftRuleSet rules) throws IOException {
     CommandRunner.Result result =
-        CommandRunner.tryRun(rules.replacement(), command("--check", "-f", "-"));
+        CommandRunner.tryRun(rules.replacement(), nft.command("--check", "-f", "-"));
     return result.isSuccess() ? Optional.empty() : Optional.of(result.firstError());
   }
 
@@ -130,7 +125,7 @@ public final class NftablesTable {
 
   private CommandRunner.Result transaction(String text) throws IOException {
     try {
-      return CommandRunner.tryRun(text, command("-f", "-"));
+      return CommandRunner.tryRun(text, nft.command("-f", "-"));
     } catch (CommandRunner.TimedOutException e) {
       // The kernel may still commit it, so the next transaction must replace the table.
       applied = null;
@@ -140,15 +135,8 @@ public final class NftablesTable {
 
   /** Lists the table from the kernel, without the dynamic affinity sets. */
   private String listing() throws IOException {
-    CommandRunner.Result result =
-        CommandRunner.tryRun("", command("-s", "-a", "list", "table", family.keyword(), name));
+    CommandRunner.Result result = nft.tryRun("-s", "-a", "list", "table", family.keyword(), name);
     return result.isSuccess() ? withoutSets(result.output()) : "";
-  }
-
-  private List<String> command(String... arguments) {
-    List<String> command = new ArrayList<>(nft);
-    command.addAll(List.of(arguments));
-    return command;
   }
 
   static String withoutSets(String listing) {

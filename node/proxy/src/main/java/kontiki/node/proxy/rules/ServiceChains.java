@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import kontiki.node.proxy.rules.NftRuleSet.Chain;
 import kontiki.node.proxy.rules.ServicePlan.EntryChain;
+import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Sha256;
 
 /**
@@ -139,13 +140,8 @@ final class ServiceChains {
     List<String> rules = new ArrayList<>();
     if (service.affinitySeconds() > 0) {
       for (ServiceEndpoint endpoint : endpoints) {
-        rules.add(
-            ip
-                + " saddr @"
-                + name(AFFINITY, service, endpoint)
-                + " goto "
-                + name("endpoint", service, endpoint)
-                + ";");
+        String set = name(AFFINITY, service, endpoint);
+        rules.add(ip + " saddr @" + set + " goto " + name("endpoint", service, endpoint) + ";");
       }
     }
     if (endpoints.size() == 1) {
@@ -168,23 +164,12 @@ final class ServiceChains {
       String set = name(AFFINITY, service, endpoint);
       sets.put(
           set,
-          "type "
-              + family.addressType()
-              + "; flags dynamic,timeout; size "
-              + MAX_AFFINITY_CLIENTS
-              + "; timeout "
-              + service.affinitySeconds()
-              + "s;");
+          "type %s; flags dynamic,timeout; size %s; timeout %ss;"
+              .formatted(family.addressType(), MAX_AFFINITY_CLIENTS, service.affinitySeconds()));
       rules.add("update @" + set + " { " + ip + " saddr };");
     }
-    rules.add(
-        "meta l4proto "
-            + service.protocol().keyword()
-            + " dnat to "
-            + (family == NftFamily.IP ? endpoint.address() : "[" + endpoint.address() + "]")
-            + ":"
-            + endpoint.port()
-            + ";");
+    String target = IpAddresses.withPort(endpoint.address(), endpoint.port());
+    rules.add("meta l4proto " + service.protocol().keyword() + " dnat to " + target + ";");
     put(name("endpoint", service, endpoint), rules.toArray(String[]::new));
   }
 

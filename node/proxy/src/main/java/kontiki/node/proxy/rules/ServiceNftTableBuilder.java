@@ -117,9 +117,7 @@ public final class ServiceNftTableBuilder {
       hasConflict |= mutableElements(element).put(element.key(), element.value()) != null;
     }
     for (String hairpin : generated.hairpins()) {
-      int count = hairpins.getOrDefault(hairpin, 0) + 1;
-      hairpins.put(hairpin, count);
-      if (count == 1) {
+      if (hairpins.merge(hairpin, 1, Integer::sum) == 1) {
         mutableElements(NftBaseRules.hairpin(hairpin)).put(hairpin, NftBaseRules.HAIRPIN_VERDICT);
       }
     }
@@ -140,9 +138,7 @@ public final class ServiceNftTableBuilder {
       }
     }
     for (String hairpin : generated.hairpins()) {
-      int count = hairpins.getOrDefault(hairpin, 0) - 1;
-      hairpins.put(hairpin, count);
-      if (count == 0) {
+      if (hairpins.merge(hairpin, -1, Integer::sum) == 0) {
         hairpins.remove(hairpin);
         mutableElements(NftBaseRules.hairpin(hairpin)).remove(hairpin);
       }

@@ -99,8 +99,8 @@ class ClusterDnsZoneTest {
         DnsFixtures.zone(
             DnsFixtures.headless(
                 "db",
-                new Host("a", address("10.244.1.2"), List.of()),
-                new Host("a", address("10.244.1.3"), List.of())));
+                new Host("a", address("10.244.1.2"), List.of(), false),
+                new Host("a", address("10.244.1.3"), List.of(), false)));
     assertThat(
             zone.lookup(DnsName.of("a.db.default.svc.cluster.local"), DnsRecordData.A)
                 .orElseThrow()
@@ -222,7 +222,8 @@ class ClusterDnsZoneTest {
         IntStream.range(0, 20_000)
             .mapToObj(i -> {
               InetAddress address = address("10.244." + i / 256 + "." + i % 256);
-              return new Host("h" + i, address, DnsFixtures.DATABASE.hosts().getFirst().ports());
+              return new Host(
+                  "h" + i, address, DnsFixtures.DATABASE.hosts().getFirst().ports(), false);
             })
             .toArray(Host[]::new);
     DnsResponse answer =
@@ -255,7 +256,7 @@ class ClusterDnsZoneTest {
   void serviceNameHasSrvRecordsForAllPorts() {
     ServiceDnsInfo portless =
         DnsFixtures.headless(
-            "peers", new Host("p-0", DnsFixtures.address("10.244.1.5"), List.of()));
+            "peers", new Host("p-0", DnsFixtures.address("10.244.1.5"), List.of(), false));
     ClusterDnsZone all = DnsFixtures.zone(DnsFixtures.WEB_SERVICE, DnsFixtures.DATABASE, portless);
     assertThat(data(all, "web.default.svc.cluster.local", DnsRecordData.SRV))
         .containsExactly(srv(80, "web"), srv(53, "web"));

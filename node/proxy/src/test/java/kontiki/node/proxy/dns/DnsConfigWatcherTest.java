@@ -36,7 +36,7 @@ class DnsConfigWatcherTest {
                 .build());
     server.faults((method, path) -> fault);
     BlockingQueue<DnsSettings> reported = new LinkedBlockingQueue<>();
-    try (DnsConfigWatcher _ = DnsConfigWatcher.start(api, reported::add)) {
+    try (var _ = DnsConfigWatcher.start(api, reported::add)) {
       assertThat(reported).isEmpty();
       server.faults(MemoryApi.Faults.NONE);
       assertThat(reported.poll(20, TimeUnit.SECONDS)).isEqualTo(DnsSettings.of(data));

@@ -24,7 +24,7 @@ final class DnsFixtures {
           List.of(address("10.96.0.80"), address("fd00::80")),
           Optional.empty(),
           List.of(new Port("http", "tcp", 80), new Port("", "udp", 53)),
-          List.of(new Host("10-244-1-9", address("10.244.1.9"), WEB)));
+          List.of(new Host("10-244-1-9", address("10.244.1.9"), WEB, false)));
 
   static final ServiceDnsInfo DATABASE =
       new ServiceDnsInfo(
@@ -34,8 +34,8 @@ final class DnsFixtures {
           Optional.empty(),
           List.of(new Port("http", "tcp", 80)),
           List.of(
-              new Host("db-0", address("10.244.1.2"), WEB),
-              new Host("db-1", address("10.244.2.2"), WEB)));
+              new Host("db-0", address("10.244.1.2"), WEB, false),
+              new Host("db-1", address("10.244.2.2"), WEB, false)));
 
   private DnsFixtures() {}
 

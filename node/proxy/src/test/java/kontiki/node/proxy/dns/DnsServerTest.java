@@ -28,7 +28,7 @@ class DnsServerTest {
   static void start() throws IOException {
     Host[] hosts =
         IntStream.range(0, MANY)
-            .mapToObj(i -> new Host("h" + i, address("10.244.1." + i), List.of()))
+            .mapToObj(i -> new Host("h" + i, address("10.244.1." + i), List.of(), false))
             .toArray(Host[]::new);
     server =
         LoopbackDnsServer.start(

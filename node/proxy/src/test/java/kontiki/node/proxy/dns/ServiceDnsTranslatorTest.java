@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import kontiki.node.proxy.PerServiceCache;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Host;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Port;
 import kontiki.node.proxy.input.ProxySkippedObjectWarning;
@@ -60,7 +61,7 @@ class ServiceDnsTranslatorTest {
   }
 
   private static ServiceDnsInfo only(Service service, EndpointSlice... slices) {
-    List<ServiceDnsInfo> all = ServiceDnsTranslator.of(List.of(service), List.of(slices));
+    List<ServiceDnsInfo> all = translate(List.of(service), List.of(slices));
     assertThat(all).hasSize(1);
     return all.getFirst();
   }
@@ -78,8 +79,8 @@ class ServiceDnsTranslatorTest {
     assertThat(names.ports()).containsExactly(new Port("sql", "tcp", 5432));
     assertThat(names.hosts())
         .containsExactly(
-            new Host("db-0", address("10.244.1.2"), ports),
-            new Host("db-0", address("fd00::2"), ports));
+            new Host("db-0", address("10.244.1.2"), ports, false),
+            new Host("db-0", address("fd00::2"), ports, false));
   }
 
   @Test
@@ -137,8 +138,7 @@ class ServiceDnsTranslatorTest {
   void invalidServiceDoesNotAffectOthers() {
     Service broken =
         service("10.96.0.81").editSpec().editFirstPort().withPort(null).endPort().endSpec().build();
-    assertThat(ServiceDnsTranslator.of(List.of(broken, service("10.96.0.80").build()), List.of()))
-        .hasSize(1);
+    assertThat(translate(List.of(broken, service("10.96.0.80").build()), List.of())).hasSize(1);
     assertThat(ServiceDnsTranslator.translate(broken, List.of()).problems())
         .extracting(ProxySkippedObjectWarning::object)
         .containsExactly(broken);
@@ -157,5 +157,11 @@ class ServiceDnsTranslatorTest {
     assertThat(hosts).hasSize(ServiceDnsTranslator.MAX_HOSTS);
     assertThat(hosts.getFirst().ports()).hasSize(ServiceDnsTranslator.MAX_SLICE_PORTS);
     assertThat(names.problems()).hasSize(2);
+  }
+
+  private static List<ServiceDnsInfo> translate(
+      List<Service> services, List<EndpointSlice> slices) {
+    return new PerServiceCache<>(ServiceDnsTranslator::translate)
+        .of(services, slices).stream().flatMap(one -> one.result().stream()).toList();
   }
 }

@@ -38,7 +38,7 @@ class UpstreamDnsResolverTest {
   void start() throws IOException {
     Host[] hosts =
         IntStream.range(0, 200)
-            .mapToObj(i -> new Host("h" + i, address("192.0.2." + i), List.of()))
+            .mapToObj(i -> new Host("h" + i, address("192.0.2." + i), List.of(), false))
             .toArray(Host[]::new);
     ClusterDnsZone.Config place =
         new ClusterDnsZone.Config(DnsName.of("example.com"), address("192.0.2.1"), List.of());

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
@@ -104,7 +105,9 @@ class PodNetworkTest {
               List.of(
                   node("kn1", "", "10.200.0.11"),
                   node("kn2", "10.244.2.0/24", "10.200.0.12"),
-                  node("kn3", "10.244.3.0/24", "10.200.0.13"))));
+                  node("kn3", "10.244.3.0/24", "10.200.0.13"))),
+          Optional.empty(),
+          true);
       assertThat(run(ip, "route")).contains("10.244.2.0/24 via 10.200.0.12");
       assertThat(directory.resolve("cni")).doesNotExist();
       network.apply(
@@ -112,7 +115,9 @@ class PodNetworkTest {
               PodNetworkMode.ROUTES,
               List.of(
                   node("kn1", "10.244.1.0/24", "10.200.0.11"),
-                  node("kn3", "10.244.3.0/24", "10.200.0.23"))));
+                  node("kn3", "10.244.3.0/24", "10.200.0.23"))),
+          Optional.empty(),
+          true);
       assertThat(run(ip, "route"))
           .contains("10.244.3.0/24 via 10.200.0.23", "10.9.0.0/16")
           .doesNotContain("10.244.2.0/24");

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkMode;
@@ -127,7 +128,7 @@ class CrossNodeTrafficTest {
 
   private void apply(TwoNodeNetwork lab, PodNetworkMode mode) throws IOException {
     for (int number = 1; number <= 2; number++) {
-      network(lab, number).apply(plan(lab, number, mode));
+      network(lab, number).apply(plan(lab, number, mode), Optional.empty(), true);
     }
   }
 
@@ -251,7 +252,7 @@ class CrossNodeTrafficTest {
       // state.
       for (int round = 1; round <= 3; round++) {
         for (int number = 1; number <= 2; number++) {
-          network(lab, number).apply(plan(lab, number, mode, outer));
+          network(lab, number).apply(plan(lab, number, mode, outer), Optional.empty(), true);
         }
       }
       for (String pod : pods) {
@@ -290,7 +291,7 @@ class CrossNodeTrafficTest {
               proven.split(" ")[0] + " " + foreign,
               annotations.getOrDefault("n1", ""))) {
         annotations.put("n2", forged);
-        network(lab, 1).apply(plan(lab, 1, PodNetworkMode.ENCRYPTED));
+        network(lab, 1).apply(plan(lab, 1, PodNetworkMode.ENCRYPTED), Optional.empty(), true);
         try (PacketCapture capture = new PacketCapture(lab.nodes.getFirst(), "eth0")) {
           assertThatThrownBy(() -> lab.tcp(lab.pods.getFirst(), TwoNodeNetwork.podAddress(2), 8080))
               .isInstanceOf(IOException.class);
@@ -338,16 +339,16 @@ class CrossNodeTrafficTest {
     assumeTrue(Files.exists(Path.of("/usr/bin/wg")), "needs wireguard-tools");
     try (TwoNodeNetwork lab = new TwoNodeNetwork(false)) {
       PodNetwork network = network(lab, 1);
-      network.apply(plan(lab, 1, PodNetworkMode.ENCRYPTED));
+      network.apply(plan(lab, 1, PodNetworkMode.ENCRYPTED), Optional.empty(), true);
       PodNetworkPlan settled = plan(lab, 1, PodNetworkMode.ENCRYPTED);
-      network.apply(settled);
+      network.apply(settled, Optional.empty(), true);
       PkiDirectory next = certificates("next");
       Path certificate = pki.certificate(CertificateSet.NODE, "n1");
       Files.write(certificate, Files.readAllBytes(next.certificate(CertificateSet.NODE, "n1")));
       Files.write(
           pki.key(CertificateSet.NODE, "n1"),
           Files.readAllBytes(next.key(CertificateSet.NODE, "n1")));
-      network.apply(settled);
+      network.apply(settled, Optional.empty(), true);
       assertThat(annotations.get("n1")).contains(SignedText.beginning(certificate));
     }
   }

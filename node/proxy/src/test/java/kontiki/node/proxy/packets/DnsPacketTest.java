@@ -23,6 +23,7 @@ import kontiki.node.proxy.dns.ServiceDnsInfo;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.LoadBalancerInfo;
+import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServiceEndpoint;
@@ -88,7 +89,7 @@ class DnsPacketTest {
   }
 
   private static void apply(ServicePortInfo... services) throws IOException {
-    new NftablesTable(lab.nodeCommand("nft"), ServiceNftTableBuilder.TABLE)
+    new NftablesTable(lab.nodeCommand("nft"), NftFamily.IP, ServiceNftTableBuilder.TABLE)
         .apply(
             ServiceNftTableBuilder.of(
                 ServiceProxyContract.plans(services),

@@ -15,6 +15,7 @@ import kontiki.node.proxy.policy.PolicyPod;
 import kontiki.node.proxy.policy.PolicyTableBuilder;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.IpvsVirtualServers;
+import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,7 +74,8 @@ class IpvsPacketTest extends ServiceProxyContract {
         List.of(A, B).stream()
             .map(one -> new PolicyPod("default", Map.of(), "n1", one.address(), List.of()))
             .toList();
-    NftablesTable table = new NftablesTable(lab.nodeCommand("nft"), PolicyTableBuilder.TABLE);
+    NftablesTable table =
+        new NftablesTable(lab.nodeCommand("nft"), NftFamily.IP, PolicyTableBuilder.TABLE);
     table.apply(
         PolicyTableBuilder.of(
             List.of(closed),

@@ -33,6 +33,7 @@ import kontiki.node.proxy.policy.PolicyPod;
 import kontiki.node.proxy.policy.PolicyPod.NamedPort;
 import kontiki.node.proxy.policy.PolicyTableBuilder;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
+import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftablesProxy;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.Protocol;
@@ -81,7 +82,7 @@ class NetworkPolicyPacketTest {
   @BeforeEach
   void table(TestInfo test) {
     title = test.getDisplayName();
-    table = new NftablesTable(lab.nodeCommand("nft"), PolicyTableBuilder.TABLE);
+    table = new NftablesTable(lab.nodeCommand("nft"), NftFamily.IP, PolicyTableBuilder.TABLE);
   }
 
   @AfterEach

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.program.CommandRunner;
+import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.ServiceNftTableBuilder;
@@ -19,7 +20,7 @@ class NftablesPacketTest extends ServiceProxyContract {
   }
 
   private static NftablesTable table() {
-    return new NftablesTable(lab.nodeCommand("nft"), ServiceNftTableBuilder.TABLE);
+    return new NftablesTable(lab.nodeCommand("nft"), NftFamily.IP, ServiceNftTableBuilder.TABLE);
   }
 
   @Test

@@ -83,7 +83,7 @@ class NodeConnectivityProberTest {
   private static void assertFailure(NodeConnectivityProber watch, Obstacle expected) {
     assertThat(watch.results())
         .singleElement()
-        .satisfies(sight -> assertThat(sight.parseFailure()).as(sight.detail()).contains(expected));
+        .satisfies(sight -> assertThat(sight.failure()).as(sight.detail()).contains(expected));
   }
 
   @Test
@@ -95,7 +95,7 @@ class NodeConnectivityProberTest {
       watch = watch(port);
       watch.probeAll();
       NodeProbeResult sight = watch.results().getFirst();
-      assertThat(sight.parseFailure()).as(sight.detail()).isEmpty();
+      assertThat(sight.failure()).as(sight.detail()).isEmpty();
       assertThat(sight.peer()).isEqualTo(OTHER);
       assertThat(sight.roundTrip()).isPositive().isLessThan(NodeConnectivityProber.PROBE_TIMEOUT);
       assertThat(metrics())

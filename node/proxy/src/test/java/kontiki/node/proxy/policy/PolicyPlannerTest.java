@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.input.ServiceProxyInputResult;
+import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -145,7 +146,8 @@ class PolicyPlannerTest {
     // Runs the real nft in its own namespace, with one port number replaced by an invalid token.
     String script = "sed s/6666/no-port/ | unshare --net nft \"$@\"";
     NftablesTable table =
-        new NftablesTable(List.of("sh", "-c", script, "sh"), PolicyTableBuilder.TABLE);
+        new NftablesTable(
+            List.of("sh", "-c", script, "sh"), NftFamily.IP, PolicyTableBuilder.TABLE);
     List<NetworkPolicy> policies = List.of(policy("x/p", "{'ports': [{'port': 6666}]}"), BYSTANDER);
     PolicyPlanner planner = new PolicyPlanner();
     assertThat(planner.apply(policies, PEERS, NODE, table)).hasSize(1);
