@@ -59,7 +59,7 @@ final class CertificateCache {
 
   /** Returns a selector that always chooses the fallback certificate. */
   SniCertificateSelector fallbackOnly() {
-    return new SniCertificateSelector(Map.of(), fallback);
+    return new SniCertificateSelector(fallback);
   }
 
   TlsSecretState state(String name) {

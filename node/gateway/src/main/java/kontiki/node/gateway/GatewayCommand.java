@@ -188,7 +188,7 @@ public final class GatewayCommand implements Callable<Integer> {
             listeners(httpPort),
             listeners(httpsPort),
             sources,
-            GatewayLimits.DEFAULT.withResponseTimeout(responseTimeout).withIdleTimeout(idleTimeout),
+            GatewayLimits.DEFAULT.withTimeouts(responseTimeout, idleTimeout),
             metrics);
     controller.serveDedicatedAddresses(server, sources);
     Runtime.getRuntime()

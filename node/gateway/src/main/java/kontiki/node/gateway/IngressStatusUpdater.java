@@ -11,7 +11,6 @@ import java.util.Optional;
 import kontiki.node.gateway.objects.IngressClasses;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkLoop;
@@ -41,15 +40,12 @@ final class IngressStatusUpdater implements AutoCloseable {
     this.classes = controller.classes().store();
     this.addresses = addresses;
     this.loop = new WorkLoop<>("ingress-status", new WorkQueue<>(clock), this::reconcile);
-    Informer<Ingress> informer =
-        controller
-            .ingresses()
-            .handler(ResourceHandler.each(one -> loop.queue().add(Store.key(one))));
+    controller.ingresses().handler(ResourceHandler.each(one -> loop.queue().add(Store.key(one))));
     controller
         .classes()
         .handler(
             ResourceHandler.each(
-                one -> informer.store().list().forEach(each -> loop.queue().add(Store.key(each)))));
+                one -> ingresses.list().forEach(each -> loop.queue().add(Store.key(each)))));
   }
 
   void start() {
@@ -65,17 +61,11 @@ final class IngressStatusUpdater implements AutoCloseable {
     if (ingress.isPresent()
         && IngressClasses.of(classes.list()).serves(ingress.get())
         && !addresses.equals(publishedAddresses(ingress.get()))) {
+      var entries = addresses.stream().map(IngressStatusUpdater::entry).toList();
+      var patch = Map.of("status", Map.of("loadBalancer", Map.of("ingress", entries)));
       api.resource(Ingress.class)
           .inNamespace(Store.namespaceOf(key))
-          .mergePatchStatus(
-              Store.nameOf(key),
-              Map.of(
-                  "status",
-                  Map.of(
-                      "loadBalancer",
-                      Map.of(
-                          "ingress",
-                          addresses.stream().map(IngressStatusUpdater::entry).toList()))));
+          .mergePatchStatus(Store.nameOf(key), patch);
     }
     return null;
   }

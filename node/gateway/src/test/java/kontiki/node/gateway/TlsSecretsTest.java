@@ -46,6 +46,7 @@ import kontiki.node.gateway.gatewayapi.TranslationContext;
 import kontiki.node.gateway.gatewayapi.TranslationResult;
 import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.BackendTlsRules;
+import kontiki.node.gateway.objects.ClusterInternalDestinations;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.RouteTable;
@@ -187,7 +188,8 @@ class TlsSecretsTest {
     TranslationResult translation =
         new GatewayApiTranslator(objects, environment)
             .translate(
-                new BackendResolver(List.of(), List.of(), BackendTlsRules.NONE),
+                new BackendResolver(
+                    List.of(), List.of(), BackendTlsRules.NONE, ClusterInternalDestinations.CLOSED),
                 List.of(),
                 HostClaimHistory.NONE);
     router = translation.shared().router(List.of());

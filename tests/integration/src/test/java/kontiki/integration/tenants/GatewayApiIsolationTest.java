@@ -22,6 +22,7 @@ import kontiki.node.gateway.gatewayapi.TlsSecretState;
 import kontiki.node.gateway.gatewayapi.TranslationContext;
 import kontiki.node.gateway.gatewayapi.TranslationResult;
 import kontiki.node.gateway.objects.BackendResolver;
+import kontiki.node.gateway.objects.ClusterInternalDestinations;
 import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.RoutingRequestAttributes;
 import kontiki.node.gateway.route.TlsHandshakeInfo;
@@ -190,12 +191,16 @@ class GatewayApiIsolationTest extends NamespaceIsolationProperty {
                 decodable(objects, BackendTLSPolicy.class)),
             new TranslationContext(
                 new GatewayApiTranslator.AddressConfig(80, 443, List.of("10.200.0.11"), true),
-                name -> TlsSecretState.VALID,
+                name -> new TlsSecretState(true, Optional.empty()),
                 Map.of("bystander/ca", "bystander's CA", "tenant/ca", "tenant's CA"),
                 Map.of(),
                 "2026-01-03T00:00:00Z"));
     BackendResolver backends =
-        new BackendResolver(objects.of(Service.class), List.of(), translator.tlsRules());
+        new BackendResolver(
+            objects.of(Service.class),
+            List.of(),
+            translator.tlsRules(),
+            ClusterInternalDestinations.CLOSED);
     TranslationResult translation =
         translator.translate(backends, List.of(), HostClaimHistory.NONE);
     List<Object> result = new ArrayList<>();

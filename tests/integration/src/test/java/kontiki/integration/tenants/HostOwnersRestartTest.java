@@ -18,6 +18,7 @@ import kontiki.node.gateway.gatewayapi.TlsSecretState;
 import kontiki.node.gateway.gatewayapi.TranslationContext;
 import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.BackendTlsRules;
+import kontiki.node.gateway.objects.ClusterInternalDestinations;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.node.gateway.route.HostnameNamespaceOwners.Claim;
@@ -52,7 +53,9 @@ class HostOwnersRestartTest {
             Map.of(),
             Map.of(),
             "");
-    BackendResolver backends = new BackendResolver(List.of(), List.of(), BackendTlsRules.NONE);
+    BackendResolver backends =
+        new BackendResolver(
+            List.of(), List.of(), BackendTlsRules.NONE, ClusterInternalDestinations.CLOSED);
     return store
         .translate(
             true,

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import kontiki.node.gateway.objects.AuthSecrets;
 import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.BackendTlsRules;
+import kontiki.node.gateway.objects.ClusterInternalDestinations;
 import kontiki.node.gateway.objects.IngressClasses;
 import kontiki.node.gateway.objects.IngressHostReader;
 import kontiki.node.gateway.objects.IngressPlan;
@@ -170,7 +171,8 @@ class IngressIsolationTest extends NamespaceIsolationProperty {
                 new BackendResolver(
                     objects.of(Service.class),
                     objects.of(EndpointSlice.class),
-                    BackendTlsRules.NONE),
+                    BackendTlsRules.NONE,
+                    ClusterInternalDestinations.CLOSED),
                 key ->
                     new AuthSecrets.State.Loaded(
                         secrets.stream().filter(one -> Store.key(one).equals(key)).findFirst())));

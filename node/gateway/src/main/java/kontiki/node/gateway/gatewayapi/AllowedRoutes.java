@@ -39,10 +39,7 @@ record AllowedRoutes(List<String> kinds, Predicate<String> namespaces) {
       case "None" -> new AllowedRoutes(kinds, namespace -> false);
       case "Selector" -> new AllowedRoutes(kinds, selected(selector, namespaces));
       default -> {
-        findings.add(
-            GatewayApiCondition.rejected(
-                GatewayApiCondition.UNSUPPORTED_VALUE,
-                GatewayApiCondition.describe(from.unsupported("from"))));
+        findings.add(GatewayApiCondition.unsupported(from.unsupportedMessage("from")));
         yield NONE;
       }
     };
@@ -77,10 +74,7 @@ record AllowedRoutes(List<String> kinds, Predicate<String> namespaces) {
     for (GatewayApiFieldReader one : selector.objects("matchExpressions")) {
       String operator = one.text("operator", "");
       if (!OPERATORS.contains(operator)) {
-        findings.add(
-            GatewayApiCondition.rejected(
-                GatewayApiCondition.UNSUPPORTED_VALUE,
-                GatewayApiCondition.describe(one.unsupported("operator"))));
+        findings.add(GatewayApiCondition.unsupported(one.unsupportedMessage("operator")));
         return null;
       }
       requirements.add(

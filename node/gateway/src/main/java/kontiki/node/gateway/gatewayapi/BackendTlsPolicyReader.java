@@ -54,7 +54,7 @@ final class BackendTlsPolicyReader {
       }
       tls = read(policy, spec, findings);
     } catch (RuntimeException failure) {
-      findings.add(GatewayApiCondition.rejected("Invalid", GatewayApiCondition.describe(failure)));
+      findings.add(GatewayApiCondition.invalid(GatewayApiCondition.describe(failure)));
     }
     if (targets.stream().anyMatch(rules::containsKey)) {
       findings.add(
@@ -78,7 +78,7 @@ final class BackendTlsPolicyReader {
             .toList();
     Optional<String> unsupported = spec.findUnreadField();
     if (unsupported.isPresent()) {
-      findings.add(GatewayApiCondition.rejected("Invalid", unsupported.get()));
+      findings.add(GatewayApiCondition.invalid(unsupported.get()));
       return Optional.empty();
     }
     if (caRefs.isEmpty() && usesSystem) {

@@ -35,6 +35,14 @@ record GatewayApiCondition(String type, boolean isTrue, String reason, String me
     return new GatewayApiCondition(ACCEPTED, false, reason, message);
   }
 
+  static GatewayApiCondition invalid(String message) {
+    return rejected("Invalid", message);
+  }
+
+  static GatewayApiCondition unsupported(String message) {
+    return rejected(UNSUPPORTED_VALUE, message);
+  }
+
   static GatewayApiCondition unresolved(String reason, String message) {
     return new GatewayApiCondition(RESOLVED, false, reason, message);
   }

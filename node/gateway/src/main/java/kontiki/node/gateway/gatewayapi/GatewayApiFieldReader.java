@@ -59,8 +59,11 @@ final class GatewayApiFieldReader {
 
   /** Returns the error for a field whose value the gateway does not implement. */
   IllegalArgumentException unsupported(String name) {
-    return new IllegalArgumentException(
-        path(name) + " '" + values.get(name) + "' is not supported");
+    return new IllegalArgumentException(unsupportedMessage(name));
+  }
+
+  String unsupportedMessage(String name) {
+    return path(name) + " '" + values.get(name) + "' is not supported";
   }
 
   /** Returns whether a field is set, and marks it and its contents as read. */

@@ -53,9 +53,9 @@ final class GatewayReader {
       isPinned = readAddresses(spec, findings);
       readOtherSettings(spec, findings);
       spec.findUnreadField("gatewayClassName", "listeners")
-          .ifPresent(problem -> findings.add(GatewayApiCondition.rejected("Invalid", problem)));
+          .ifPresent(problem -> findings.add(GatewayApiCondition.invalid(problem)));
     } catch (RuntimeException failure) {
-      findings.add(GatewayApiCondition.rejected("Invalid", GatewayApiCondition.describe(failure)));
+      findings.add(GatewayApiCondition.invalid(GatewayApiCondition.describe(failure)));
     }
     if (findings.stream().anyMatch(GatewayApiCondition::isBlocking)) {
       listeners.forEach(one ->
@@ -73,8 +73,7 @@ final class GatewayReader {
       isPinned |= !value.isEmpty();
       if (!Set.of("IPAddress", "Hostname").contains(address.text("type", "IPAddress"))) {
         findings.add(
-            GatewayApiCondition.rejected(
-                "UnsupportedAddress", GatewayApiCondition.describe(address.unsupported("type"))));
+            GatewayApiCondition.rejected("UnsupportedAddress", address.unsupportedMessage("type")));
       } else if (!value.isEmpty() && !context.addressConfig().addresses().contains(value)) {
         findings.add(
             GatewayApiCondition.notProgrammed(
@@ -125,8 +124,7 @@ final class GatewayReader {
           new GatewayListener(gateway, name, binding, Optional.empty(), AllowedRoutes.NONE);
       listener.unbind(
           GatewayApiCondition.rejected(
-              "UnsupportedProtocol",
-              GatewayApiCondition.describe(spec.unsupported("protocol")) + ": use HTTP or HTTPS"));
+              "UnsupportedProtocol", spec.unsupportedMessage("protocol") + ": use HTTP or HTTPS"));
       return listener;
     }
     List<GatewayApiCondition> findings = new ArrayList<>();
@@ -142,9 +140,7 @@ final class GatewayReader {
             findings);
     if (findings.stream().noneMatch(GatewayApiCondition::isBlocking)) {
       spec.findUnreadField()
-          .ifPresent(problem ->
-              findings.add(
-                  GatewayApiCondition.rejected(GatewayApiCondition.UNSUPPORTED_VALUE, problem)));
+          .ifPresent(problem -> findings.add(GatewayApiCondition.unsupported(problem)));
     }
     GatewayListener listener = new GatewayListener(gateway, name, binding, tls, allowed);
     findings.forEach(listener::report);

@@ -1,7 +1,8 @@
 package kontiki.node.gateway.gatewayapi;
 
+import static kontiki.node.gateway.objects.CreationOrder.created;
+
 import io.fabric8.kubernetes.api.model.Condition;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.gatewayapi.v1.Gateway;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,8 +72,7 @@ final class HostClaimResolver {
         sharing.computeIfAbsent(
             listener.gateway(),
             gateway ->
-                AllowedNamespacesAnnotation.namespaces(
-                    Objects.requireNonNullElse(gateway.getMetadata().getAnnotations(), Map.of())));
+                AllowedNamespacesAnnotation.namespaces(gateway.getMetadata().getAnnotations()));
     if (!host.equals(HostPattern.EVERY)) {
       claims.add(new HostnameNamespaceOwners.Claim(host, namespace, sharedWith, since));
     }
@@ -137,9 +137,5 @@ final class HostClaimResolver {
     return isCurrent && listener.host().kind() == HostPattern.Kind.EXACT
         ? OLDEST
         : created(gateway);
-  }
-
-  private static String created(HasMetadata object) {
-    return Objects.requireNonNullElse(object.getMetadata().getCreationTimestamp(), "");
   }
 }

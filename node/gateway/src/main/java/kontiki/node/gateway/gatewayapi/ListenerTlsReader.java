@@ -54,9 +54,7 @@ final class ListenerTlsReader {
                     "ConfigurationChanged",
                     validation.path("mode") + " admits clients without a valid certificate"));
           } else if (!mode.equals(REQUIRED)) {
-            findings.add(
-                GatewayApiCondition.rejected(
-                    "Invalid", GatewayApiCondition.describe(validation.unsupported("mode"))));
+            findings.add(GatewayApiCondition.invalid(validation.unsupportedMessage("mode")));
           }
           return new Validation(
               !mode.equals(OPTIONAL), references(validation, "caCertificateRefs", ""));
@@ -75,14 +73,10 @@ final class ListenerTlsReader {
   GatewayListener.Tls read(
       GatewayApiFieldReader tls, int port, List<GatewayApiCondition> findings) {
     if (!tls.text("mode", "Terminate").equals("Terminate")) {
-      findings.add(
-          GatewayApiCondition.rejected(
-              GatewayApiCondition.UNSUPPORTED_VALUE, tls.path("mode") + " must be Terminate"));
+      findings.add(GatewayApiCondition.unsupported(tls.path("mode") + " must be Terminate"));
     }
     if (!tls.textMap("options").isEmpty()) {
-      findings.add(
-          GatewayApiCondition.rejected(
-              GatewayApiCondition.UNSUPPORTED_VALUE, tls.path("options") + " is not supported"));
+      findings.add(GatewayApiCondition.unsupported(tls.path("options") + " is not supported"));
     }
     String secret = certificate(references(tls, "certificateRefs", "Secret"), findings);
     Optional<Validation> validation = perPort.getOrDefault(port, fallback);

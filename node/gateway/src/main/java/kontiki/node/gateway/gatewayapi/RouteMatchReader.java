@@ -126,7 +126,7 @@ final class RouteMatchReader {
     String text = expression.startsWith("^") ? expression.substring(1) : expression;
     int end = 0;
     while (end < Math.min(text.length(), MAX_LITERAL_LENGTH)
-        && "\\.+*?()|[]{}^$".indexOf(text.charAt(end)) < 0) {
+        && PathMatcher.METACHARACTERS.indexOf(text.charAt(end)) < 0) {
       end++;
     }
     boolean isLastOptional = end < text.length() && "*?{".indexOf(text.charAt(end)) >= 0;

@@ -41,9 +41,7 @@ final class RouteReader {
       return unserved(
           route,
           parents,
-          List.of(
-              GatewayApiCondition.rejected(
-                  GatewayApiCondition.UNSUPPORTED_VALUE, GatewayApiCondition.describe(failure))));
+          List.of(GatewayApiCondition.unsupported(GatewayApiCondition.describe(failure))));
     }
   }
 

@@ -2,7 +2,6 @@ package kontiki.node.gateway.gatewayapi;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +15,7 @@ import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.RouteMatch;
 import kontiki.node.gateway.route.RoutePolicy;
 import kontiki.node.gateway.route.RouteTimeouts;
+import kontiki.orchestrator.api.value.GoDuration;
 
 /**
  * Reads the rules of one HTTPRoute or GRPCRoute. A rule with an invalid or unknown field rejects
@@ -30,7 +30,6 @@ final class RouteRuleReader {
   private static final List<String> IGNORED = List.of("retry", "sessionPersistence");
 
   private static final Pattern DURATION = Pattern.compile("(\\d{1,5}(ms|h|m|s)){1,4}");
-  private static final Pattern DURATION_PART = Pattern.compile("(\\d+)(ms|h|m|s)");
 
   /** One match of a rule, with the rule's action and policy. */
   record Entry(RouteMatch condition, RouteAction action, RoutePolicy policy) {}
@@ -69,8 +68,7 @@ final class RouteRuleReader {
     if (!problems.isEmpty()) {
       findings.add(
           valid.isEmpty()
-              ? GatewayApiCondition.rejected(
-                  GatewayApiCondition.UNSUPPORTED_VALUE, message + "; its requests get 500")
+              ? GatewayApiCondition.unsupported(message + "; its requests get 500")
               : new GatewayApiCondition(
                   "PartiallyInvalid",
                   true,
@@ -222,26 +220,10 @@ final class RouteRuleReader {
 
   /** Parses a GEP-2257 duration, such as {@code 1m30s}. */
   private static Optional<Duration> duration(GatewayApiFieldReader timeouts, String name) {
-    return timeouts
-        .text(name)
-        .map(text -> {
-          if (!DURATION.matcher(text).matches()) {
-            throw timeouts.unsupported(name);
-          }
-          return DURATION_PART
-              .matcher(text)
-              .results()
-              .map(part -> Duration.of(Long.parseLong(part.group(1)), unit(part.group(2))))
-              .reduce(Duration.ZERO, Duration::plus);
-        });
-  }
-
-  private static ChronoUnit unit(String suffix) {
-    return switch (suffix) {
-      case "h" -> ChronoUnit.HOURS;
-      case "m" -> ChronoUnit.MINUTES;
-      case "s" -> ChronoUnit.SECONDS;
-      default -> ChronoUnit.MILLIS;
-    };
+    Optional<String> text = timeouts.text(name);
+    if (text.isPresent() && !DURATION.matcher(text.get()).matches()) {
+      throw timeouts.unsupported(name);
+    }
+    return text.map(GoDuration::parse).map(Duration::ofNanos);
   }
 }

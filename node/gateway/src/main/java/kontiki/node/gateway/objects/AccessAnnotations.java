@@ -1,5 +1,7 @@
 package kontiki.node.gateway.objects;
 
+import static kontiki.node.gateway.objects.NginxAnnotationReader.list;
+import static kontiki.node.gateway.objects.NginxAnnotationReader.oneOf;
 import static kontiki.node.gateway.objects.NginxAnnotationReader.require;
 
 import java.util.List;
@@ -39,7 +41,7 @@ record AccessAnnotations(
    */
   RouteAccessRestrictions read(
       BasicAuthUserReader files, BackendResolver backends, boolean isUrlFromClass) {
-    annotations.strict("satisfy", text -> NginxAnnotationReader.oneOf(text, "all"));
+    annotations.strict("satisfy", text -> oneOf(text, "all"));
     Optional<List<CidrBlock>> allowlist =
         annotations.strict("allowlist-source-range", AccessAnnotations::allowed);
     Optional<List<CidrBlock>> whitelist =
@@ -55,7 +57,7 @@ record AccessAnnotations(
   }
 
   private static List<CidrBlock> ranges(String text) {
-    return NginxAnnotationReader.list(text, MAX_RANGES, CidrBlock::parse);
+    return list(text, MAX_RANGES, CidrBlock::parse);
   }
 
   private static List<CidrBlock> allowed(String text) {
@@ -69,12 +71,10 @@ record AccessAnnotations(
       problems.block(
           "basic authentication needs both of the annotations auth-type and auth-secret");
     }
-    annotations.strict("auth-type", text -> NginxAnnotationReader.oneOf(text, "basic"));
+    annotations.strict("auth-type", text -> oneOf(text, "basic"));
     boolean isMap =
         annotations
-            .strict(
-                "auth-secret-type",
-                text -> NginxAnnotationReader.oneOf(text, "auth-file", "auth-map"))
+            .strict("auth-secret-type", text -> oneOf(text, "auth-file", "auth-map"))
             .equals(Optional.of("auth-map"));
     String realm =
         annotations
@@ -130,15 +130,12 @@ record AccessAnnotations(
                   .strict(
                       "auth-method",
                       text ->
-                          NginxAnnotationReader.oneOf(
-                              text, "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"))
+                          oneOf(text, "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"))
                   .orElse("GET"),
               annotations
                   .strict(
                       "auth-response-headers",
-                      text ->
-                          NginxAnnotationReader.list(
-                              text, MAX_HEADERS, AccessAnnotations::headerName))
+                      text -> list(text, MAX_HEADERS, AccessAnnotations::headerName))
                   .orElse(List.of()),
               annotations.strict("auth-signin", text -> signIn(text, parameter)),
               annotations

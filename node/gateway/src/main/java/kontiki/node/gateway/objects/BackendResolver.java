@@ -1,6 +1,7 @@
 package kontiki.node.gateway.objects;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
+import static kontiki.node.gateway.objects.IngressHostReader.orEmpty;
+
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
@@ -25,6 +26,7 @@ import kontiki.node.gateway.route.BackendTls;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
+import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
@@ -48,13 +50,7 @@ public final class BackendResolver {
   private final BackendTlsRules tls;
   private final ClusterInternalDestinations network;
 
-  /** Creates a resolver that reaches nothing outside the cluster. */
-  public BackendResolver(
-      Collection<Service> services, Collection<EndpointSlice> slices, BackendTlsRules tls) {
-    this(services, slices, tls, ClusterInternalDestinations.CLOSED);
-  }
-
-  /** Creates a resolver that also reaches the external names that the network allows. */
+  /** Creates a resolver that reaches Services, and the external names that the network allows. */
   public BackendResolver(
       Collection<Service> services,
       Collection<EndpointSlice> slices,
@@ -64,18 +60,12 @@ public final class BackendResolver {
     this.network = network;
     services.forEach(service -> this.services.put(Store.key(service), service));
     for (EndpointSlice slice : slices) {
-      label(slice, SERVICE_NAME)
-          .ifPresent(service ->
-              this.slices
-                  .computeIfAbsent(
-                      Store.key(slice.getMetadata().getNamespace(), service),
-                      absent -> new ArrayList<>())
-                  .add(slice));
+      String service = LabelSelectors.labels(slice).get(SERVICE_NAME);
+      if (service != null) {
+        String key = Store.key(slice.getMetadata().getNamespace(), service);
+        this.slices.computeIfAbsent(key, absent -> new ArrayList<>()).add(slice);
+      }
     }
-  }
-
-  private static Optional<String> label(HasMetadata object, String name) {
-    return Optional.ofNullable(object.getMetadata().getLabels()).map(labels -> labels.get(name));
   }
 
   /** Returns whether a Service exists. */
@@ -328,10 +318,6 @@ public final class BackendResolver {
       // The API server accepts more leading zeros than Java does.
       return Optional.empty();
     }
-  }
-
-  private static <T> List<T> orEmpty(@Nullable List<T> list) {
-    return list == null ? List.of() : list;
   }
 
   private static boolean isReady(@Nullable EndpointConditions conditions) {

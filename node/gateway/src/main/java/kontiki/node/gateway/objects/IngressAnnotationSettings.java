@@ -1,5 +1,7 @@
 package kontiki.node.gateway.objects;
 
+import static kontiki.node.gateway.objects.NginxAnnotationReader.list;
+import static kontiki.node.gateway.objects.NginxAnnotationReader.oneOf;
 import static kontiki.node.gateway.objects.NginxAnnotationReader.require;
 
 import java.time.Duration;
@@ -72,9 +74,7 @@ final class IngressAnnotationSettings {
             .orElse(annotations.has("proxy-body-size") ? NGINX_BODY_BYTES : 0);
     protocol =
         annotations
-            .strict(
-                "backend-protocol",
-                text -> NginxAnnotationReader.oneOf(text, "HTTP", "HTTPS", "GRPC", "GRPCS"))
+            .strict("backend-protocol", text -> oneOf(text, "HTTP", "HTTPS", "GRPC", "GRPCS"))
             .orElse("HTTP");
     rewriteTarget =
         annotations
@@ -117,10 +117,7 @@ final class IngressAnnotationSettings {
         annotations
             .lenient(
                 name + "-code",
-                text ->
-                    Integer.parseInt(
-                        NginxAnnotationReader.oneOf(
-                            text, "300", "301", "302", "303", "307", "308")))
+                text -> Integer.parseInt(oneOf(text, "300", "301", "302", "303", "307", "308")))
             .orElse(defaultStatus);
     return annotations.strict(
         name,
@@ -145,9 +142,7 @@ final class IngressAnnotationSettings {
             annotations
                 .strict(
                     "cors-allow-origin",
-                    text ->
-                        NginxAnnotationReader.list(
-                            text, MAX_CORS_ENTRIES, IngressAnnotationSettings::origin))
+                    text -> list(text, MAX_CORS_ENTRIES, IngressAnnotationSettings::origin))
                 .orElse(List.of("*")),
             annotations.strict("cors-allow-credentials", NginxAnnotationReader::bool).orElse(true),
             annotations
@@ -173,25 +168,21 @@ final class IngressAnnotationSettings {
   }
 
   private static List<String> tokens(String text) {
-    return NginxAnnotationReader.list(text, MAX_CORS_ENTRIES, HttpSyntax::token);
+    return list(text, MAX_CORS_ENTRIES, HttpSyntax::token);
   }
 
   private static Optional<Cookie> cookie(NginxAnnotationReader annotations) {
     // The cookie identifies a pod, so a session always persists as long as its pod exists.
-    annotations.lenient(
-        "affinity-mode", text -> NginxAnnotationReader.oneOf(text, "balanced", "persistent"));
+    annotations.lenient("affinity-mode", text -> oneOf(text, "balanced", "persistent"));
     annotations.lenient("session-cookie-change-on-failure", NginxAnnotationReader::bool);
-    if (annotations
-        .lenient("affinity", text -> NginxAnnotationReader.oneOf(text, "cookie"))
-        .isEmpty()) {
+    if (annotations.lenient("affinity", text -> oneOf(text, "cookie")).isEmpty()) {
       return Optional.empty();
     }
     Optional<Long> expires =
         annotations.lenient("session-cookie-expires", NginxAnnotationReader::seconds);
     Optional<String> sameSite =
         annotations.lenient(
-            "session-cookie-samesite",
-            text -> NginxAnnotationReader.oneOf(text, "None", "Lax", "Strict"));
+            "session-cookie-samesite", text -> oneOf(text, "None", "Lax", "Strict"));
     String attributes =
         annotations
                 .lenient("session-cookie-max-age", NginxAnnotationReader::seconds)

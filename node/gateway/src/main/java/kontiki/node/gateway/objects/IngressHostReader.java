@@ -31,7 +31,7 @@ public final class IngressHostReader {
     List<HostnameNamespaceOwners.Claim> claims = new ArrayList<>();
     for (Ingress ingress : served) {
       String namespace = ingress.getMetadata().getNamespace();
-      String created = Objects.requireNonNullElse(ingress.getMetadata().getCreationTimestamp(), "");
+      String created = CreationOrder.created(ingress);
       Set<String> sharedWith = AllowedNamespacesAnnotation.namespaces(classes.annotations(ingress));
       orEmpty(ingress.getSpec().getRules()).stream()
           .map(rule -> host(rule.getHost()))

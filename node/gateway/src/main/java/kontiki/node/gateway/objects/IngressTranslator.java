@@ -1,5 +1,7 @@
 package kontiki.node.gateway.objects;
 
+import static kontiki.node.gateway.objects.IngressHostReader.orEmpty;
+
 import io.fabric8.kubernetes.api.model.networking.v1.HTTPIngressPath;
 import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressBackend;
@@ -10,7 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.node.gateway.objects.IngressProblem.Reason;
@@ -22,7 +23,6 @@ import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.RouteEntry;
 import kontiki.node.gateway.route.RouteMatch;
 import kontiki.node.gateway.route.RoutePolicy;
-import kontiki.node.gateway.route.RouteRegex;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +36,6 @@ final class IngressTranslator {
   static final int MAX_PATHS = 1_000;
   static final int MAX_PATH_LENGTH = 2_048;
 
-  private static final int MAX_BLOCKED_PREFIX = 100;
   private static final RouteAction BLOCKED =
       new RouteAction.Reject(503, "this route is blocked; the events of its Ingress say why");
   private static final Logger LOG = LoggerFactory.getLogger(IngressTranslator.class);
@@ -52,7 +51,7 @@ final class IngressTranslator {
   }
 
   /** A path of a rule, or with an empty {@code path} a default backend. */
-  private record Entry(HostPattern host, String path, String type, IngressBackend backend) {
+  record Entry(HostPattern host, String path, String type, IngressBackend backend) {
     boolean isLiteral() {
       return type.equals("Exact") || type.equals("Prefix");
     }
@@ -63,6 +62,7 @@ final class IngressTranslator {
   private final IngressNamespaceState shared;
   private final IngressPlan.Context context;
   private final IngressProblemCollector problems = new IngressProblemCollector();
+  private final IngressPathTranslator matchers;
   private final Set<HostPattern> hosts = new LinkedHashSet<>();
   private final List<Entry> entries = new ArrayList<>();
   private @Nullable IngressAnnotationSettings settings;
@@ -73,6 +73,7 @@ final class IngressTranslator {
     this.namespace = ingress.getMetadata().getNamespace();
     this.shared = shared;
     this.context = context;
+    this.matchers = new IngressPathTranslator(shared, problems, context.classes().isNginx(ingress));
   }
 
   String key() {
@@ -109,7 +110,7 @@ final class IngressTranslator {
   }
 
   private void readRules() {
-    List<IngressRule> rules = IngressHostReader.orEmpty(ingress.getSpec().getRules());
+    List<IngressRule> rules = orEmpty(ingress.getSpec().getRules());
     for (IngressRule rule : rules) {
       HostPattern host = IngressHostReader.host(rule.getHost());
       if (mayUse(host, context.owners().allows(host, namespace))) {
@@ -117,7 +118,7 @@ final class IngressTranslator {
         for (HTTPIngressPath path :
             rule.getHttp() == null
                 ? List.<HTTPIngressPath>of()
-                : IngressHostReader.orEmpty(rule.getHttp().getPaths())) {
+                : orEmpty(rule.getHttp().getPaths())) {
           String text = path.getPath() == null || path.getPath().isEmpty() ? "/" : path.getPath();
           entries.add(
               new Entry(
@@ -135,8 +136,8 @@ final class IngressTranslator {
       }
       hosts.forEach(host -> entries.add(new Entry(host, "", "", defaultBackend)));
     }
-    for (IngressTLS tls : IngressHostReader.orEmpty(ingress.getSpec().getTls())) {
-      List<String> names = IngressHostReader.orEmpty(tls.getHosts());
+    for (IngressTLS tls : orEmpty(ingress.getSpec().getTls())) {
+      List<String> names = orEmpty(tls.getHosts());
       shared.tlsHosts.addAll(
           names.isEmpty()
               ? hosts
@@ -206,7 +207,7 @@ final class IngressTranslator {
                 .map(host -> blocked(host, PathMatcher.ALL)),
             entries.stream()
                 .filter(entry -> entry.host.equals(HostPattern.EVERY))
-                .map(entry -> blocked(entry.host, unknownPath(entry))))
+                .map(entry -> blocked(entry.host, matchers.unknownPath(entry))))
         .toList();
   }
 
@@ -214,25 +215,17 @@ final class IngressTranslator {
     return route(host, path, BLOCKED, RoutePolicy.NONE);
   }
 
-  /** Returns a rule for an untranslated path. All namespaces share the rules without a host. */
-  private static PathMatcher unknownPath(Entry entry) {
-    if (!entry.host.equals(HostPattern.EVERY)) {
-      return PathMatcher.ALL;
-    }
-    return entry.path.isEmpty()
-        ? PathMatcher.REST
-        : PathMatcher.startsWith(blockedPrefix(entry.path));
-  }
-
   private List<RouteEntry> routes(IngressAnnotationSettings read, Map<PathKey, String> taken) {
     // An invalid path blocks the earlier ones too.
-    List<PathMatcher> paths = entries.stream().map(entry -> path(entry, read)).toList();
+    List<PathMatcher> paths = entries.stream().map(entry -> matchers.path(entry, read)).toList();
     List<RouteEntry> routes = new ArrayList<>();
     if (problems.isBlocked()) {
       for (int i = 0; i < paths.size(); i++) {
         Entry entry = entries.get(i);
-        routes.add(blocked(entry.host, blockedPath(entry, paths.get(i))));
-        alternativePathRule(entry, read).ifPresent(path -> routes.add(blocked(entry.host, path)));
+        routes.add(blocked(entry.host, matchers.blockedPath(entry, paths.get(i))));
+        matchers
+            .alternativePathRule(entry, read)
+            .ifPresent(path -> routes.add(blocked(entry.host, path)));
       }
       return routes;
     }
@@ -257,7 +250,8 @@ final class IngressTranslator {
       RoutePolicy policy = policy(read, entry.host);
       routes.add(route(entry.host, path, action, policy));
       if (!policy.access().equals(RouteAccessRestrictions.OPEN)) {
-        alternativePathRule(entry, read)
+        matchers
+            .alternativePathRule(entry, read)
             .ifPresent(other -> routes.add(route(entry.host, other, action, policy)));
       }
     }
@@ -275,100 +269,6 @@ final class IngressTranslator {
   private RouteEntry route(
       HostPattern host, PathMatcher path, RouteAction action, RoutePolicy policy) {
     return new RouteEntry("Ingress " + key(), namespace, host, RouteMatch.of(path), action, policy);
-  }
-
-  private PathMatcher path(Entry entry, IngressAnnotationSettings read) {
-    if (entry.path.isEmpty()) {
-      return PathMatcher.REST;
-    }
-    boolean isIntended = read.needsRegex(entry.path);
-    return isIntended || (shared.regexHosts.contains(entry.host) && !entry.isLiteral())
-        ? expression(entry, isIntended)
-        : literal(entry);
-  }
-
-  /**
-   * If only another Ingress on the host enabled regular expressions, a path may be meant literally
-   * or as a pattern. A restriction covers both.
-   */
-  private Optional<PathMatcher> alternativePathRule(Entry entry, IngressAnnotationSettings read) {
-    if (!shared.regexHosts.contains(entry.host)
-        || read.needsRegex(entry.path)
-        || literalPrefix(entry.path).equals(entry.path)) {
-      return Optional.empty();
-    }
-    return Optional.of(entry.isLiteral() ? expression(entry, false) : literal(entry));
-  }
-
-  private PathMatcher literal(Entry entry) {
-    return switch (entry.type) {
-      case "Exact" -> PathMatcher.exact(entry.path);
-      case "Prefix" -> PathMatcher.prefix(entry.path);
-      default ->
-          context.classes().isNginx(ingress)
-              ? PathMatcher.startsWith(entry.path)
-              : PathMatcher.prefix(entry.path);
-    };
-  }
-
-  /**
-   * @param isIntended false if only another Ingress on the host enabled regular expressions
-   */
-  private PathMatcher expression(Entry entry, boolean isIntended) {
-    String path = entry.path;
-    if (shared.isOverBudget()) {
-      problems.block(
-          "the regular expressions of this namespace compile to more than %d instructions. Its hosts are blocked until there are fewer or smaller ones"
-              .formatted(IngressNamespaceState.MAX_EXPRESSION_SIZE));
-      return unknownPath(entry);
-    }
-    try {
-      return shared.compile(path, path);
-    } catch (IllegalArgumentException e) {
-      if (!isIntended) {
-        return PathMatcher.startsWith(path);
-      }
-      problems.block(
-          "a path cannot be used; lookarounds and backreferences are not supported: "
-              + e.getMessage());
-      return widened(entry);
-    }
-  }
-
-  /** Other controllers have their own patterns, such as {@code /admin/*}. */
-  private PathMatcher blockedPath(Entry entry, PathMatcher path) {
-    boolean isPattern =
-        entry.type.equals("ImplementationSpecific")
-            && path.expression().isEmpty()
-            && !literalPrefix(entry.path).equals(entry.path);
-    return isPattern ? widened(entry) : path;
-  }
-
-  /** Returns a rule with an uncompilable pattern's rank, covering all paths that it could match. */
-  private PathMatcher widened(Entry entry) {
-    return shared.isOverBudget()
-        ? unknownPath(entry)
-        : shared.compile(entry.path, RouteRegex.quote(blockedPrefix(entry.path)));
-  }
-
-  private static String blockedPrefix(String pattern) {
-    int[] start = literalPrefix(pattern).codePoints().limit(MAX_BLOCKED_PREFIX).toArray();
-    return new String(start, 0, start.length);
-  }
-
-  /** Returns a prefix of every path that the pattern can match. */
-  private static String literalPrefix(String pattern) {
-    String outsideGroups = pattern.replaceAll("\\([^()]*\\)", "");
-    if (outsideGroups.contains("|")) {
-      return "/";
-    }
-    int end = 0;
-    while (end < pattern.length() && PathMatcher.METACHARACTERS.indexOf(pattern.charAt(end)) < 0) {
-      end++;
-    }
-    boolean isLastOptional =
-        end > 1 && end < pattern.length() && "*?{".indexOf(pattern.charAt(end)) >= 0;
-    return pattern.substring(0, isLastOptional ? end - 1 : end);
   }
 
   private RouteBackend backend(IngressBackend named) {

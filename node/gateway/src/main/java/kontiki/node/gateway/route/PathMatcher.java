@@ -52,11 +52,6 @@ public record PathMatcher(Kind kind, String text, Optional<RouteRegex> expressio
     return new PathMatcher(Kind.EXACT, path);
   }
 
-  /** Matches whole paths by a regular expression. Throws IllegalArgumentException if invalid. */
-  public static PathMatcher pattern(String text) {
-    return new PathMatcher(Kind.PATTERN, text, Optional.of(RouteRegex.compile(text)));
-  }
-
   /** {@code /a/b} and {@code /a/b/} both match {@code /a/b} and everything below it. */
   public static PathMatcher prefix(String path) {
     return new PathMatcher(Kind.PREFIX, stripTrailingSlashes(path));

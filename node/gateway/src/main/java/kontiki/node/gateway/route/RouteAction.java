@@ -37,15 +37,6 @@ public sealed interface RouteAction {
       this(backends, changes, timeouts, RequestRewrite.NONE, Optional.empty());
     }
 
-    public Forward(List<WeightedBackend> backends, HttpModifiers changes) {
-      this(backends, changes, RouteTimeouts.DEFAULT);
-    }
-
-    /** Returns an action that forwards requests unchanged to one backend. */
-    public static Forward to(RouteBackend backend) {
-      return new Forward(List.of(new WeightedBackend(1, backend)), HttpModifiers.NONE);
-    }
-
     /** Picks a backend by weight, using a random number. Returns empty if all weights are zero. */
     Optional<WeightedBackend> pickBackend(int random) {
       long totalWeight = 0;

@@ -52,11 +52,7 @@ public sealed interface RoutingDecision {
 
   /** Redirects the client. */
   record Redirect(int status, String location, List<HttpModifiers.HeaderChange> headers)
-      implements RoutingDecision {
-    public Redirect(int status, String location) {
-      this(status, location, List.of());
-    }
-  }
+      implements RoutingDecision {}
 
   /** The gateway responds to a CORS preflight request with these headers. */
   record Preflight(List<HttpModifiers.HeaderChange> headers) implements RoutingDecision {}

@@ -143,13 +143,8 @@ final class BackendConnectionPool {
 
   /** Returns the pods to try, in round-robin order, with recently failed pods last. */
   private List<InetSocketAddress> order(List<InetSocketAddress> pods, ConnectRequest request) {
-    int first =
-        request
-            .options
-            .preferred
-            .map(pods::indexOf)
-            .filter(index -> index >= 0)
-            .orElseGet(() -> Math.floorMod(nextIndex++, pods.size()));
+    int preferred = request.options.preferred.map(pods::indexOf).orElse(-1);
+    int first = preferred >= 0 ? preferred : Math.floorMod(nextIndex++, pods.size());
     List<InetSocketAddress> order = new ArrayList<>();
     List<InetSocketAddress> last = new ArrayList<>();
     for (int i = 0; i < pods.size(); i++) {
@@ -323,8 +318,7 @@ final class BackendConnectionPool {
     }
     Deque<IdleConnection> connections = idle.computeIfAbsent(key, absent -> new ArrayDeque<>());
     if (connections.size() >= MAX_IDLE_PER_POD) {
-      var closing = channel.close();
-      assert closing != null;
+      var _ = channel.close();
       return;
     }
     connections.addLast(new IdleConnection(channel, System.nanoTime()));
@@ -338,8 +332,7 @@ final class BackendConnectionPool {
       connections.removeIf(one -> {
         boolean isOld = now - one.sinceNanos > IDLE_TIMEOUT.toNanos();
         if (isOld) {
-          var closing = one.channel.close();
-          assert closing != null;
+          var _ = one.channel.close();
         }
         return isOld || !one.channel.isActive();
       });
@@ -359,20 +352,17 @@ final class BackendConnectionPool {
     if (codec != null && codec.connection().numActiveStreams() > 0) {
       return false;
     }
-    var closing = connection.channel().close();
-    assert closing != null;
+    var _ = connection.channel().close();
     return true;
   }
 
   /** Closes the idle HTTP/1.1 connections and all HTTP/2 connections. */
   void close() {
-    var cancelled = sweepTask.cancel(false);
-    assert cancelled || sweepTask.isDone();
+    sweepTask.cancel(false);
     loop.execute(() -> {
       for (Deque<IdleConnection> connections : idle.values()) {
         for (IdleConnection one : connections) {
-          var closing = one.channel.close();
-          assert closing != null;
+          var _ = one.channel.close();
         }
       }
       idle.clear();

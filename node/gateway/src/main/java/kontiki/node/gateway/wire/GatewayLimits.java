@@ -35,27 +35,15 @@ public record GatewayLimits(
           Duration.ofMinutes(10),
           Duration.ofSeconds(10));
 
-  public GatewayLimits withResponseTimeout(Duration limit) {
+  public GatewayLimits withTimeouts(Duration response, Duration idle) {
     return new GatewayLimits(
         maxConnections,
         maxHeaderBytes,
         maxStreams,
         headerTimeout,
         connectTimeout,
-        limit,
-        idleTimeout,
-        drainTimeout);
-  }
-
-  public GatewayLimits withIdleTimeout(Duration limit) {
-    return new GatewayLimits(
-        maxConnections,
-        maxHeaderBytes,
-        maxStreams,
-        headerTimeout,
-        connectTimeout,
-        responseTimeout,
-        limit,
+        response,
+        idle,
         drainTimeout);
   }
 }

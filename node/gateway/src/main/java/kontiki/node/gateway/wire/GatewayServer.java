@@ -4,7 +4,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
-import io.netty.handler.codec.http2.Http2FrameCodec;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -148,12 +147,10 @@ public final class GatewayServer implements AutoCloseable {
     channel
         .eventLoop()
         .execute(() -> {
-          if (channel.pipeline().get(Http2FrameCodec.class) != null) {
-            // The codec sends GOAWAY and waits for its streams.
-            var _ = channel.close();
-          } else if (channel.pipeline().get(FrontendHandler.class) != null) {
+          if (channel.pipeline().get(FrontendHandler.class) != null) {
             channel.pipeline().fireUserEventTriggered(FrontendHandler.Drain.NOW);
           } else {
+            // An HTTP/2 codec first sends GOAWAY and waits for its streams.
             var _ = channel.close();
           }
         });

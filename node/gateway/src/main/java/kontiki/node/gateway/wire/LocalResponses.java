@@ -35,8 +35,7 @@ final class LocalResponses {
             case TooLongHttpLineException e -> 414;
             default -> 400;
           };
-      return Optional.of(
-          new RoutingDecision.Reject(status, "the request is malformed or too long"));
+      return reject(status, "the request is malformed or too long");
     }
     List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
     // With HTTP/2 a client may repeat :authority in a header.
@@ -48,24 +47,24 @@ final class LocalResponses {
             && request.protocolVersion().equals(HttpVersion.HTTP_1_1);
     if (isAmbiguous || isMissing) {
       // The gateway and the backend could disagree on the host (RFC 9112, 3.2).
-      return Optional.of(
-          new RoutingDecision.Reject(400, "a request needs exactly one Host header"));
+      return reject(400, "a request needs exactly one Host header");
     }
     List<String> codings = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
     if (codings.size() > 1 || !codings.stream().allMatch("chunked"::equalsIgnoreCase)) {
-      return Optional.of(
-          new RoutingDecision.Reject(400, "the only supported Transfer-Encoding is chunked"));
+      return reject(400, "the only supported Transfer-Encoding is chunked");
     }
     String target = RoutingRequestAttributes.originForm(request.uri());
     if (!hosts.stream().allMatch(AUTHORITY.asMatchPredicate())
         || !(target.startsWith("/") || target.equals("*"))) {
-      return Optional.of(new RoutingDecision.Reject(400, "the host or the path is malformed"));
+      return reject(400, "the host or the path is malformed");
     }
     return ForwardedHeaders.isLooping(request.headers())
-        ? Optional.of(
-            new RoutingDecision.Reject(
-                508, "an auth-url or ExternalName leads back to its own route"))
+        ? reject(508, "an auth-url or ExternalName leads back to its own route")
         : Optional.empty();
+  }
+
+  private static Optional<RoutingDecision.Reject> reject(int status, String message) {
+    return Optional.of(new RoutingDecision.Reject(status, message));
   }
 
   static FullHttpResponse of(HttpRequest request, RoutingDecision.Reject reject) {

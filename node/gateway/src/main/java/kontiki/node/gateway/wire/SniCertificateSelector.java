@@ -19,21 +19,19 @@ import java.security.interfaces.ECKey;
 import java.security.interfaces.RSAKey;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import kontiki.node.gateway.route.GatewayClientCertPolicy;
-import kontiki.node.gateway.route.HostPattern;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the TLS context for the server name that a client sends. A wildcard stands for one label
- * (RFC 9525, 6.3). A name without a certificate gets the fallback. Immutable.
+ * Selects the TLS context for the server name that a client sends. A name without a certificate
+ * gets the fallback. Immutable.
  */
 public final class SniCertificateSelector implements Mapping<String, SslContext> {
   /** The whole chain is sent in every handshake. */
@@ -52,23 +50,13 @@ public final class SniCertificateSelector implements Mapping<String, SslContext>
 
   private final Function<String, SslContext> byName;
 
-  public SniCertificateSelector(Map<HostPattern, SslContext> byHost, SslContext fallback) {
-    this(mostSpecific(Map.copyOf(byHost), fallback));
+  /** Creates a selector that always chooses the fallback. */
+  public SniCertificateSelector(SslContext fallback) {
+    this(_ -> fallback);
   }
 
   private SniCertificateSelector(Function<String, SslContext> byName) {
     this.byName = byName;
-  }
-
-  private static Function<String, SslContext> mostSpecific(
-      Map<HostPattern, SslContext> byHost, SslContext fallback) {
-    return name ->
-        new HostPattern(HostPattern.Kind.EXACT, name)
-            .covering().stream()
-                .map(byHost::get)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(fallback);
   }
 
   /** Returns a selector that prefers the context from {@code overrides} where there is one. */

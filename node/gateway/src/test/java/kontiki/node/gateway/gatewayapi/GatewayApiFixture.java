@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import kontiki.node.gateway.objects.AuthSecrets;
 import kontiki.node.gateway.objects.BackendResolver;
+import kontiki.node.gateway.objects.ClusterInternalDestinations;
 import kontiki.node.gateway.objects.IngressClasses;
 import kontiki.node.gateway.objects.IngressFixture;
 import kontiki.node.gateway.objects.IngressHostReader;
@@ -139,13 +140,17 @@ final class GatewayApiFixture {
                     80, 443, List.of("10.200.0.11"), assignsAddresses),
                 name ->
                     name.endsWith("/tls")
-                        ? TlsSecretState.VALID
-                        : TlsSecretState.unusable("no " + name),
+                        ? new TlsSecretState(true, Optional.empty())
+                        : new TlsSecretState(false, Optional.of("no " + name)),
                 caCertificates,
                 dedicatedAddresses,
                 "2026-01-01T00:00:00Z"));
     BackendResolver backends =
-        new BackendResolver(all(Service.class), all(EndpointSlice.class), translator.tlsRules());
+        new BackendResolver(
+            all(Service.class),
+            all(EndpointSlice.class),
+            translator.tlsRules(),
+            ClusterInternalDestinations.CLOSED);
     List<Ingress> ingresses = all(Ingress.class);
     IngressClasses classes = new IngressFixture().classes();
     TranslationResult translation =

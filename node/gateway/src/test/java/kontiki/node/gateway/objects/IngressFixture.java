@@ -129,7 +129,11 @@ public final class IngressFixture {
         new IngressPlan.Context(
             classes(),
             owners(),
-            new BackendResolver(of(Service.class), of(EndpointSlice.class), BackendTlsRules.NONE),
+            new BackendResolver(
+                of(Service.class),
+                of(EndpointSlice.class),
+                BackendTlsRules.NONE,
+                ClusterInternalDestinations.CLOSED),
             key ->
                 new AuthSecrets.State.Loaded(
                     of(Secret.class).stream()

@@ -86,7 +86,11 @@ class IngressHostReaderTest {
                     path("/none", "{'number': 81}"))
                 + "]}}]}");
     BackendResolver backends =
-        new BackendResolver(List.of(WEB), List.of(slice("{'ready': false}")), BackendTlsRules.NONE);
+        new BackendResolver(
+            List.of(WEB),
+            List.of(slice("{'ready': false}")),
+            BackendTlsRules.NONE,
+            ClusterInternalDestinations.CLOSED);
     RouteTable table = table(backends, ingress);
 
     RoutingDecision.Forward http = (RoutingDecision.Forward) decide(table, "/");
@@ -106,17 +110,29 @@ class IngressHostReaderTest {
   void usesTerminatingPodOnlyIfNoneIsReady() {
     String ending = "{'ready': false, 'serving': true, 'terminating': true}";
     BackendResolver both =
-        new BackendResolver(List.of(WEB), List.of(slice(ending)), BackendTlsRules.NONE);
+        new BackendResolver(
+            List.of(WEB),
+            List.of(slice(ending)),
+            BackendTlsRules.NONE,
+            ClusterInternalDestinations.CLOSED);
     assertThat(both.resolve("default", "web", "http").endpoints()).hasSize(1);
     EndpointSlice last = slice(ending);
     last.setEndpoints(last.getEndpoints().subList(1, 2));
     assertThat(
-            new BackendResolver(List.of(WEB), List.of(last), BackendTlsRules.NONE)
+            new BackendResolver(
+                    List.of(WEB),
+                    List.of(last),
+                    BackendTlsRules.NONE,
+                    ClusterInternalDestinations.CLOSED)
                 .resolve("default", "web", "http")
                 .endpoints())
         .hasToString("[/10.244.0.3:8080]");
     assertThat(
-            new BackendResolver(List.of(WEB), List.of(), BackendTlsRules.NONE)
+            new BackendResolver(
+                    List.of(WEB),
+                    List.of(),
+                    BackendTlsRules.NONE,
+                    ClusterInternalDestinations.CLOSED)
                 .resolve("default", "web", "http")
                 .unavailableReason())
         .isEqualTo("the service of this route has no ready pod");

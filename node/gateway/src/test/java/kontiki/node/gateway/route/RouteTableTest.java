@@ -34,7 +34,7 @@ class RouteTableTest {
         text,
         HostPattern.of(words[0], HostPattern.Kind.ONE_LABEL),
         RouteMatch.of(path),
-        RouteAction.Forward.to(backend(text)));
+        TestRoutes.forwardTo(backend(text)));
   }
 
   private static RouteBackend backend(String name) {
@@ -123,11 +123,10 @@ class RouteTableTest {
         RouteTable.of(
             List.of(
                 new RouteEntry(
-                    "plain", HostPattern.EVERY, plain, RouteAction.Forward.to(backend("a"))),
+                    "plain", HostPattern.EVERY, plain, TestRoutes.forwardTo(backend("a"))),
                 new RouteEntry(
-                    "header", HostPattern.EVERY, header, RouteAction.Forward.to(backend("a"))),
-                new RouteEntry(
-                    "all", HostPattern.EVERY, all, RouteAction.Forward.to(backend("a")))));
+                    "header", HostPattern.EVERY, header, TestRoutes.forwardTo(backend("a"))),
+                new RouteEntry("all", HostPattern.EVERY, all, TestRoutes.forwardTo(backend("a")))));
     Map<String, String> headers = new HashMap<>(Map.of("version", "two"));
     assertThat(
             table.find(
@@ -160,7 +159,7 @@ class RouteTableTest {
                     "empty",
                     HostPattern.of("b.example", HostPattern.Kind.ONE_LABEL),
                     RouteMatch.of(PathMatcher.REST),
-                    RouteAction.Forward.to(
+                    TestRoutes.forwardTo(
                         RouteBackend.unavailable("default/b:80", "no ready pod")))));
     assertThat(table.decide(get("c.example", "/"), "/", 0))
         .isEqualTo(new RoutingDecision.Reject(404, "no route for host 'c.example'"));
@@ -195,13 +194,17 @@ class RouteTableTest {
                 new RouteAction.WeightedBackend(3, backend("three")),
                 new RouteAction.WeightedBackend(0, backend("none")),
                 new RouteAction.WeightedBackend(1, backend("one"))),
-            HttpModifiers.NONE);
+            HttpModifiers.NONE,
+            RouteTimeouts.DEFAULT);
     Map<String, Integer> drawn = new HashMap<>();
     for (int lot = 0; lot < 400; lot++) {
       drawn.merge(forward.pickBackend(lot).orElseThrow().backend().name(), 1, Integer::sum);
     }
     assertThat(drawn).isEqualTo(Map.of("three", 300, "one", 100));
-    assertThat(new RouteAction.Forward(List.of(), HttpModifiers.NONE).pickBackend(1)).isEmpty();
+    assertThat(
+            new RouteAction.Forward(List.of(), HttpModifiers.NONE, RouteTimeouts.DEFAULT)
+                .pickBackend(1))
+        .isEmpty();
   }
 
   @Test
@@ -224,7 +227,7 @@ class RouteTableTest {
 
   @Test
   void rejectsOversizedRegexes() {
-    assertThatThrownBy(() -> PathMatcher.pattern("(abc){900}")).hasMessageContaining("too large");
+    assertThatThrownBy(() -> RouteRegex.compile("(abc){900}")).hasMessageContaining("too large");
   }
 
   @Test

@@ -359,7 +359,9 @@ class GatewayServerTest {
   void timesOutUnresponsivePod() throws Exception {
     CountDownLatch left = new CountDownLatch(1);
     try (TestGateway hasty =
-            new TestGateway(GatewayLimits.DEFAULT.withResponseTimeout(Duration.ofMillis(50)));
+            new TestGateway(
+                GatewayLimits.DEFAULT.withTimeouts(
+                    Duration.ofMillis(50), GatewayLimits.DEFAULT.idleTimeout()));
         TestBackendServer pod =
             TestBackendServer.of(exchange -> {
               exchange.onClose(left::countDown);

@@ -25,6 +25,7 @@ import kontiki.node.gateway.route.RouteEntry;
 import kontiki.node.gateway.route.RoutePolicy;
 import kontiki.node.gateway.route.RouteTable;
 import kontiki.node.gateway.route.RouteTimeouts;
+import kontiki.node.gateway.route.TestRoutes;
 import kontiki.node.gateway.route.UrlTemplate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +40,10 @@ class IngressTrafficTest {
 
   @BeforeEach
   void start() throws IOException {
-    gateway = new TestGateway(GatewayLimits.DEFAULT.withResponseTimeout(Duration.ofSeconds(20)));
+    gateway =
+        new TestGateway(
+            GatewayLimits.DEFAULT.withTimeouts(
+                Duration.ofSeconds(20), GatewayLimits.DEFAULT.idleTimeout()));
   }
 
   @AfterEach
@@ -176,7 +180,7 @@ class IngressTrafficTest {
                   Optional.empty(),
                   target);
           gateway.serve(
-              RouteAction.Forward.to(TestBackendServer.service(app.address())),
+              TestRoutes.forwardTo(TestBackendServer.service(app.address())),
               new RoutePolicy(
                   Optional.empty(),
                   new RouteAccessRestrictions(
@@ -239,7 +243,9 @@ class IngressTrafficTest {
   @Test
   void readTimeoutAppliesBeforeAndDuringResponseAndOverridesIdleTimeout() throws IOException {
     try (TestGateway hasty =
-            new TestGateway(GatewayLimits.DEFAULT.withIdleTimeout(Duration.ofMillis(400)));
+            new TestGateway(
+                GatewayLimits.DEFAULT.withTimeouts(
+                    GatewayLimits.DEFAULT.responseTimeout(), Duration.ofMillis(400)));
         RawBackend backend =
             new RawBackend(head ->
                 head.contains("/half") ? "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf" : "")) {

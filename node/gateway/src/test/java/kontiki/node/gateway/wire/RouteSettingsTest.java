@@ -50,7 +50,9 @@ class RouteSettingsTest {
   @Test
   void zeroDisablesTheDefaultTimeout() throws Exception {
     try (TestGateway gateway =
-            new TestGateway(GatewayLimits.DEFAULT.withResponseTimeout(Duration.ofNanos(1)));
+            new TestGateway(
+                GatewayLimits.DEFAULT.withTimeouts(
+                    Duration.ofNanos(1), GatewayLimits.DEFAULT.idleTimeout()));
         TestBackendServer pod = TestBackendServer.of(exchange -> exchange.respond(200, "here"))) {
       gateway.serve(
           forward(pod, RouteTimeouts.of(Optional.of(Duration.ZERO), Optional.empty())),
@@ -66,7 +68,9 @@ class RouteSettingsTest {
       RouteAction.WeightedBackend share =
           new RouteAction.WeightedBackend(
               1, TestBackendServer.service(pod.address()), setting("backend"));
-      gateway.serve(new RouteAction.Forward(List.of(share), setting("route")), RoutePolicy.NONE);
+      gateway.serve(
+          new RouteAction.Forward(List.of(share), setting("route"), RouteTimeouts.DEFAULT),
+          RoutePolicy.NONE);
       assertThat(gateway.sendRaw(GET)).contains("x-by: backend").doesNotContain("x-by: route");
       gateway.serve(new RouteAction.Reject(500, "blocked"), RoutePolicy.NONE);
       assertThat(gateway.sendRaw(GET)).startsWith("HTTP/1.1 500 ").endsWith("blocked\n");

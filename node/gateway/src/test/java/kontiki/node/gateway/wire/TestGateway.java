@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.PathMatcher;
@@ -23,6 +23,7 @@ import kontiki.node.gateway.route.RouteEntry;
 import kontiki.node.gateway.route.RouteMatch;
 import kontiki.node.gateway.route.RoutePolicy;
 import kontiki.node.gateway.route.RouteTable;
+import kontiki.node.gateway.route.TestRoutes;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfSignedCertificates;
 
@@ -42,7 +43,7 @@ final class TestGateway implements AutoCloseable {
   }
 
   TestGateway(GatewayLimits limits, InetSocketAddress plain) throws IOException {
-    certificates = new SniCertificateSelector(Map.of(), context(pair("nobody.example")));
+    certificates = new SniCertificateSelector(context(pair("nobody.example")));
     server =
         GatewayServer.start(
             List.of(plain),
@@ -62,10 +63,11 @@ final class TestGateway implements AutoCloseable {
 
   /** Starts serving a certificate for a host. */
   void serveCertificate(String host, SelfSignedCertificates.Pair pair) {
+    HostPattern pattern = HostPattern.of(host, HostPattern.Kind.ONE_LABEL);
+    SslContext context = context(pair);
     certificates =
-        new SniCertificateSelector(
-            Map.of(HostPattern.of(host, HostPattern.Kind.ONE_LABEL), context(pair)),
-            context(pair("nobody.example")));
+        new SniCertificateSelector(context(pair("nobody.example")))
+            .overriddenBy(name -> Optional.of(context).filter(_ -> pattern.matches(name)));
   }
 
   /** Routes all requests to these pods. */
@@ -82,7 +84,7 @@ final class TestGateway implements AutoCloseable {
                         "test",
                         HostPattern.EVERY,
                         RouteMatch.of(PathMatcher.prefix("/")),
-                        RouteAction.Forward.to(backend)))
+                        TestRoutes.forwardTo(backend)))
                 .toList());
   }
 

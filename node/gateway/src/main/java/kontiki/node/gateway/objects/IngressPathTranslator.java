@@ -1,0 +1,118 @@
+package kontiki.node.gateway.objects;
+
+import java.util.Optional;
+import kontiki.node.gateway.objects.IngressTranslator.Entry;
+import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.PathMatcher;
+import kontiki.node.gateway.route.RouteRegex;
+
+/**
+ * Translates the paths of one Ingress into path matchers.
+ *
+ * @param isNginx whether the defaults of ingress-nginx apply
+ */
+record IngressPathTranslator(
+    IngressNamespaceState shared, IngressProblemCollector problems, boolean isNginx) {
+  private static final int MAX_BLOCKED_PREFIX = 100;
+
+  PathMatcher path(Entry entry, IngressAnnotationSettings read) {
+    if (entry.path().isEmpty()) {
+      return PathMatcher.REST;
+    }
+    boolean isIntended = read.needsRegex(entry.path());
+    return isIntended || (shared.regexHosts.contains(entry.host()) && !entry.isLiteral())
+        ? expression(entry, isIntended)
+        : literal(entry);
+  }
+
+  /**
+   * If only another Ingress on the host enabled regular expressions, a path may be meant literally
+   * or as a pattern. A restriction covers both.
+   */
+  Optional<PathMatcher> alternativePathRule(Entry entry, IngressAnnotationSettings read) {
+    if (!shared.regexHosts.contains(entry.host())
+        || read.needsRegex(entry.path())
+        || literalPrefix(entry.path()).equals(entry.path())) {
+      return Optional.empty();
+    }
+    return Optional.of(entry.isLiteral() ? expression(entry, false) : literal(entry));
+  }
+
+  private PathMatcher literal(Entry entry) {
+    return switch (entry.type()) {
+      case "Exact" -> PathMatcher.exact(entry.path());
+      case "Prefix" -> PathMatcher.prefix(entry.path());
+      default -> isNginx ? PathMatcher.startsWith(entry.path()) : PathMatcher.prefix(entry.path());
+    };
+  }
+
+  /**
+   * @param isIntended false if only another Ingress on the host enabled regular expressions
+   */
+  private PathMatcher expression(Entry entry, boolean isIntended) {
+    String path = entry.path();
+    if (shared.isOverBudget()) {
+      problems.block(
+          "the regular expressions of this namespace compile to more than %d instructions. Its hosts are blocked until there are fewer or smaller ones"
+              .formatted(IngressNamespaceState.MAX_EXPRESSION_SIZE));
+      return unknownPath(entry);
+    }
+    try {
+      return shared.compile(path, path);
+    } catch (IllegalArgumentException e) {
+      if (!isIntended) {
+        return PathMatcher.startsWith(path);
+      }
+      problems.block(
+          "a path cannot be used; lookarounds and backreferences are not supported: "
+              + e.getMessage());
+      return widened(entry);
+    }
+  }
+
+  /** Other controllers have their own patterns, such as {@code /admin/*}. */
+  PathMatcher blockedPath(Entry entry, PathMatcher path) {
+    boolean isPattern =
+        entry.type().equals("ImplementationSpecific")
+            && path.expression().isEmpty()
+            && !literalPrefix(entry.path()).equals(entry.path());
+    return isPattern ? widened(entry) : path;
+  }
+
+  /** Returns a rule with an uncompilable pattern's rank, covering all paths that it could match. */
+  private PathMatcher widened(Entry entry) {
+    return shared.isOverBudget()
+        ? unknownPath(entry)
+        : shared.compile(entry.path(), RouteRegex.quote(blockedPrefix(entry.path())));
+  }
+
+  private static String blockedPrefix(String pattern) {
+    int[] start = literalPrefix(pattern).codePoints().limit(MAX_BLOCKED_PREFIX).toArray();
+    return new String(start, 0, start.length);
+  }
+
+  /** Returns a prefix of every path that the pattern can match. */
+  private static String literalPrefix(String pattern) {
+    String outsideGroups = pattern.replaceAll("\\([^()]*\\)", "");
+    if (outsideGroups.contains("|")) {
+      return "/";
+    }
+    int end = 0;
+    while (end < pattern.length() && PathMatcher.METACHARACTERS.indexOf(pattern.charAt(end)) < 0) {
+      end++;
+    }
+    boolean isLastOptional =
+        end > 1 && end < pattern.length() && "*?{".indexOf(pattern.charAt(end)) >= 0;
+    return pattern.substring(0, isLastOptional ? end - 1 : end);
+  }
+
+  /** Returns a rule for an untranslated path. All namespaces share the rules without a host. */
+  PathMatcher unknownPath(Entry entry) {
+    if (!entry.host().equals(HostPattern.EVERY)) {
+      return PathMatcher.ALL;
+    }
+    return entry.path().isEmpty()
+        ? PathMatcher.REST
+        : PathMatcher.startsWith(blockedPrefix(entry.path()));
+  }
+}
