@@ -1,7 +1,8 @@
 package kontiki.node.kubelet.pressure;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.Toleration;
+import io.fabric8.kubernetes.api.model.Taint;
+import io.fabric8.kubernetes.api.model.TaintBuilder;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +23,7 @@ import kontiki.node.kubelet.pod.PodAdmitHandler;
 import kontiki.node.kubelet.pod.PodKillRequest;
 import kontiki.node.kubelet.pressure.PressureState.ThresholdBreach;
 import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator;
+import kontiki.orchestrator.client.Tolerations;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,12 @@ public final class EvictionManager implements PodAdmitHandler {
 
   /** A hard eviction threshold allows no graceful termination. */
   private static final long HARD_GRACE_SECONDS = 1;
+
+  private static final Taint MEMORY_PRESSURE_TAINT =
+      new TaintBuilder()
+          .withKey("node.kubernetes.io/memory-pressure")
+          .withEffect("NoSchedule")
+          .build();
 
   private static final String REASON = "Evicted";
   private static final Logger LOG = LoggerFactory.getLogger(EvictionManager.class);
@@ -111,24 +119,12 @@ public final class EvictionManager implements PodAdmitHandler {
     if (onlyMemory
         && (PodCgroupResourceCalculator.qos(pod.getSpec())
                 != PodCgroupResourceCalculator.Qos.BEST_EFFORT
-            || toleratesMemoryPressure(pod))) {
+            || Tolerations.tolerated(MEMORY_PRESSURE_TAINT, pod.getSpec().getTolerations()))) {
       return Optional.empty();
     }
     String names = now.stream().map(PressureCondition::condition).collect(Collectors.joining(" "));
     return Optional.of(
         new PodStatusInputs.StatusReason(REASON, "The node had condition: [" + names + "]. "));
-  }
-
-  private static boolean toleratesMemoryPressure(Pod pod) {
-    return Objects.requireNonNullElse(pod.getSpec().getTolerations(), List.<Toleration>of())
-        .stream()
-        .anyMatch(one ->
-            (one.getEffect() == null
-                    || one.getEffect().isEmpty()
-                    || one.getEffect().equals("NoSchedule"))
-                && ("node.kubernetes.io/memory-pressure".equals(one.getKey())
-                    || "Exists".equals(one.getOperator())
-                        && (one.getKey() == null || one.getKey().isEmpty())));
   }
 
   /** Runs one check and returns the delay until the next. */

@@ -97,4 +97,24 @@ class EvictionManagerTest {
     evictorUnderPressure(EvictionSignal.MEMORY);
     assertThat(evicted).hasSize(1);
   }
+
+  @Test
+  void memoryPressureAdmitsBestEffortPodOnlyIfItToleratesTheTaint() {
+    EvictionManager evictor = evictorUnderPressure(EvictionSignal.MEMORY);
+    assertThat(evictor.admissionFailure(tolerating("Exists", null))).isEmpty();
+    assertThat(evictor.admissionFailure(tolerating("Equal", ""))).isEmpty();
+    assertThat(evictor.admissionFailure(tolerating("Equal", "other"))).isPresent();
+  }
+
+  private static Pod tolerating(String operator, String value) {
+    return new PodBuilder(use("new", 0).pod())
+        .editSpec()
+        .addNewToleration()
+        .withKey("node.kubernetes.io/memory-pressure")
+        .withOperator(operator)
+        .withValue(value)
+        .endToleration()
+        .endSpec()
+        .build();
+  }
 }
