@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -208,7 +209,8 @@ public final class IptablesRules {
       String probability =
           remaining == 1
               ? ""
-              : "-m statistic --mode random --probability %.10f ".formatted(1.0 / remaining);
+              : String.format(
+                  Locale.ROOT, "-m statistic --mode random --probability %.10f ", 1.0 / remaining);
       rules.add(probability + "-g " + name(service, endpoints.get(i)));
     }
     return rules;
