@@ -22,9 +22,7 @@ public record Holding(List<X509Certificate> chain, PrivateKey key) {
 
   /** Reads both files once. During a renewal, the key may not match the certificate. */
   public static Holding present(Path certificate, Path key) throws IOException {
-    return new Holding(
-        Pem.certificates(PkiFiles.read(certificate), certificate.toString()),
-        Pem.privateKey(PkiFiles.read(key), key.toString()));
+    return new Holding(PkiFiles.certificates(certificate), PkiFiles.privateKey(key));
   }
 
   /**

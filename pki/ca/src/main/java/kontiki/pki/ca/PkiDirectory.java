@@ -243,8 +243,7 @@ public final class PkiDirectory {
     }
     try {
       return CertificateAuthority.originalValidity(
-          Pem.certificates(PkiFiles.read(file), file.toString()).getFirst(),
-          caStore.bundle(leaf.set()));
+          PkiFiles.certificate(file), caStore.bundle(leaf.set()));
     } catch (PkiException unreadable) {
       // The certificate is being replaced because it is unreadable, so use the default.
       return CertificateAuthority.LEAF_VALIDITY;
@@ -273,9 +272,8 @@ public final class PkiDirectory {
       return Optional.of("missing");
     }
     try {
-      X509Certificate certificate =
-          Pem.certificates(PkiFiles.read(certificateFile), certificateFile.toString()).getFirst();
-      PrivateKey key = Pem.privateKey(PkiFiles.read(keyFile), keyFile.toString());
+      X509Certificate certificate = PkiFiles.certificate(certificateFile);
+      PrivateKey key = PkiFiles.privateKey(keyFile);
       return new CrlStore(this).revocationTime(leaf.set(), certificate).isPresent()
           ? Optional.of("revoked")
           : CertificateChecks.mismatchReason(certificate, key, leaf, ca, now);
@@ -300,7 +298,7 @@ public final class PkiDirectory {
       PkiFiles.writePrivate(keyFile, Pem.encode(keys.getPrivate()));
       PkiFiles.writePublic(publicFile, Pem.encode(keys.getPublic()));
     } else if (!Files.exists(publicFile)) {
-      PrivateKey key = Pem.privateKey(PkiFiles.read(keyFile), keyFile.toString());
+      PrivateKey key = PkiFiles.privateKey(keyFile);
       PkiFiles.writePublic(
           publicFile, Pem.encode(CertificateChecks.publicKeyOf(key, keyFile.toString())));
     }

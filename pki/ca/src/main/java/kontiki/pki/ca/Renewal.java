@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
-import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,7 +79,7 @@ public final class Renewal {
    */
   public boolean isDue(Leaf leaf) {
     try {
-      X509Certificate certificate = certificate(directory.certificate(leaf.set, leaf.name));
+      X509Certificate certificate = certificate(leaf);
       return !hasKey(leaf, certificate)
           || new CrlStore(directory).revocationTime(leaf.set, certificate).isPresent()
           || isOutdated(leaf.set, certificate)
@@ -96,7 +95,7 @@ public final class Renewal {
     List<Leaf> outdated = new ArrayList<>();
     try {
       for (Leaf leaf : all()) {
-        if (isOutdated(leaf.set, certificate(directory.certificate(leaf.set, leaf.name)))) {
+        if (isOutdated(leaf.set, certificate(leaf))) {
           outdated.add(leaf);
         }
       }
@@ -124,7 +123,7 @@ public final class Renewal {
     Duration delay = maxDelay;
     try {
       for (Leaf leaf : all()) {
-        X509Certificate certificate = certificate(directory.certificate(leaf.set, leaf.name));
+        X509Certificate certificate = certificate(leaf);
         Duration untilDue = Duration.between(now, CertificateChecks.renewalTime(certificate));
         if (!untilDue.isPositive()) {
           untilDue =
@@ -140,15 +139,15 @@ public final class Renewal {
 
   private boolean hasKey(Leaf leaf, X509Certificate certificate) throws IOException {
     Path file = directory.key(leaf.set, leaf.name);
-    if (!Files.exists(file)) {
-      return false;
-    }
-    PrivateKey key = Pem.privateKey(PkiFiles.read(file), file.toString());
-    return Pem.matches(certificate, key);
+    return Files.exists(file) && Pem.matches(certificate, PkiFiles.privateKey(file));
   }
 
   private Date caExpiry(CertificateSet set) throws IOException {
-    return certificate(directory.authority(set)).getNotAfter();
+    return PkiFiles.certificate(directory.authority(set)).getNotAfter();
+  }
+
+  private X509Certificate certificate(Leaf leaf) throws IOException {
+    return PkiFiles.certificate(directory.certificate(leaf.set, leaf.name));
   }
 
   /**
@@ -177,7 +176,7 @@ public final class Renewal {
           if (!all().contains(leaf)) {
             throw new PkiException(file + ": no such certificate: see `kontiki pki list`");
           }
-          LeafCertificateSpec plan = specOf(leaf, certificate(file), file);
+          LeafCertificateSpec plan = specOf(leaf, PkiFiles.certificate(file), file);
           Instant now = clock.instant();
           CertificateAuthority ca = new CaStore(directory).load(leaf.set, now);
           Duration chosen =
@@ -204,9 +203,5 @@ public final class Renewal {
         subject.groups(),
         use,
         CertificateChecks.sans(current));
-  }
-
-  private static X509Certificate certificate(Path file) throws IOException {
-    return Pem.certificates(PkiFiles.read(file), file.toString()).getFirst();
   }
 }

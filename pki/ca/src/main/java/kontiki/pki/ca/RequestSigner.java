@@ -37,9 +37,8 @@ public final class RequestSigner {
   public String sign(
       CertificateRequest request, Collection<String> usages, Duration validity, Instant now) {
     try {
-      PrivateKey caKey = Pem.privateKey(PkiFiles.read(key), key.toString());
-      List<X509Certificate> bundle =
-          Pem.certificates(PkiFiles.read(certificate), certificate.toString());
+      PrivateKey caKey = PkiFiles.privateKey(key);
+      List<X509Certificate> bundle = PkiFiles.certificates(certificate);
       // During a CA rotation, the file contains both CAs.
       X509Certificate signer =
           bundle.stream()

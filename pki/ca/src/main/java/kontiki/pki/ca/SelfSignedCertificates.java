@@ -54,8 +54,7 @@ public final class SelfSignedCertificates {
       Instant now)
       throws IOException {
     if (Files.exists(certificate) && Files.exists(key)) {
-      X509Certificate existing =
-          Pem.certificates(PkiFiles.read(certificate), certificate.toString()).getFirst();
+      X509Certificate existing = PkiFiles.certificate(certificate);
       if (existing.getNotAfter().toInstant().isAfter(now.plus(MIN_REMAINING_VALIDITY))) {
         return;
       }

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Holding;
-import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.Renewal;
 import kontiki.pki.ca.internal.files.CertificateNames;
@@ -70,8 +69,8 @@ public final class PkiImportCommand implements Callable<Integer> {
     Optional<CertificateSet> set = CertificateNames.parseSet(target);
     Optional<Renewal.Leaf> leaf = CertificateNames.parseLeaf(target);
     if (set.isPresent() && caFile != null && certificate == null) {
-      X509Certificate ca = Pem.certificates(PkiFiles.read(caFile), caFile.toString()).getFirst();
-      PrivateKey caKey = key == null ? null : Pem.privateKey(PkiFiles.read(key), key.toString());
+      X509Certificate ca = PkiFiles.certificate(caFile);
+      PrivateKey caKey = key == null ? null : PkiFiles.privateKey(key);
       new CertificateSetImporter(PkiDirectory.empty(dirOption.path()), set.get())
           .importCa(ca, caKey, now);
       out.println(

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Renewal;
@@ -129,7 +128,7 @@ public final class PkiRevokeCommand implements Callable<Integer> {
       String name = leaf.get().name();
       Path file = directory.certificate(set, name);
       if (Files.exists(file) && !name.equals("ca")) {
-        targets.add(Target.of(set, certificate(file)));
+        targets.add(Target.of(set, PkiFiles.certificate(file)));
         clusterLeaves.add(leaf.get());
       }
       new IssuedCertificateStore(directory)
@@ -137,7 +136,7 @@ public final class PkiRevokeCommand implements Callable<Integer> {
               .filter(issued -> SubjectIdentity.of(issued).name().equals(name))
               .forEach(issued -> targets.add(Target.of(set, issued)));
     } else {
-      X509Certificate certificate = certificate(Path.of(argument));
+      X509Certificate certificate = PkiFiles.certificate(Path.of(argument));
       if (CertificateChecks.isCa(certificate)) {
         throw new PkiException(
             argument + ": is a CA and cannot be revoked: remove it from the trust bundles instead");
@@ -164,9 +163,5 @@ public final class PkiRevokeCommand implements Callable<Integer> {
       out.flush();
       Thread.sleep(RELOAD_DELAY);
     }
-  }
-
-  private static X509Certificate certificate(Path file) throws IOException {
-    return Pem.certificates(PkiFiles.read(file), file.toString()).getFirst();
   }
 }

@@ -76,8 +76,7 @@ public final class CaRotation {
 
   /** Returns whether the set's signing key is the new CA's. */
   private boolean isNewKeyActive() throws IOException {
-    Path file = directory.authorityKey(set);
-    return Pem.matches(newCa(), Pem.privateKey(PkiFiles.read(file), file.toString()));
+    return Pem.matches(newCa(), PkiFiles.privateKey(directory.authorityKey(set)));
   }
 
   /**
@@ -114,8 +113,7 @@ public final class CaRotation {
   }
 
   private X509Certificate newCa() throws IOException {
-    return Pem.certificates(PkiFiles.read(stagedCertificate), stagedCertificate.toString())
-        .getFirst();
+    return PkiFiles.certificate(stagedCertificate);
   }
 
   private String generatedName() {
@@ -183,13 +181,9 @@ public final class CaRotation {
     X509Certificate ca = newCa();
     List<Renewal.Leaf> outdated = new ArrayList<>();
     for (Renewal.Leaf leaf : new Renewal(directory, clock).all()) {
-      if (leaf.set() == set) {
-        Path file = directory.certificate(set, leaf.name());
-        X509Certificate certificate =
-            Pem.certificates(PkiFiles.read(file), file.toString()).getFirst();
-        if (!CertificateChecks.isSignedBy(certificate, ca)) {
-          outdated.add(leaf);
-        }
+      Path file = directory.certificate(leaf.set(), leaf.name());
+      if (leaf.set() == set && !CertificateChecks.isSignedBy(PkiFiles.certificate(file), ca)) {
+        outdated.add(leaf);
       }
     }
     return outdated;

@@ -49,8 +49,7 @@ public final class CaStore {
 
   /** Returns all certificates in the set's CA bundle. */
   public List<X509Certificate> bundle(CertificateSet set) throws IOException {
-    Path file = directory.authority(set);
-    return Pem.certificates(PkiFiles.read(file), file.toString());
+    return PkiFiles.certificates(directory.authority(set));
   }
 
   /**
@@ -66,7 +65,7 @@ public final class CaStore {
     if (!Files.exists(keyFile)) {
       return Optional.of(bundle.getFirst());
     }
-    PrivateKey key = Pem.privateKey(PkiFiles.read(keyFile), keyFile.toString());
+    PrivateKey key = PkiFiles.privateKey(keyFile);
     return bundle.stream().filter(candidate -> Pem.matches(candidate, key)).findFirst();
   }
 
@@ -83,7 +82,7 @@ public final class CaStore {
     if (!Files.exists(keyFile)) {
       throw new PkiException(keyFile + ": " + missingKeyReason(set, certificateFile));
     }
-    PrivateKey key = Pem.privateKey(PkiFiles.read(keyFile), keyFile.toString());
+    PrivateKey key = PkiFiles.privateKey(keyFile);
     X509Certificate certificate =
         bundle(set).stream()
             .filter(candidate -> Pem.matches(candidate, key))
@@ -127,12 +126,8 @@ public final class CaStore {
     try (DirectoryStream<Path> issued = Files.newDirectoryStream(setDirectory, "*.crt")) {
       for (Path leaf : issued) {
         throw new PkiException(
-            directory.authority(set)
-                + ": is missing but "
-                + leaf.getFileName()
-                + " exists: restore it, or move "
-                + setDirectory
-                + " away to recreate the set");
+            "%s: is missing but %s exists: restore it, or move %s away to recreate the set"
+                .formatted(directory.authority(set), leaf.getFileName(), setDirectory));
       }
     }
     KeyPair keys = CertificateAuthority.newKeys();

@@ -162,11 +162,7 @@ public final class CertificateSetImporter {
     if (!Files.exists(certificate) || !Files.exists(key)) {
       return Optional.of("missing");
     }
-    return validationError(
-        leaf,
-        Pem.certificates(PkiFiles.read(certificate), certificate.toString()),
-        Pem.privateKey(PkiFiles.read(key), key.toString()),
-        now);
+    return validationError(leaf, PkiFiles.certificates(certificate), PkiFiles.privateKey(key), now);
   }
 
   private void reject(String reason) {

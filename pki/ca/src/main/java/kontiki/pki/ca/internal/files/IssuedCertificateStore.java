@@ -40,7 +40,7 @@ public final class IssuedCertificateStore {
       throws IOException {
     PkiFiles.createDirectories(issuedDirectory(set));
     for (Path file : files(set)) {
-      if (read(file).getNotAfter().toInstant().isBefore(now)) {
+      if (PkiFiles.certificate(file).getNotAfter().toInstant().isBefore(now)) {
         Files.delete(file);
       }
     }
@@ -54,7 +54,7 @@ public final class IssuedCertificateStore {
   public List<X509Certificate> unexpired(CertificateSet set, Instant now) throws IOException {
     List<X509Certificate> all = new ArrayList<>();
     for (Path file : files(set)) {
-      X509Certificate certificate = read(file);
+      X509Certificate certificate = PkiFiles.certificate(file);
       if (certificate.getNotAfter().toInstant().isAfter(now)) {
         all.add(certificate);
       }
@@ -72,9 +72,5 @@ public final class IssuedCertificateStore {
     }
     files.sort(null);
     return files;
-  }
-
-  private static X509Certificate read(Path file) throws IOException {
-    return Pem.certificates(PkiFiles.read(file), file.toString()).getFirst();
   }
 }

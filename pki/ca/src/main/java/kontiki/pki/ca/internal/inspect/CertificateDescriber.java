@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.KeyPin;
 import kontiki.pki.ca.internal.cli.PkiCliFormats;
 import kontiki.pki.ca.internal.x509.CertificateChecks;
@@ -55,14 +57,11 @@ public final class CertificateDescriber {
         formatField(
             "key", describeKey(certificate.getPublicKey()) + ", " + KeyPin.of(certificate)));
     lines.add(formatField("serial", certificate.getSerialNumber().toString(16)));
-    sets.signerOf(certificate)
-        .ifPresent(set ->
-            lines.add(
-                formatField(
-                    "set",
-                    set.directory()
-                        + (CertificateChecks.isCa(certificate) ? " (this is its CA)" : ""))));
-    if (sets.signerOf(certificate).isEmpty() && !sets.sets().isEmpty()) {
+    Optional<CertificateSet> set = sets.signerOf(certificate);
+    if (set.isPresent()) {
+      String note = CertificateChecks.isCa(certificate) ? " (this is its CA)" : "";
+      lines.add(formatField("set", set.get().directory() + note));
+    } else if (!sets.sets().isEmpty()) {
       lines.add(formatField("set", "none: not signed by a CA of this cluster"));
     }
     return lines;

@@ -90,7 +90,8 @@ public final class CertificateTablePrinter {
     return names.size() == 1 ? names.getFirst() : principal.getName();
   }
 
-  private static List<String> align(List<List<String>> rows) {
+  /** Pads the cells into columns, as kubeadm does. */
+  public static List<String> align(List<List<String>> rows) {
     int columns = rows.getFirst().size();
     int[] widths = new int[columns];
     for (List<String> row : rows) {

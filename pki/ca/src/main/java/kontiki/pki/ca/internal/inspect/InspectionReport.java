@@ -72,36 +72,30 @@ public final class InspectionReport {
 
   private void add(ParsedCsr request) {
     lines.add("a certificate signing request");
-    lines.add(CertificateDescriber.formatField("subject", SubjectIdentity.of(request).toString()));
+    addField("subject", SubjectIdentity.of(request).toString());
     for (NameKind kind : Set.copyOf(request.nameKinds()).stream().sorted().toList()) {
-      lines.add(CertificateDescriber.formatField("SANs", String.join(", ", request.names(kind))));
+      addField("SANs", String.join(", ", request.names(kind)));
     }
-    lines.add(
-        CertificateDescriber.formatField("key", CertificateDescriber.describeKey(request.key())));
+    addField("key", CertificateDescriber.describeKey(request.key()));
   }
 
   private void add(X509CRL crl) {
     Set<? extends X509CRLEntry> revoked =
         crl.getRevokedCertificates() == null ? Set.of() : crl.getRevokedCertificates();
     lines.add("a certificate revocation list, entries: " + revoked.size());
-    lines.add(CertificateDescriber.formatField("issuer", crl.getIssuerX500Principal().getName()));
-    lines.add(
-        CertificateDescriber.formatField(
-            "updated", PkiCliFormats.formatTime(crl.getThisUpdate().toInstant())));
+    addField("issuer", crl.getIssuerX500Principal().getName());
+    addField("updated", PkiCliFormats.formatTime(crl.getThisUpdate().toInstant()));
     revoked.stream()
         .sorted(Comparator.comparing(X509CRLEntry::getRevocationDate).reversed())
         .limit(MAX_REVOKED_ENTRIES)
         .forEach(entry ->
-            lines.add(
-                CertificateDescriber.formatField(
-                    "revoked",
-                    entry.getSerialNumber().toString(16)
-                        + " on "
-                        + PkiCliFormats.formatTime(entry.getRevocationDate().toInstant()))));
+            addField(
+                "revoked",
+                entry.getSerialNumber().toString(16)
+                    + " on "
+                    + PkiCliFormats.formatTime(entry.getRevocationDate().toInstant())));
     if (revoked.size() > MAX_REVOKED_ENTRIES) {
-      lines.add(
-          CertificateDescriber.formatField(
-              "revoked", revoked.size() - MAX_REVOKED_ENTRIES + " more"));
+      addField("revoked", revoked.size() - MAX_REVOKED_ENTRIES + " more");
     }
     sets.sets().entrySet().stream()
         .filter(
@@ -109,7 +103,7 @@ public final class InspectionReport {
         .map(set -> set.getKey().directory())
         .findFirst()
         .ifPresentOrElse(
-            set -> lines.add(CertificateDescriber.formatField("set", set)),
+            set -> addField("set", set),
             () -> {
               if (!sets.sets().isEmpty()) {
                 warn("it is not signed by a CA of this cluster, so it applies to no set");
@@ -124,6 +118,10 @@ public final class InspectionReport {
             .noneMatch(certificate -> Pem.matches(certificate, key))) {
       warn("it does not match any certificate in this file");
     }
+  }
+
+  private void addField(String name, String value) {
+    lines.add(CertificateDescriber.formatField(name, value));
   }
 
   private void warn(String text) {

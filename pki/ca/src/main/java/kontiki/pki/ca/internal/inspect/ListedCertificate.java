@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.Revocations;
 import kontiki.pki.ca.internal.cli.PkiCliFormats;
@@ -62,7 +61,7 @@ public record ListedCertificate(
         Path file = directory.certificate(set, name);
         all.add(
             Files.exists(file)
-                ? of(set, Kind.CERTIFICATE, name, certificate(file), crls)
+                ? of(set, Kind.CERTIFICATE, name, PkiFiles.certificate(file), crls)
                 : new ListedCertificate(
                     set, Kind.CERTIFICATE, name, Optional.empty(), Optional.empty()));
       }
@@ -76,10 +75,6 @@ public record ListedCertificate(
   private static ListedCertificate of(
       CertificateSet set, Kind kind, String name, X509Certificate one, List<X509CRL> crls) {
     return new ListedCertificate(set, kind, name, Optional.of(one), Revocations.revoked(crls, one));
-  }
-
-  private static X509Certificate certificate(Path file) throws IOException {
-    return Pem.certificates(PkiFiles.read(file), file.toString()).getFirst();
   }
 
   /**

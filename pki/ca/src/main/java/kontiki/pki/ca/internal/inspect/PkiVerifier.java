@@ -215,7 +215,7 @@ public final class PkiVerifier {
       return List.of();
     }
     try {
-      return Pem.certificates(PkiFiles.read(file), file.toString());
+      return PkiFiles.certificates(file);
     } catch (PkiException e) {
       problems.add(e.getMessage());
       return List.of();
@@ -237,7 +237,7 @@ public final class PkiVerifier {
               + "): chmod 600 it");
     }
     try {
-      return Pem.privateKey(PkiFiles.read(file), file.toString());
+      return PkiFiles.privateKey(file);
     } catch (PkiException e) {
       problems.add(e.getMessage());
       return null;

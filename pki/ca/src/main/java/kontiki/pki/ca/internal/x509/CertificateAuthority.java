@@ -103,10 +103,6 @@ public final class CertificateAuthority {
     return certificate;
   }
 
-  X509Certificate issue(LeafCertificateSpec leaf, PublicKey subjectKey, Instant now) {
-    return issue(leaf, subjectKey, LEAF_VALIDITY, now);
-  }
-
   public X509Certificate issue(
       LeafCertificateSpec leaf, PublicKey subjectKey, Duration validity, Instant now) {
     try {

@@ -95,11 +95,8 @@ public final class CertificateChecks {
       PKIXParameters parameters = new PKIXParameters(anchors);
       parameters.setRevocationEnabled(false);
       parameters.setDate(Date.from(at));
-      var result =
-          CertPathValidator.getInstance("PKIX")
-              .validate(
-                  CertificateFactory.getInstance("X.509").generateCertPath(chain), parameters);
-      assert result != null;
+      CertPathValidator.getInstance("PKIX")
+          .validate(CertificateFactory.getInstance("X.509").generateCertPath(chain), parameters);
       return Optional.empty();
     } catch (CertPathValidatorException e) {
       return Optional.of(String.valueOf(e.getMessage()));

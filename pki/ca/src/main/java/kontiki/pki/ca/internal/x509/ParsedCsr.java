@@ -58,7 +58,7 @@ public final class ParsedCsr {
       // Fields are decoded lazily. Decode them now so that a malformed CSR fails here.
       var _ = parsed.commonName();
       for (NameKind kind : parsed.nameKinds()) {
-        var ignored = parsed.names(kind);
+        var _ = parsed.names(kind);
       }
       return parsed;
     } catch (PkiException e) {
